@@ -100,7 +100,8 @@ def _measure(case: Benchmark, checkers: Sequence[Checker], rounds: int) -> Resul
 
 
 def _median(samples: Sequence[Measurement]) -> Measurement:
-    seconds, cpu_time = median(sample.seconds for sample in samples), median(sample.cpu_time for sample in samples)
+    seconds = median(sample.seconds for sample in samples)
+    cpu_time = median(sample.cpu_time for sample in samples)
     return Measurement(samples[0].states, seconds, cpu_time, median_low(sample.memory for sample in samples))
 
 
@@ -109,7 +110,8 @@ def _format_times(name: str, results: Results) -> str:
     if name not in results:
         return "–"
     is_reduced = name.endswith("reduced") and "Conclave reduced" in results
-    baseline, measured = results.get("Conclave reduced" if is_reduced else "Conclave"), results[name]
+    baseline = results.get("Conclave reduced" if is_reduced else "Conclave")
+    measured = results[name]
     if baseline is None or measured is baseline:
         return f"{page.seconds(measured.seconds)} ({page.seconds(measured.cpu_time)})"
     ratios = page.rounded(measured.seconds / baseline.seconds), page.rounded(measured.cpu_time / baseline.cpu_time)
@@ -122,7 +124,8 @@ def _is_slow(case: Benchmark, results: Results) -> bool:
     if os.getloadavg()[0] > 1.5 * (os.cpu_count() or 1):
         print("the machine is too busy to tell how fast this is", file=sys.stderr)
         return False
-    ratio, recorded = results["SPIN"].cpu_time / results["Conclave"].cpu_time, RECORDED_RATIOS[case.name]
+    ratio = results["SPIN"].cpu_time / results["Conclave"].cpu_time
+    recorded = RECORDED_RATIOS[case.name]
     if ratio < recorded / 2:
         print(f"{case.name}: SPIN takes {ratio:.1f} times as long, not {recorded} as recorded", file=sys.stderr)
     return ratio < recorded / 2

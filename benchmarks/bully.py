@@ -11,7 +11,9 @@ from dataclasses import dataclass
 from benchmarks.promela import processes
 
 IDLE, ASKING, WAITING = range(3)
-ELECTION, ANSWER, COORDINATOR = 1, 2, 3  # 0 marks an empty slot
+ELECTION = 1
+ANSWER = 2
+COORDINATOR = 3  # 0 marks an empty slot
 
 
 @dataclass(frozen=True)

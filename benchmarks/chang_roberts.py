@@ -38,7 +38,8 @@ def promela(orders: Orders, per_node: bool = False) -> str:
     n = len(orders[0])
     head = f"#define N {n}\nchan q[N] = [N] of {{ byte }};\nbyte leaders;\n"
     if len(orders) == 1:
-        identities, choice = [str(c) for c in orders[0]], ""
+        identities = [str(c) for c in orders[0]]
+        choice = ""
     else:
         identities = [f"id[{i}]" for i in range(n)]
         head += "byte id[N];\n"

@@ -18,7 +18,8 @@ from benchmarks import page
 from benchmarks.process import ROOT, run
 from conclave.checking.loading.find_model import shipped_models
 
-MIN_SECONDS, MAX_SECONDS = 2, 60
+MIN_SECONDS = 2
+MAX_SECONDS = 60
 MAX_SLOWDOWN = 1.3
 """The default may take this many times as long as the plain explorer."""
 PLAIN = ("--engine", "explorer", "--no-symmetry")

@@ -74,7 +74,8 @@ def main() -> int:
     started = time.perf_counter()
     expected = outcome(subprocess.run(command("1G"), stdout=subprocess.PIPE, text=True, check=True).stdout)
     full_time = time.perf_counter() - started
-    total_kills, rounds = 0, 0
+    total_kills = 0
+    rounds = 0
     while total_kills < args.kills:
         rounds += 1
         with tempfile.TemporaryDirectory() as directory:

@@ -58,8 +58,11 @@ def main() -> int:
     if not set(engines) <= set(METHODS):
         parser.error(f"--engines {args.engines}: there are {', '.join(METHODS)}")
     print(f"machine load: {os.getloadavg()[0]:.1f} on {os.cpu_count()} cores", flush=True)
-    all_agree, total, explorer_time = True, 0, 0.0
-    decided, cpu_time = dict.fromkeys(engines, 0), dict.fromkeys(engines, 0.0)
+    all_agree = True
+    total = 0
+    explorer_time = 0.0
+    decided = dict.fromkeys(engines, 0)
+    cpu_time = dict.fromkeys(engines, 0.0)
     for family, catches in CAUGHT.items():
         for catch in catches:
             if args.only not in f"{family} {catch.name}":

@@ -28,7 +28,8 @@ class Paxos:
 
     def promela(self, per_node: bool = False) -> str:
         """Return the Promela model. Nothing is local or exclusive, since any step may normalize all rounds."""
-        nodes, proposers = range(self.n), range(self.proposers)
+        nodes = range(self.n)
+        proposers = range(self.proposers)
         links = [(i, j) for i in nodes for j in nodes if i != j and min(i, j) in proposers]
         steps: list[list[str]] = [[] for _ in nodes]
         for i in proposers:

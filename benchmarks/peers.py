@@ -57,7 +57,8 @@ class Spin:
         return _missing("spin", "gcc")
 
     def version(self) -> str:
-        spin, gcc = run(["spin", "-V"], ROOT), run(["gcc", "-dumpfullversion"], ROOT)
+        spin = run(["spin", "-V"], ROOT)
+        gcc = run(["gcc", "-dumpfullversion"], ROOT)
         return f"SPIN {_extract('Version ([0-9.]+)', spin)} with gcc {gcc.text.strip()}"
 
     def check(self, benchmark: Benchmark, directory: Path) -> Measurement:
@@ -77,7 +78,11 @@ class Spin:
 
 def _optimization(transitions: int) -> list[str]:
     """Return the gcc flags that minimize compile time plus search time. Optimizing takes seconds."""
-    return ["-O0"] if transitions < 2_200_000 else ["-O1"] if transitions < 10_000_000 else ["-O3", "-march=native"]
+    if transitions < 2_200_000:
+        return ["-O0"]
+    if transitions < 10_000_000:
+        return ["-O1"]
+    return ["-O3", "-march=native"]
 
 
 def pan(
@@ -105,7 +110,8 @@ def counts_of_pan(process: ProcessResult) -> tuple[int, int]:
 class Rumur:
     """Rumur, which compiles Murphi to C, with one thread per core."""
 
-    name, reduces = "Rumur", False
+    name = "Rumur"
+    reduces = False
 
     def missing(self) -> str:
         return _missing("rumur", "gcc")
@@ -130,7 +136,8 @@ class Rumur:
 class Tlc:
     """TLC, with one worker per core. It distinguishes states by 64-bit fingerprints, not exactly."""
 
-    name, reduces = "TLC", False
+    name = "TLC"
+    reduces = False
 
     def missing(self) -> str:
         return _missing("java") or ("" if _tlc_jar() else "tla2tools.jar, which TLA2TOOLS is to name,")
@@ -179,7 +186,8 @@ class Conclave:
     def __init__(
         self, name: str = "Conclave", python: str = sys.executable, threads: int | None = None, reduces: bool = False
     ) -> None:
-        self.name, self.reduces = name, reduces
+        self.name = name
+        self.reduces = reduces
         self._python = os.path.abspath(shutil.which(python) or python)
         self._threads = [] if threads is None else ["--threads", str(threads)]
 

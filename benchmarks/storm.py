@@ -41,7 +41,8 @@ TOTAL_WEIGHT = 10**12
 def random_mdp(seed: int) -> Table:
     """Return an MDP whose choices rarely approach the goal and mostly lead back. For odd seeds, state 1 is a trap."""
     rng = Random(seed)
-    size, table = rng.randint(3, 40), [[{0: 1}]] + [[{1: 1}]] * (seed % 2)
+    size = rng.randint(3, 40)
+    table = [[{0: 1}]] + [[{1: 1}]] * (seed % 2)
     for state in range(len(table), size):
         choices = []
         for _ in range(rng.choice([1, 1, 2, 3])):
@@ -108,7 +109,8 @@ def _timed(work: Callable[[], T]) -> tuple[T, float]:
 
 def compare(table: Table) -> tuple[float, float]:
     """Return the times of Conclave and Storm. Raise ``AssertionError`` if their values differ."""
-    model, queries = to_storm(table), ["Pmin", "Pmax"] if _has_trap(table) else ["Rmin", "Rmax"]
+    model = to_storm(table)
+    queries = ["Pmin", "Pmax"] if _has_trap(table) else ["Rmin", "Rmax"]
     values, conclave_time = _timed(lambda: conclave_values(table))
     expected, storm_time = _timed(lambda: storm_values(model, queries))
     assert values == [Fraction(str(value)) for value in expected], table

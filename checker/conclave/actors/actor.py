@@ -173,7 +173,8 @@ class DeclaredAttribute:
     """Descriptor for a parameter or party of an actor class. Instances read its value, or the party's number."""
 
     def __init__(self, name: str, declaration: Parameter | Parties) -> None:
-        self.name, self.declaration = name, declaration
+        self.name = name
+        self.declaration = declaration
 
     def __get__(self, actor: Actor | None, owner: type) -> Any:
         return self.declaration if actor is None else actor._runtime.config.values[self.name]
@@ -189,7 +190,8 @@ class Actors:
     """
 
     def __init__(self, runtimes: Sequence[Runtime]) -> None:
-        self._runtimes, self._config = runtimes, runtimes[0].config
+        self._runtimes = runtimes
+        self._config = runtimes[0].config
 
     def __iter__(self) -> Iterator[Any]:
         return (runtime.actor for runtime in self._runtimes[: self._config.n] if runtime.actor is not None)

@@ -32,7 +32,9 @@ class HiddenStateAudit:
     """Compares live actors with the tables of a model, and raises ``ModelMistake`` on a difference."""
 
     def __init__(self, tables: Tables) -> None:
-        self._tables, self._behavior, self._random = tables, tables.behavior, Random(0)
+        self._tables = tables
+        self._behavior = tables.behavior
+        self._random = Random(0)
         self._states = tables.numbering.states
         self._edges: dict[LocalState, list[MoveOutcome]] = {}
         self._predicate_rows: dict[LocalState, list[tuple[int, int]]] = {}
@@ -76,7 +78,8 @@ class HiddenStateAudit:
 
     def _other_histories(self) -> None:
         """Search full snapshots breadth-first. If there are few, every step of each one is compared."""
-        behavior, start = self._behavior, self._behavior.work
+        behavior = self._behavior
+        start = self._behavior.work
         queue = deque((local, list[ActorMove]()) for local in behavior.unstarted)
         seen: dict[LocalState, set[Hashable]] = {}
         while queue and behavior.work < start + self._allowance + self._budget():
@@ -87,7 +90,8 @@ class HiddenStateAudit:
                     self._compare(process, local, outcome)
                     if outcome.after is None or outcome.move is None:
                         continue
-                    snapshots, snapshot = seen.setdefault(outcome.after, set()), self._full_snapshot(process)
+                    snapshots = seen.setdefault(outcome.after, set())
+                    snapshot = self._full_snapshot(process)
                     if snapshot not in snapshots:
                         self._saw_hidden_state |= bool(snapshots)
                         snapshots.add(snapshot)
@@ -102,7 +106,8 @@ class HiddenStateAudit:
                 return
 
     def _long_runs(self) -> None:
-        behavior, end = self._behavior, self._behavior.work + self._budget()
+        behavior = self._behavior
+        end = self._behavior.work + self._budget()
         while behavior.work < end:
             check_deadlines()
             local = self._random.choice(self._states if self._random.random() < 0.7 else behavior.unstarted)
@@ -157,7 +162,8 @@ class HiddenStateAudit:
                     self._predicate_rows.setdefault(local, []).append((k, key))
 
     def _compare_predicates(self, process: CheckedProcess, local: LocalState) -> None:
-        tables, (k, key) = self._tables, self._random.choice(self._predicate_rows[local])
+        tables = self._tables
+        (k, key) = self._random.choice(self._predicate_rows[local])
         processes = [process if peer is local else self._behavior.live(peer) for peer in tables.states_in(key)]
         expected = tables.predicate_tables[k].rows[key]
         try:
@@ -168,7 +174,8 @@ class HiddenStateAudit:
             raise self._mistake(process, local, "differ for an invariant")
 
     def _mistake(self, process: CheckedProcess, local: LocalState, symptom: str) -> ModelMistake:
-        behavior, cls = self._behavior, self._behavior.config.classes[local.me]
+        behavior = self._behavior
+        cls = self._behavior.config.classes[local.me]
         behavior.shared.check()
         state = " ".join(f"{name}={value}" for name, value in behavior.parts(local).items())
         detail = f" ({state})" if 0 < len(state) < 200 else ""
@@ -177,7 +184,9 @@ class HiddenStateAudit:
             remedy = "if it depends on the order of a set, loop over sorted(...); else look for id(), a cache or C code"
             return ModelMistake(problem, remedy, class_position(cls))
         with closing(behavior.replay(local)) as first:
-            before, now, shown = format_all_attributes(first), format_all_attributes(process), format_state(first)
+            before = format_all_attributes(first)
+            now = format_all_attributes(process)
+            shown = format_state(first)
         names = [name for name in before | now if before.get(name) != now.get(name) and name not in (*shown, "leader")]
         hint = f"; look at {', '.join(names[:6])}" if names else ""
         remedy = f"state() has to return all that the future depends on{hint}"

@@ -147,7 +147,8 @@ def _initial_capacity(numbering: Numbering, values: Mapping[str, Any]) -> int:
 
 def _specialize(rule: Rule, model: ActorSystem) -> Rule | None:
     """Adapt a rule of ``ActorSystem`` to these actors and to the user's source. Return None if it is unused."""
-    step_kind, shape = STEP_KINDS.get(rule.name), model._tables.shape
+    step_kind = STEP_KINDS.get(rule.name)
+    shape = model._tables.shape
     if rule.network is not None and rule.network not in model._tables.behavior.networks():
         return None
     if step_kind is None:

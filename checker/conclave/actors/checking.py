@@ -204,10 +204,8 @@ def _should_rerun(request: Request, result: Run) -> bool:
 def explain_growth(result: Run) -> Run:
     """If a search ran out of time or memory and some number keeps growing, name it: more time would not help."""
     assert isinstance(result.model, ActorSystem)
-    numbering, causes = (
-        result.model._tables.numbering,
-        {v.cause for v in result.verdicts} & {Cause.TIME, Cause.MEMORY},
-    )
+    numbering = result.model._tables.numbering
+    causes = {v.cause for v in result.verdicts} & {Cause.TIME, Cause.MEMORY}
     is_finite = result.figures is not None and result.figures.complete
     if not causes or is_finite or not (growth := probe_growth(numbering.behavior)):
         return result

@@ -69,8 +69,11 @@ def _declared_in(cls: type[Actor]) -> dict[str, Parameter | Parties]:
 
 def config_of(cls: type[Actor], parameters: Mapping[str, Any], *checks: _Check) -> ActorConfig:
     """Create a configuration. Raise ``ModelMistake`` for all invalid handlers, and for all that ``checks`` find."""
-    n, declared = parameters["n"], declarations(cls)
-    classes, names, values = [cls] * n, [f"node {i}" for i in range(n)], dict(parameters)
+    n = parameters["n"]
+    declared = declarations(cls)
+    classes = [cls] * n
+    names = [f"node {i}" for i in range(n)]
+    values = dict(parameters)
     parties = {name: item for name, item in declared.items() if isinstance(item, Parties)}
     for name, item in declared.items():
         if isinstance(item, PerNodeParameter):

@@ -56,7 +56,12 @@ def handler_warnings(behavior: Behavior) -> Iterator[ModelWarning]:
             is_needed = hook == "on_timeout" and cls in timed
             similar = _misspelling(cls, hook, 0.6 if is_needed else 0.8)
             remedy = f"did you mean {hook} instead of {similar}?" if similar else "write def on_timeout(self, timer)"
-            position = position_of(getattr(cls, similar)) if similar else class_position(cls) if is_needed else None
+            if similar:
+                position = position_of(getattr(cls, similar))
+            elif is_needed:
+                position = class_position(cls)
+            else:
+                position = None
             if is_needed:
                 problem = f"{cls.__name__} sets a timer but has no on_timeout, so the timer has no effect"
                 yield ModelWarning("missing handler", problem, remedy, position)

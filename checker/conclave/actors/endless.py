@@ -56,7 +56,8 @@ def _is_open(result: Run) -> bool:
 def _search_until_endless(request: Request, search: _Search) -> tuple[Run, str]:
     """Stop a long search if a number keeps growing in a random run, and say which."""
     model: Any = request.model
-    deadline, growth = replace(request.deadline), ""
+    deadline = replace(request.deadline)
+    growth = ""
     is_testable = not model._constants.has_bound and not request.options.get("exhaustive")
     patience = min(_PATIENCE_SECONDS, (deadline.seconds or float("inf")) / 4)
 
@@ -77,7 +78,8 @@ def _with_random_runs(request: Request, result: Run, search: _Search) -> tuple[R
     """Return the result with the shrunk counterexamples of random runs, and a note on these runs."""
     searched: Any = request.model
     model = rebind(searched, searched._tables.behavior.anew())  # a later search keeps its short histories
-    unknown, tried = {v.property for v in result.verdicts if v.outcome is Outcome.UNKNOWN}, []
+    unknown = {v.property for v in result.verdicts if v.outcome is Outcome.UNKNOWN}
+    tried = []
     for runs, steps in _BATCHES:
         remaining = request.deadline.remaining
         deadline = Deadline(_BATCH_SECONDS if remaining is None else min(_BATCH_SECONDS, remaining / 2))
@@ -85,7 +87,8 @@ def _with_random_runs(request: Request, result: Run, search: _Search) -> tuple[R
         random = _simulate(replace(batch, on_partial_result=None), model, search)
         found = {v.property: v for v in random.verdicts if v.trace is not None and v.property in unknown}
         verdicts = tuple(found.get(v.property, v) for v in result.verdicts)
-        model, result = cast(Any, random.model), replace(result, verdicts=verdicts, interrupted=random.interrupted)
+        model = cast(Any, random.model)
+        result = replace(result, verdicts=verdicts, interrupted=random.interrupted)
         tried += [f"{note.partition(',')[0]} of up to {plural(steps, 'step')}" for note in random.notes[:1]]
         if not _is_open(result):
             break
@@ -96,7 +99,8 @@ def _with_random_runs(request: Request, result: Run, search: _Search) -> tuple[R
 def _simulate(request: Request, model: ActorSystem, search: _Search) -> Run:
     while True:
         numbering = model._tables.numbering
-        numbering.deadline, numbering.unbounded_reason = request.deadline, "out of time"
+        numbering.deadline = request.deadline
+        numbering.unbounded_reason = "out of time"
         capacity = {"net": _CAPACITY} if model.parameters["order"] is not ANY else {}  # a larger bag costs more code
         generation = max(size_overrides(model).get(TABLES.name, 0), INITIAL_SIZE + 1)
         try:

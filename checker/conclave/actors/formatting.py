@@ -95,7 +95,8 @@ def flatten(
     for name, value in values.items():
         if id(value) in seen or not _is_data(value, is_own):
             continue
-        path, inner = f"{prefix}{_unmangle(name)}", seen | {id(value)}
+        path = f"{prefix}{_unmangle(name)}"
+        inner = seen | {id(value)}
         if depth and (_is_plain_object(value) or (name.startswith("[") and _is_record(value))):
             yield from flatten(f"{path}.", user_attributes(value), depth - 1, inner, is_own)
         elif depth and _is_table(value):

@@ -29,7 +29,8 @@ class UnreadableState(Exception):
     """Some state cannot be inspected. ``position`` is the line that holds it, if known."""
 
     def __init__(self, description: str, position: Position | None = None) -> None:
-        self.description, self.position = description, position
+        self.description = description
+        self.position = position
 
 
 def expose_pending_values(classes: Iterable[type]) -> None:
@@ -65,7 +66,8 @@ def _versions(file: str, source: str) -> list[dict[tuple[str, int], list[CodeTyp
 
 
 def _codes_in(module: CodeType) -> dict[tuple[str, int], list[CodeType]]:
-    codes, by_place = [module], dict[tuple[str, int], list[CodeType]]()
+    codes = [module]
+    by_place = dict[tuple[str, int], list[CodeType]]()
     for code in codes:  # the list grows during the loop
         codes += filter(inspect.iscode, code.co_consts)
         by_place.setdefault((code.co_qualname, code.co_firstlineno), []).append(code)
@@ -76,7 +78,8 @@ def suspended_frame(coroutine: Any, frame: FrameType | None) -> tuple[Any, ...]:
     """Return the state of a generator or coroutine. ``gc`` reveals its value stack, such as loop iterators."""
     if frame is None:
         return ()
-    code, variables = frame.f_code, frame.f_locals
+    code = frame.f_code
+    variables = frame.f_locals
     if not _gc_reveals_stacks() and id(code) not in _rewritten and frame.f_lasti >= _first_loop(code):
         raise UnreadableState("a for loop of another module", Position(code.co_filename, frame.f_lineno, 1))
     held = [referent for referent in gc.get_referents(coroutine) if referent is not frame and referent is not variables]
@@ -102,10 +105,12 @@ def _gc_reveals_stacks() -> bool:
 
 def blocked_frames(greenlet: Any) -> tuple[Any, ...]:
     """Return the state of a blocked greenlet. Python hides its value stacks: they must be empty or rewritten."""
-    frames, frame = [], greenlet.gr_frame
+    frames = []
+    frame = greenlet.gr_frame
     while frame is not None:
         code = frame.f_code
-        place, is_generator = place_of(frame)[0], code.co_flags & inspect.CO_GENERATOR
+        place = place_of(frame)[0]
+        is_generator = code.co_flags & inspect.CO_GENERATOR
         is_visible = id(code) in _rewritten or is_checker_file(code.co_filename)
         if not is_visible and (is_generator or _stack_heights(code)[place] != 1):
             description = "a call of another module that blocks inside of a block or of a larger expression"
@@ -159,7 +164,8 @@ def _places(code: CodeType) -> dict[int, tuple[int, frozenset[str]]]:
     is_reflective = not _REFLECTION.isdisjoint(code.co_names)
     named = filter(str.isidentifier, () if is_reflective else code.co_varnames)  # the others mirror the value stack
     plain = frozenset(named).difference(code.co_cellvars)
-    places, place = {}, (0, frozenset[str]())
+    places = {}
+    place = (0, frozenset[str]())
     starts = {op.offset: op.offset for op in instructions}
     starts |= {op.offset: call.offset for op, call in pairwise(instructions) if op.opname == "PRECALL"}
     for offset in range(0, len(code.co_code), 2):

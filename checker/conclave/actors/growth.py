@@ -47,7 +47,8 @@ def describe_growth(behavior: Behavior, local: LocalState, is_certain: bool = Tr
 
     is_endless: count only numbers that grow often, and until the end.
     """
-    series, steps = defaultdict[tuple[str, str], list[int]](list), 0
+    series = defaultdict[tuple[str, str], list[int]](list)
+    steps = 0
     with ROW_LOCK, capture_output(), closing(behavior.replay(local, [])) as process:
         for move in local.history():
             process.take(move)
@@ -59,11 +60,13 @@ def describe_growth(behavior: Behavior, local: LocalState, is_certain: bool = Tr
     sample = states[-60:] if is_certain else ()  # each of these repeats a long history
     values = {pair for state in sample for pair in behavior.parts(state).items()}
     varied = next((name for name, _ in Counter(name for name, _ in sorted(values)).most_common(1)), "its state")
-    problem, bound = f"an actor gets into ever new states, in which {varied} takes the most values", "..."
+    problem = f"an actor gets into ever new states, in which {varied} takes the most values"
+    bound = "..."
     threshold = _MIN_RECORDS + (0 if is_certain else behavior.config.n)
     if is_endless:
         late = [key for key, numbers in series.items() if numbers.index(max(numbers)) > 0.8 * len(numbers)]
-        records, threshold = {key: records[key] for key in late}, max(threshold, _ENDLESS_RECORDS)
+        records = {key: records[key] for key in late}
+        threshold = max(threshold, _ENDLESS_RECORDS)
     if growing := [key for key, maxima in records.items() if len(maxima) > threshold]:
         name, bound = key = max(growing, key=lambda key: (varied in key[0], len(records[key])))
         problem, bound = f"{name} keeps growing, to {records[key][-1]} so far", bound.replace("#", str(records[key][3]))
@@ -97,7 +100,8 @@ def _numbers(value: Any, name: str, expr: str, bound: str, depth: int) -> Iterat
     elif isinstance(value, str | tuple | list | deque | set | frozenset | dict):
         yield f"len({name})", bound.replace("@", f"len({expr}) <= #"), len(value)
     if depth and isinstance(value, tuple | list | dict):
-        is_dict, x = isinstance(value, dict), "wzyxv"[depth - 1]
+        is_dict = isinstance(value, dict)
+        x = "wzyxv"[depth - 1]
         each = bound.replace("@", f"all(@ for {x} in {expr}{'.values()' * is_dict})")
         for key, item in value.items() if isinstance(value, dict) else enumerate(value):
             field = f"{expr}.get({key!r}, 0)" if is_dict and type(item) is int else f"{expr}[{key!r}]"

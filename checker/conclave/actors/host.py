@@ -37,14 +37,18 @@ class Host(Runtime):
     def __init__(
         self, config: ActorConfig, me: int, addresses: Sequence[Address], file: Path, tick: float, patience: float
     ) -> None:
-        self._codec, self._file = Codec(dict.fromkeys(config.classes)), file
-        self._addresses, self._tick, self._patience = addresses, tick, patience
+        self._codec = Codec(dict.fromkeys(config.classes))
+        self._file = file
+        self._addresses = addresses
+        self._tick = tick
+        self._patience = patience
         super().__init__(config, me, self._load())
         self._timers: dict[Hashable, asyncio.TimerHandle] = {}
         self._outboxes = [asyncio.Queue[bytes](_BACKLOG) for _ in addresses]
         self._connected = [asyncio.Event() for _ in addresses]
         self._incoming: set[asyncio.StreamWriter] = set()
-        self._has_started, self._has_failed = asyncio.Event(), asyncio.Event()
+        self._has_started = asyncio.Event()
+        self._has_failed = asyncio.Event()
         self._failure: BaseException | None = None
         self._last_heard = [0.0] * len(addresses)
         self._epoch = 0.0
@@ -97,7 +101,12 @@ class Host(Runtime):
         if (now := (self.actor.leader, self.actor.term)) != self._logged_view:
             leader, term = self._logged_view = now
             following = f"follows node {leader}"
-            status = "leads" if leader == self.me else "knows of no leader" if leader is None else following
+            if leader == self.me:
+                status = "leads"
+            elif leader is None:
+                status = "knows of no leader"
+            else:
+                status = following
             log.info("%s %s%s", self.config.names[self.me], status, f" in term {term}" if term else "")
 
     # Disk
@@ -107,7 +116,8 @@ class Host(Runtime):
             self._saved: bytes | None = self._file.read_bytes()
             disk = self._codec.decode(self._saved)
         except FileNotFoundError:
-            self._saved, disk = None, {}
+            self._saved = None
+            disk = {}
         except (OSError, Malformed) as error:
             raise UsageError(f"the disk {self._file} cannot be read: {error}") from None
         if not isinstance(disk, dict) or not self._file.parent.is_dir():
@@ -153,7 +163,8 @@ class Host(Runtime):
 
     async def _send_loop(self, target: int) -> None:
         """Forward the outbox of one peer. Messages are dropped while that peer is down."""
-        outbox, line = self._outboxes[target], b""
+        outbox = self._outboxes[target]
+        line = b""
         while True:
             with suppress(OSError):
                 async with asyncio.timeout(max(_SUSPICION_TICKS * self._tick, 1)):

@@ -59,7 +59,8 @@ def syntax_tree(module: Namespace) -> ast.Module:
 
 def find_draw(namespace: Namespace, name: str) -> tuple[str, Position] | None:
     """Return the text and position of a draw on which a global or ``Class.attribute`` depends."""
-    pending, visited = list[_Source]([(namespace, name)]), set()
+    pending = list[_Source]([(namespace, name)])
+    visited = set()
     for module, item in pending:  # the list grows during the loop
         if (id(module), item) not in visited:
             visited.add((id(module), item))

@@ -71,7 +71,8 @@ class LocalState:
     steps: dict[ActorEvent, EventOutcomes] = field(default_factory=dict)
 
     def history(self) -> list[ActorMove]:
-        moves, state = [], self
+        moves = []
+        state = self
         while state.parent is not None and state.move is not None:
             moves.append(state.move)
             state = state.parent
@@ -127,8 +128,10 @@ class Behavior:
     """The types of the names of those timers that the runtime sets, and no handler gets."""
 
     def __init__(self, config: ActorConfig, may_crash: Sequence[bool]) -> None:
-        self.config, self.may_crash = config, may_crash
-        self.last_tick, self.no_message = config.values["last_tick"], InternedMessage(None)
+        self.config = config
+        self.may_crash = may_crash
+        self.last_tick = config.values["last_tick"]
+        self.no_message = InternedMessage(None)
         sandboxed = [cls for cls in dict.fromkeys(config.classes) if self._is_sandboxed(cls)]
         expose_pending_values(base for cls in sandboxed for base in cls.__mro__)
         self.shared = SharedData(set(sandboxed))
@@ -235,9 +238,12 @@ class Behavior:
     def _execute(self, local: LocalState, event: ActorEvent, output: Any) -> EventOutcomes:
         outcomes: list[MoveOutcome] = []
         cuts: dict[Hashable, MoveOutcome] = {}
-        moves, reads_detector, reads_clock = [ActorMove(event)], False, False
+        moves = [ActorMove(event)]
+        reads_detector = False
+        reads_clock = False
         for move in moves:
-            process, after = self._restore(local), None
+            process = self._restore(local)
+            after = None
             try:
                 output.seek(0), output.truncate()
                 outcome = self.take(local, process, move, output)._replace(lines=self.tracer.new_lines())
@@ -272,7 +278,9 @@ class Behavior:
 
     def take(self, local: LocalState, process: CheckedProcess, move: ActorMove, output: Any = None) -> MoveOutcome:
         """Execute a move on a live actor that is in state ``local``. ``output`` captures what it prints."""
-        failure, lines, is_within = None, list[str](), True
+        failure = None
+        lines = list[str]()
+        is_within = True
         try:
             call = call_sandboxed, self.monitor, self._take, process, move
             is_within = call_sandboxed(*call[1:]) if output is None else self.tracer.traced(*call)
@@ -292,7 +300,8 @@ class Behavior:
             return MoveOutcome(move, None, output=tuple(shown), failure=failure, draws=process.draws)
         sent = tuple((target, self._intern_message(value, local.me)) for target, value in process.sent)
         ticks = tuple((name, left) for name, left in process.ticks.items() if left or local.timers.get(name))
-        after, counts = self._intern_state(process, local, move), tuple(len(options) for _, options in process.chosen)
+        after = self._intern_state(process, local, move)
+        counts = tuple(len(options) for _, options in process.chosen)
         return MoveOutcome(move, after, sent, ticks, tuple(shown), None, counts, process.draws)
 
     def _shown_choices(self, process: CheckedProcess) -> list[str]:
@@ -307,9 +316,11 @@ class Behavior:
 
     def _observe(self, process: CheckedProcess) -> bool:
         """Check what the properties read of a running actor, and return whether it is within its bound."""
-        actor, cls = process.actor, self.config.classes[process.me]
+        actor = process.actor
+        cls = self.config.classes[process.me]
         assert actor is not None
-        (leader, term, _), is_within = self._view(process), actor.is_within()
+        (leader, term, _) = self._view(process)
+        is_within = actor.is_within()
         state_of(actor)
         sys.setprofile(None)  # the user's code is done
         self.bound_has_result[cls] = is_within is not None or self.bound_has_result.get(cls, False)
@@ -386,7 +397,8 @@ class Behavior:
         self.shared.check()
         for local, process in self._live.items():
             if self.key(process) != local.key:
-                before, after = self.parts(local), self._format_state(process)
+                before = self.parts(local)
+                after = self._format_state(process)
                 names = ", ".join(name for name in before | after if before.get(name) != after.get(name))
                 problem = f"an invariant or another question changes {names or 'an actor'}"
                 raise ModelMistake(problem, "let it only read", class_position(self.config.classes[local.me]))
@@ -403,12 +415,16 @@ class Behavior:
             self.work += snapshot.size
 
     def _intern_state(self, process: CheckedProcess, parent: LocalState | None, move: ActorMove | None) -> LocalState:
-        work, key, actor = self.work, self.key(process), process.actor
+        work = self.work
+        key = self.key(process)
+        actor = process.actor
         local = self.states.get(key)
         if local is None:
             view = (None, 0, True) if actor is None else self._view(process)
-            depth, size = 0 if parent is None else parent.depth + 1, self.work - work
-            timers, machine = {**process.timers}, process.machine_view()
+            depth = 0 if parent is None else parent.depth + 1
+            size = self.work - work
+            timers = {**process.timers}
+            machine = process.machine_view()
             local = LocalState(process.me, key, parent, move, depth, size, actor is not None, timers, machine, *view)
             self.states[key] = local
             self.portability.check("store", process.disk)
@@ -427,7 +443,8 @@ class Behavior:
     def hidden_state_error(self, local: LocalState, symptom: str) -> ModelMistake:
         """Return the error for a nondeterministic actor. Changed shared data is reported first."""
         self.shared.check()
-        name, position = self.config.names[local.me], class_position(self.config.classes[local.me])
+        name = self.config.names[local.me]
+        position = class_position(self.config.classes[local.me])
         problem = f"{name} {symptom}: it depends on something besides its attributes and its disk"
         remedy = "look for id(), a cache, a set of objects that is looped over, or state inside of a C extension"
         return ModelMistake(problem, remedy, position)

@@ -57,7 +57,10 @@ class ActorSystem(Election):
     last_tick = Param(8, "the last value of now() that the search looks at, as a bound", least=0, most=100_000)
     room = Param(0, "messages on a link at which the search stops, as a bound (0: none)", least=0)
 
-    Member, Local, Message, Alarm = Numbered("members"), Numbered("states"), Numbered("messages"), Numbered("timers")
+    Member = Numbered("members")
+    Local = Numbered("states")
+    Message = Numbered("messages")
+    Alarm = Numbered("timers")
 
     actor = Map(Member, Local, initial=lambda m: m._constants.initial)
     timer = Map(Election.Node, Map(Alarm, Ticks(lambda m: m._tables.shape.ticks)))

@@ -12,8 +12,11 @@ _MAX_SHOWN_ATTRIBUTES = 10
 
 
 def numbered_types(tables: Tables) -> dict[str, NumberedType]:
-    numbering, shape, behavior = tables.numbering, tables.shape, tables.behavior
-    config, states = behavior.config, numbering.states
+    numbering = tables.numbering
+    shape = tables.shape
+    behavior = tables.behavior
+    config = behavior.config
+    states = numbering.states
 
     def parts(number: int) -> dict[str, str]:
         return behavior.parts(states[number])
@@ -33,7 +36,8 @@ def numbered_types(tables: Tables) -> dict[str, NumberedType]:
         return f"<{' '.join([*shown, '...'] if defaults(number) else shown)}>"
 
     def changes(old: int, new: int) -> list[tuple[str, str, str]]:
-        before, after = parts(old), parts(new)
+        before = parts(old)
+        after = parts(new)
         omitted = defaults(old) if states[old].is_running != states[new].is_running else {}
         triples = [(name, before.get(name, _UNSET), after.get(name, _UNSET)) for name in before | after]
         return [(name, x, y) for name, x, y in triples if x != y and {x, y} != {_UNSET, omitted.get(name)}]

@@ -15,10 +15,13 @@ from conclave.actors.process import ActorEvent, EventKind, InternedMessage
 from conclave.base.deadline import Deadline
 from conclave.base.errors import ModelMistake
 
-_WARM_UP_RUNS, _STABLE_RUNS, _WARM_UP_WORK = 200, 15, 300_000
+_WARM_UP_RUNS = 200
+_STABLE_RUNS = 15
+_WARM_UP_WORK = 300_000
 """Limits of the random warm-up: total runs, consecutive runs that find nothing new, and work."""
 
-MAX_DEPTH, MAX_STATES = 100, 30_000
+MAX_DEPTH = 100
+MAX_STATES = 30_000
 """Beyond these limits, an actor's state space counts as infinite."""
 _BOUNDED_FACTOR = 30
 """Multiplies both limits for an actor that defines ``is_within``."""
@@ -84,7 +87,8 @@ class Numbering:
     """Assigns numbers in order of first use, which is deterministic with one thread."""
 
     def __init__(self, behavior: Behavior) -> None:
-        self.behavior, size = behavior, behavior.config.size
+        self.behavior = behavior
+        size = behavior.config.size
         self.states: list[LocalState] = []
         self.messages: list[InternedMessage] = [behavior.no_message]  # 0 stands for no message
         self.timers: list[Hashable] = []
@@ -103,7 +107,8 @@ class Numbering:
     def _initial_state(self, unstarted: LocalState) -> LocalState:
         """Return an actor's initial state. A start that no other actor can observe is not a step."""
         step = self.behavior.step(unstarted, ActorEvent(EventKind.START))
-        first, is_node = step.outcomes[0], unstarted.me < self.behavior.config.n
+        first = step.outcomes[0]
+        is_node = unstarted.me < self.behavior.config.n
         is_observable = first.sent or first.ticks or (first.after and first.after.machine.listens and is_node)
         if len(step.outcomes) > 1 or step.cuts or step.reads_detector or first.after is None or is_observable:
             self._need_outcomes(LookupKind.START, 1)
@@ -112,10 +117,14 @@ class Numbering:
         return self._add_state(first.after)
 
     def _warm_up(self) -> tuple[int, bool]:
-        random, longest, stable = Random(0), 1, 0
-        seen, work = set[tuple[LocalState, ActorEvent]](), 0
+        random = Random(0)
+        longest = 1
+        stable = 0
+        seen = set[tuple[LocalState, ActorEvent]]()
+        work = 0
         for _ in range(_WARM_UP_RUNS):
-            walk, before = self.behavior.random_walk(self.initial, random), (len(self.numbers), self._needs, longest)
+            walk = self.behavior.random_walk(self.initial, random)
+            before = (len(self.numbers), self._needs, longest)
             for local, outcome in walk.steps():
                 assert outcome.move is not None
                 event = outcome.move.event
@@ -171,7 +180,8 @@ class Numbering:
             if (me, target, message) not in self._sends:
                 self._sends[me, target, message] = None
                 self._need_awaited(self.states, [(me, target, message)])
-        targets, needs = [target for target, _ in outcome.sent], self._needs
+        targets = [target for target, _ in outcome.sent]
+        needs = self._needs
         bursts = tuple(max(burst, targets.count(j)) for j, burst in enumerate(needs.bursts[me]))
         ticks = max([needs.ticks, *(left for _, left in outcome.ticks)])
         if (bursts, ticks) != (needs.bursts[me], needs.ticks):
@@ -192,7 +202,8 @@ class Numbering:
     def _need_timer(self, timer: Hashable, field: str) -> None:
         if timer not in self.timers:
             self.timers.append(timer)
-        known, number = getattr(self._needs, field), self.timers.index(timer)
+        known = getattr(self._needs, field)
+        number = self.timers.index(timer)
         if number not in known:
             self._needs = replace(self._needs, **{field: known | {number}})
             self._need_outcomes(LookupKind.TIMEOUT, 1)
@@ -203,7 +214,8 @@ class Numbering:
             self._needs = replace(self._needs, max_outcomes=(*counts[:lookup], count, *counts[lookup + 1 :]))
 
     def _need_awaited(self, states: Iterable[LocalState], sends: Iterable[tuple[int, int, InternedMessage]]) -> None:
-        classes, needs = self.behavior.config.classes, self._needs
+        classes = self.behavior.config.classes
+        needs = self._needs
         if any(overrides(cls, "awaits_message") for cls in set(classes)):
             awaited = {
                 AwaitedMessage(local.me, self.timers.index(timer), source, target, self.numbers[message])
@@ -216,7 +228,8 @@ class Numbering:
 
     def _need_watched(self, new: LocalState) -> None:
         """Record the actors that may hold timers back. With too many states to test all pairs, assume any may."""
-        behavior, size = self.behavior, self.behavior.config.size
+        behavior = self.behavior
+        size = self.behavior.config.size
         if not any(overrides(cls, "awaits_actor") for cls in set(behavior.config.classes)):
             return
         if len(self.states) > _MAX_PAIRED_STATES:
@@ -259,8 +272,11 @@ class Numbering:
     def shape(self, generation: int) -> TableShape:
         """Return the shape of a generation. A new generation gets headroom beyond everything known so far."""
         if generation not in self._shapes:
-            last, needs = next(reversed(self._shapes.values()), None), self._needs
-            states, messages, bursts = len(self.states), len(self.messages), needs.bursts
+            last = next(reversed(self._shapes.values()), None)
+            needs = self._needs
+            states = len(self.states)
+            messages = len(self.messages)
+            bursts = needs.bursts
             if last is None:
                 states, messages = (2 * states, messages) if self._is_stable else (16 * states, 2 * messages)
             else:
@@ -268,8 +284,10 @@ class Numbering:
                 messages = last.messages if messages <= last.messages else 3 * messages
                 bursts = last.bursts if _covers(last.bursts, bursts) else _spread(bursts, len(self._shapes) > 1)
             if self.deadline is not None:  # random runs would outgrow one generation after another
-                states, messages = max(states, 1 << 17), max(messages, 1 << 13)
-            states, messages = _next_power_of_two(states), _next_power_of_two(messages)
+                states = max(states, 1 << 17)
+                messages = max(messages, 1 << 13)
+            states = _next_power_of_two(states)
+            messages = _next_power_of_two(messages)
             ticks = _next_power_of_two(needs.ticks + 1) - 1
             self._shapes[generation] = replace(needs, bursts=bursts, states=states, messages=messages, ticks=ticks)
         return self._shapes[generation]

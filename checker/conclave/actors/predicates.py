@@ -30,23 +30,27 @@ def truth_of(result: Any, predicate: Callable[..., Any]) -> bool:
     function = inspect.unwrap(getattr(predicate, "__func__", predicate))
     if not inspect.isfunction(function):
         return bool(result)
-    code, remedy = function.__code__, _FORGOT_ALL
+    code = function.__code__
+    remedy = _FORGOT_ALL
     if result is None and code.co_names and not _returning_lines(code):  # without names, it is a placeholder
         sys.setprofile(None)
         raise always_none_error(function)
     if isinstance(result, Awaitable):
         getattr(result, "close", bool)()  # or Python would warn that it is never awaited
-        description, remedy = "a coroutine", "write def, not async def: a predicate cannot wait"
+        description = "a coroutine"
+        remedy = "write def, not async def: a predicate cannot wait"
     elif isinstance(result, Iterator):
         description = "a generator" if inspect.isgenerator(result) else f"a {type(result).__name__} object"
     elif inspect.isroutine(result):
-        description, remedy = f"the function {result.__name__}", "call it"
+        description = f"the function {result.__name__}"
+        remedy = "call it"
     elif isinstance(result, _COLLECTIONS) and _contains_false(result):
         description = f"a {type(result).__name__} of truth values"
     else:
         return bool(result)
     sys.setprofile(None)  # the sandbox would blame the actor for the files that the error message reads
-    lines, is_plain = _returning_lines(code), not code.co_flags & (inspect.CO_GENERATOR | inspect.CO_COROUTINE)
+    lines = _returning_lines(code)
+    is_plain = not code.co_flags & (inspect.CO_GENERATOR | inspect.CO_COROUTINE)
     place = Position(code.co_filename, min(lines), 1) if len(lines) == 1 and is_plain else position_of(function)
     raise ModelMistake(f"{function.__name__} returns {description}, not a truth value", remedy, place)
 
@@ -77,9 +81,11 @@ def _test_mistakes(predicate: Any, methods: Mapping[str, Any]) -> Iterator[Model
         return
     for test in _tests_in(tree):
         if isinstance(test, ast.Attribute) and _is_method(test.attr, methods) and _is_actor(test.value, tree):
-            problem, remedy = f"{ast.unparse(test)} is a method, and so always true", "call it"
+            problem = f"{ast.unparse(test)} is a method, and so always true"
+            remedy = "call it"
         elif isinstance(test, ast.GeneratorExp) or (type(test) is ast.ListComp and type(test.elt) is ast.Compare):
-            problem, remedy = f"the truth of {ast.unparse(test)} ignores its elements", _FORGOT_ALL
+            problem = f"the truth of {ast.unparse(test)} ignores its elements"
+            remedy = _FORGOT_ALL
         else:
             continue
         yield ModelMistake(problem, remedy, Position(inspect.getfile(predicate), first + test.lineno - 1, 1))

@@ -92,7 +92,8 @@ class CheckedProcess(Runtime):
         self._reset(ActorMove(ActorEvent(EventKind.CRASH)))
 
     def _reset(self, move: ActorMove, records_disk: bool = False) -> None:
-        self._move, self._records_disk = move, records_disk
+        self._move = move
+        self._records_disk = records_disk
         self._at_cut: tuple[dict[Any, Any], int] | None = None
         self.sent: list[tuple[int, Any]] = []
         self.ticks: dict[Hashable, int] = {}
@@ -108,7 +109,8 @@ class CheckedProcess(Runtime):
         self._reset(move, records_disk)
         event = move.event
         if event.kind is EventKind.START:
-            is_restart, self.has_started = self.has_started, True
+            is_restart = self.has_started
+            self.has_started = True
             self.start(is_restart)
         elif event.kind is EventKind.MESSAGE:
             assert isinstance(event.payload, InternedMessage)
@@ -124,19 +126,27 @@ class CheckedProcess(Runtime):
     def _crash(self, disk: dict[Any, Any], request_number: int) -> None:
         sent = self.sent[: self._move.cut]
         self.close()
-        self.actor, self.waiting, self.mailbox, self.timers, self.ticks = None, None, [], {}, {}
-        self.disk, self.sent, self.request_number = disk, sent, request_number % REQUEST_NUMBERS
+        self.actor = None
+        self.waiting = None
+        self.mailbox = []
+        self.timers = {}
+        self.ticks = {}
+        self.disk = disk
+        self.sent = sent
+        self.request_number = request_number % REQUEST_NUMBERS
 
     def close(self) -> None:
         """Close ``run`` now; the garbage collector would execute its ``finally`` blocks at an arbitrary time."""
-        task, self.task = self.task, None
+        task = self.task
+        self.task = None
         if task is not None:
             with suppress(Exception):
                 task.close()
 
     def capture(self, snapshot: Snapshot, is_full: bool = False) -> Hashable:
         """Return everything that the actor's future depends on; if ``is_full``, also what ``state()`` omits."""
-        actor, freeze = self.actor, snapshot.skip(self, self.actor).freeze
+        actor = self.actor
+        freeze = snapshot.skip(self, self.actor).freeze
         attributes: Hashable = self.has_started
         if actor is not None:
             state = actor if is_full else state_of(actor)
@@ -193,7 +203,8 @@ class CheckedProcess(Runtime):
     def choose(self, options: Sequence[Any], at_random: bool) -> int:
         if len(options) == 1:
             return 0
-        dictated, index = self._move.choices, len(self.chosen)
+        dictated = self._move.choices
+        index = len(self.chosen)
         if index == MAX_EFFECTS:
             raise RuntimeError(f"one step calls choose more than {MAX_EFFECTS} times")
         self.chosen.append((min(dictated[index], len(options) - 1) if index < len(dictated) else 0, options))
@@ -226,7 +237,8 @@ def disk_snapshot(disk: dict[Any, Any]) -> Hashable:
 
 def _unwatched(function: Any, *arguments: Any) -> Any:
     """Call Conclave's own code within a step without profiling and tracing, which would only slow it down."""
-    monitor, tracer = sys.getprofile(), sys.gettrace()
+    monitor = sys.getprofile()
+    tracer = sys.gettrace()
     sys.setprofile(None)
     is_traced = isinstance(getattr(tracer, "__self__", None), LineTracer)
     if is_traced:

@@ -62,7 +62,8 @@ def prepared_step(model: Model, step: TraceStep) -> Iterator[Callable[[], object
 
 def replay(trace: Trace, before_step: Callable[[TraceStep], None] | None = None) -> Actors:
     """Replay a run in this thread and return the live actors. Output, exceptions and breakpoints are not caught."""
-    moves, numbering = _moves(trace), _system(trace.model)._tables.numbering
+    moves = _moves(trace)
+    numbering = _system(trace.model)._tables.numbering
     live = [numbering.behavior.new_process(local.me) for local in numbering.initial]
     for process, local in zip(live, numbering.initial, strict=True):
         for move in local.history():

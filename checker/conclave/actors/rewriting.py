@@ -63,7 +63,8 @@ class _Scope:
     """Rewrites the code of one function. Between statements, its list has an entry for each enclosing block."""
 
     def __init__(self, is_library: bool, is_holding: bool = True) -> None:
-        self._is_library, self._is_holding = is_library, is_holding
+        self._is_library = is_library
+        self._is_holding = is_holding
         self._holds = self._waits = 0
         """Count the values held so far, and the operations that may wait."""
         self._cleanups = 0
@@ -164,8 +165,10 @@ class _Scope:
         return [ast.Expr(_call("keep", self._held(), ast.Constant(depth)))] if self._is_holding else []
 
     def _function(self, node: ast.FunctionDef | ast.AsyncFunctionDef) -> None:
-        inner, start = _Scope(self._is_library), int(ast.get_docstring(node, clean=False) is not None)
-        body, head = inner.block(node.body[start:], 0), list[ast.stmt]()
+        inner = _Scope(self._is_library)
+        start = int(ast.get_docstring(node, clean=False) is not None)
+        body = inner.block(node.body[start:], 0)
+        head = list[ast.stmt]()
         if node.name in _FINALIZERS:
             head.append(ast.If(ast.UnaryOp(ast.Not(), _call("is_alive")), [ast.Return()], []))
         if inner._holds:
@@ -183,7 +186,8 @@ class _Scope:
             return [*hold, *self.block(block, depth + 1)]
 
         self._cleanups += 1
-        node.body, node.orelse = self.block(node.body, depth), self.block(node.orelse, depth)
+        node.body = self.block(node.body, depth)
+        node.orelse = self.block(node.orelse, depth)
         for handler in node.handlers:
             handler.body = with_exception(handler.body)
         self._cleanups -= 1
@@ -195,8 +199,10 @@ class _Scope:
 
     def _augmented(self, node: ast.AugAssign, depth: int) -> list[ast.stmt]:
         """Rewrite ``x.count += ask()``, which reads the old value before it waits."""
-        holds, target = self._holds, self._expression(node.target)
-        waits, node.value = self._waits, self._expression(node.value)
+        holds = self._holds
+        target = self._expression(node.target)
+        waits = self._waits
+        node.value = self._expression(node.value)
         statements: list[ast.stmt] = [node]
         if self._waits > waits and self._is_holding and isinstance(target, ast.Name):
             statements.insert(0, ast.Expr(self._hold(_name(target.id))))
@@ -268,7 +274,8 @@ class _Scope:
                 node.test, node.body, node.orelse = map(self._expression, (node.test, node.body, node.orelse))
             case ast.Dict():
                 items = self._operands([item for pair in zip(node.keys, node.values, strict=True) for item in pair])
-                node.keys, node.values = items[::2], items[1::2]
+                node.keys = items[::2]
+                node.values = items[1::2]
             case ast.Starred(value, ast.Load()):
                 node.value = self._wrap("feed", self._expression(value))
             case ast.FormattedValue() | ast.NamedExpr():
@@ -297,7 +304,8 @@ class _Scope:
 
     def _comprehension(self, node: Any) -> None:
         """A generator expression may outlive its statement, so it has a list of its own for each element."""
-        first, is_lazy = node.generators[0], isinstance(node, ast.GeneratorExp)
+        first = node.generators[0]
+        is_lazy = isinstance(node, ast.GeneratorExp)
         scope = _Scope(self._is_library) if is_lazy else self
         first.iter = self._expression(first.iter)
         for clause in node.generators:

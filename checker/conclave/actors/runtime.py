@@ -58,7 +58,9 @@ class Runtime(ABC):
     """The process of one node or party. ``actor`` is None until it starts, and while it is down."""
 
     def __init__(self, config: ActorConfig, me: int, disk: dict[Any, Any]) -> None:
-        self.config, self.me, self.disk = config, me, disk
+        self.config = config
+        self.me = me
+        self.disk = disk
         self.actor: Actor | None = None
         self.task: Coroutine[Any, Any, None] | None = None
         self.waiting: Wait | None = None
@@ -99,7 +101,8 @@ class Runtime(ABC):
     # Steps
 
     def start(self, is_restart: bool) -> None:
-        cls, _current.runtime = self.config.classes[self.me], self
+        cls = self.config.classes[self.me]
+        _current.runtime = self
         actor = self.actor = cls.__new__(cls)
         object.__setattr__(actor, "_runtime", self)
         cls.__init__(actor)
@@ -109,7 +112,8 @@ class Runtime(ABC):
             self._resume(None)
 
     def deliver(self, sender: int, message: Any) -> None:
-        actor, _current.runtime = self.actor, self
+        actor = self.actor
+        _current.runtime = self
         assert actor is not None
         if isinstance(message, Request):
             self.send(sender, Reply(message.number, actor.on_request(sender, message.body)))
@@ -125,7 +129,8 @@ class Runtime(ABC):
             self.mailbox.append((sender, message))
 
     def expire(self, timer: Hashable) -> None:
-        actor, _current.runtime = self.actor, self
+        actor = self.actor
+        _current.runtime = self
         assert actor is not None
         self.cancel_timer(timer)
         if not isinstance(timer, WaitKind):
@@ -143,7 +148,8 @@ class Runtime(ABC):
         try:
             waiting = self.task.send(value) if error is None else self.task.throw(error)
         except StopIteration:
-            self.task, self.mailbox = None, []
+            self.task = None
+            self.mailbox = []
             return
         if not isinstance(waiting, Wait):
             problem = TypeError("run can only await self.sleep, self.receive and self.request")

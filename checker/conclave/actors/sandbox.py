@@ -83,7 +83,8 @@ class CallMonitor:
     """A profile function that refuses forbidden calls under any alias, and reports new functions to ``shared``."""
 
     def __init__(self, shared: SharedData, classes: Iterable[type]) -> None:
-        self.shared, self._classes = shared, classes
+        self.shared = shared
+        self._classes = classes
         self._seen: dict[int, CodeType] = {}
         self.how_to_wait = "wait with a timer, or in run with await self.sleep(...)"
         self.refusal: ModelMistake | None = None
@@ -103,7 +104,8 @@ class CallMonitor:
                 self._refuse(frame, name.replace("posix.", "os.").removeprefix("io.").removeprefix("_io."), effect)
 
     def _on_new_code(self, frame: FrameType) -> None:
-        code, module = frame.f_code, frame.f_globals.get("__name__") or ""
+        code = frame.f_code
+        module = frame.f_globals.get("__name__") or ""
         package = module.partition(".")[0]
         effect = _THREADS if code in _WAITS else _FORBIDDEN_MODULES.get(package) or _FORBIDDEN_MODULES.get(module)
         if effect is not None and module != "asyncio.coroutines":  # that module only inspects objects
@@ -178,7 +180,9 @@ def without_collector(is_needed: bool = True) -> Iterator[None]:
 
 def call_sandboxed(monitor: CallMonitor, function: Any, *arguments: Any) -> Any:
     """Call actor code. Raise ``ModelMistake`` for a forbidden call, or if it does not return."""
-    before, gc_was_enabled, monitor.refusal = sys.getprofile(), gc.isenabled(), None
+    before = sys.getprofile()
+    gc_was_enabled = gc.isenabled()
+    monitor.refusal = None
     gc.disable()  # the finalizers and callbacks of a collection are not the actor's
     _WATCHDOG.begin(monitor)
     sys.setprofile(monitor)
@@ -209,12 +213,15 @@ class _Watchdog:
             self._thread.start()
 
     def _watch(self) -> None:
-        pause, interval = threading.Event(), STEP_TIMEOUT_SECONDS / 20
-        steps, samples = -1, list[float]()
+        pause = threading.Event()
+        interval = STEP_TIMEOUT_SECONDS / 20
+        steps = -1
+        samples = list[float]()
         while not pause.wait(interval) and (self.step is not None or steps != self._steps):
             step = self.step
             if step is None or step[0] != steps:
-                steps, samples = self._steps, []
+                steps = self._steps
+                samples = []
             samples.append(time.process_time())
             is_idle = len(samples) > _BLOCKED_SAMPLES and samples[-1] - samples[-1 - _BLOCKED_SAMPLES] < interval / 10
             is_overdue = samples[-1] - samples[0] > STEP_TIMEOUT_SECONDS or len(samples) > 12 * 20
@@ -225,7 +232,8 @@ class _Watchdog:
 
 def _abort(thread: int, monitor: CallMonitor, is_overdue: bool) -> bool:
     """Abort a step that is overdue, or idle with a lock held. Return whether it was aborted."""
-    frame, snapshot = sys._current_frames()[thread], Snapshot({}, id)
+    frame = sys._current_frames()[thread]
+    snapshot = Snapshot({}, id)
     with suppress(RuntimeError):  # a step that runs may change its data meanwhile
         snapshot.freeze(dict(frame.f_locals))
     reachable = [*(obj for _, obj in snapshot.seen.values()), *monitor.shared.objects]
@@ -258,7 +266,9 @@ def restart_watchdog() -> None:
 @contextmanager
 def capture_output() -> Iterator[io.StringIO]:
     """Redirect everything printed or logged, at any level, to the yielded buffer."""
-    text, logger, module = io.StringIO(), logging.Logger, vars(logging)
+    text = io.StringIO()
+    logger = logging.Logger
+    module = vars(logging)
 
     def log(self: logging.Logger, level: int, message: object, arguments: Any, *rest: Any, **keywords: Any) -> None:
         try:
@@ -277,5 +287,9 @@ def capture_output() -> Iterator[io.StringIO]:
 
 
 def _install(out: Any, error: Any, breakpoint: Any, log: Any, is_enabled: Any, configure: Any) -> None:
-    sys.stdout, sys.stderr, sys.breakpointhook, logging.basicConfig = out, error, breakpoint, configure
-    logging.Logger._log, logging.Logger.isEnabledFor = log, is_enabled  # type: ignore[method-assign]
+    sys.stdout = out
+    sys.stderr = error
+    sys.breakpointhook = breakpoint
+    logging.basicConfig = configure
+    logging.Logger._log = log
+    logging.Logger.isEnabledFor = is_enabled  # type: ignore[method-assign]

@@ -13,7 +13,10 @@ from conclave.base.numerals import agreeing
 from conclave.language.model import did_you_mean
 from conclave.language.params import Param, Parameter
 
-LOOPBACK, FIRST_PORT, TICK, PATIENCE = "127.0.0.1", 7400, 0.1, 10.0
+LOOPBACK = "127.0.0.1"
+FIRST_PORT = 7400
+TICK = 0.1
+PATIENCE = 10.0
 
 
 async def serve(

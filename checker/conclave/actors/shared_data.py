@@ -135,7 +135,11 @@ class SharedData:
             if re.search(rf"\b{re.escape(name)}\b", text := linecache.getline(code.co_filename, line))
         ]
         changing = [position for position, text in lines if re.search(_CHANGES.format(re.escape(name)), text)]
-        return changing[0] if changing else lines[0][0] if lines else None
+        if changing:
+            return changing[0]
+        if lines:
+            return lines[0][0]
+        return None
 
     def _error(self, root: _Root) -> ModelMistake:
         is_code = callable(root.value) or isinstance(root.value, staticmethod | classmethod | property)
@@ -196,9 +200,11 @@ class SharedData:
                 self.add_result(root, result)
 
     def _check_draws(self, root: _Root) -> None:
-        module, name = root.owner, root.name
+        module = root.owner
+        name = root.name
         if isinstance(cls := root.owner, type):
-            module, name = getattr(sys.modules.get(cls.__module__), "__dict__", {}), f"{cls.__qualname__}.{name}"
+            module = getattr(sys.modules.get(cls.__module__), "__dict__", {})
+            name = f"{cls.__qualname__}.{name}"
         if root.value is not _MISSING and (draw := find_draw(module, name)):
             problem = f"{root.title} depends on {draw[0]} at import: all actors would share one value"
             remedy = "use self.me as an id, or self.choose(options) in on_start"

@@ -89,7 +89,9 @@ class Snapshot:
     def __init__(
         self, known: Mapping[int, Hashable], opaque: Callable[[Any], Hashable] | None = None, is_ordered: bool = False
     ) -> None:
-        self._known, self._opaque, self._is_ordered = known, opaque, is_ordered
+        self._known = known
+        self._opaque = opaque
+        self._is_ordered = is_ordered
         self.seen: dict[int, tuple[int, Any]] = {}
         """The mutable objects visited, with their numbers. Holding them prevents reuse of their ``id``."""
         self.namespaces: list[Any] = []

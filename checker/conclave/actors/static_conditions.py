@@ -20,7 +20,9 @@ class ConstantEvaluator:
     """Evaluates the expressions of one class that have the same value in all states."""
 
     def __init__(self, config: ActorConfig, cls: type, module: ast.Module, has_suspicions: bool) -> None:
-        self._config, self._cls, self._has_suspicions = config, cls, has_suspicions
+        self._config = config
+        self._cls = cls
+        self._has_suspicions = has_suspicions
         self._globals = vars(sys.modules[cls.__module__]) if cls.__module__ in sys.modules else {}
         self._assigned: defaultdict[str, list[ast.expr | None]] = defaultdict(list)
         """The values that the file assigns to each name and attribute; None for one that is not explicit."""
@@ -46,8 +48,13 @@ class ConstantEvaluator:
     def _truth(self, test: ast.expr, me: int) -> bool | None:
         match test:
             case ast.BoolOp(op, parts):
-                truths, decisive = [self._truth(part, me) for part in parts], isinstance(op, ast.Or)
-                return decisive if decisive in truths else None if None in truths else not decisive
+                truths = [self._truth(part, me) for part in parts]
+                decisive = isinstance(op, ast.Or)
+                if decisive in truths:
+                    return decisive
+                if None in truths:
+                    return None
+                return not decisive
             case ast.UnaryOp(ast.Not(), operand):
                 return None if (truth := self._truth(operand, me)) is None else not truth
             case ast.Call(ast.Attribute(attr="suspects")) if not self._has_suspicions:

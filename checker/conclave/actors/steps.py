@@ -40,7 +40,8 @@ def outcome_of(model: ActorSystem, rule: Rule, step: Step, before: State) -> tup
 
 def output_of(model: ActorSystem, rule: Rule, step: Step, before: State, number: int) -> tuple[str, ...]:
     """Return what an actor chooses, prints and raises in a step. Step 1 includes the output of silent starts."""
-    numbering, result = model._tables.numbering, outcome_of(model, rule, step, before)
+    numbering = model._tables.numbering
+    result = outcome_of(model, rule, step, before)
     early = [
         f"{line} ({numbering.behavior.config.names[local.me]}, at its start)"
         for local in (numbering.initial if number == 1 else ())

@@ -50,15 +50,19 @@ class Tables:
     def __init__(
         self, numbering: Numbering, generation: int, predicates: Sequence[tuple[GlobalPredicate, int]]
     ) -> None:
-        self.numbering, self.behavior, self._generation = numbering, numbering.behavior, generation
+        self.numbering = numbering
+        self.behavior = numbering.behavior
+        self._generation = generation
         self.shape = shape = numbering.shape(generation)
-        size, state_bits = self.behavior.config.size, (shape.states - 1).bit_length()
+        size = self.behavior.config.size
+        state_bits = (shape.states - 1).bit_length()
         masks = 1 << size if shape.reads_detector else 1
         clocks = [timer for timer in shape.timed if numbering.timers[timer] is Clock.clock]
         self.clock = clocks[0] if clocks else -1
         """The number of the timer that models the clock; -1 if none."""
         self.ways = max(*shape.max_outcomes, 1)
-        payloads, outcomes = max(shape.messages, shape.timers), self.ways * max(shape.draws)
+        payloads = max(shape.messages, shape.timers)
+        outcomes = self.ways * max(shape.draws)
         readings = self.behavior.clock_readings(shape.ticks, has_clock=bool(clocks))
         self.radices = Radices(readings, masks, payloads, size, outcomes, len(LookupKind))
         if shape.states * math.prod(self.radices) > 1 << WORD_BITS or 2 * state_bits > WORD_BITS:
@@ -70,7 +74,9 @@ class Tables:
         messages = [(shape.messages - 1).bit_length()] * (max(row[-1] for row in self.posts) - first)
         self.steps = Table(self._step, [1, 1, state_bits, *ticks, *messages], "the actor raises an exception")
         self._awaited = sorted(shape.awaited)
-        fields, actors, timers = defaultdict(list), range(size), range(shape.timers)
+        fields = defaultdict(list)
+        actors = range(size)
+        timers = range(shape.timers)
         for field, awaited in enumerate(self._awaited, TIMERS + shape.timers):
             fields[awaited.actor, awaited.timer].append((field, awaited.source, awaited.target, awaited.message))
         self.awaited = tuple(tuple(tuple(fields[i, timer]) for timer in timers) for i in actors)
@@ -94,7 +100,8 @@ class Tables:
             key, digit = divmod(key, radix)
             digits.append(digit)
         number, choice, sender, payload, suspected, left = digits
-        numbering, lookup = self.numbering, LookupKind(number)
+        numbering = self.numbering
+        lookup = LookupKind(number)
         payloads: Any = {EventKind.MESSAGE: numbering.messages, EventKind.TIMEOUT: numbering.timers}
         local = numbering.states[key]
         now = 0 if lookup is LookupKind.CRASH else self.behavior.time_at(local, left)
@@ -109,7 +116,8 @@ class Tables:
         return local, None
 
     def _step(self, key: int) -> list[int]:
-        numbering, row = self.numbering, [0] * len(self.steps.widths)
+        numbering = self.numbering
+        row = [0] * len(self.steps.widths)
         local, outcome = self.outcome(key)
         if outcome is not None:
             self.behavior.note_reachable(local, outcome)
@@ -122,7 +130,9 @@ class Tables:
             raise Overflow(numbering.unbounded_reason, TABLES, INFINITE_SIZE)
         if outcome is None or outcome.is_idle(local):
             return row
-        row[ENABLED], row[WITHIN], row[AFTER] = 1, outcome.after is not None, numbering.numbers[outcome.after or local]
+        row[ENABLED] = 1
+        row[WITHIN] = outcome.after is not None
+        row[AFTER] = numbering.numbers[outcome.after or local]
         for timer, left in outcome.ticks:
             row[TICKS + numbering.timers.index(timer)] = left + 1
         next_field = list(self.posts[local.me])
@@ -132,7 +142,8 @@ class Tables:
         return row
 
     def _view(self, number: int) -> list[int]:
-        numbering, local = self.numbering, self.numbering.states[number]
+        numbering = self.numbering
+        local = self.numbering.states[number]
         names = [*numbering.timers, *[object()] * self.shape.timers][: self.shape.timers]
         timers = [OFF if name not in local.timers else TIMED if local.timers[name] else UNTIMED for name in names]
         awaited = [
@@ -169,7 +180,8 @@ class Tables:
 
 
 def _folds(size: int, state_bits: int) -> tuple[bool, ...]:
-    folds, used = [], 0
+    folds = []
+    used = 0
     for _ in range(size):
         folds.append(used + state_bits > WORD_BITS)
         used = (WORD_BITS // 2 if folds[-1] else used) + state_bits

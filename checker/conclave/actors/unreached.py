@@ -47,7 +47,9 @@ class _ClassCoverage:
         """Code that is not part of any step, such as invariants."""
         self._unreached: list[tuple[Sequence[ast.stmt], set[str], bool]] = []
         """Each block, the symbols that it depends on, and whether it is the body of a method."""
-        functions, self._tracer, self._has_faults = user_functions(cls), behavior.tracer, has_faults
+        functions = user_functions(cls)
+        self._tracer = behavior.tracer
+        self._has_faults = has_faults
         self._file = functions[0].__code__.co_filename
         self._ran = {line for file, line in self._tracer.reached if file == self._file}
         self._has_code = set[int]().union(*(lines_of(function.__code__) for function in functions))
@@ -119,7 +121,8 @@ class _ClassCoverage:
         """Classify the blocks of an executed statement, and return the condition for getting past it."""
         match statement:
             case ast.If(test, body, orelse) | ast.While(test, body, orelse):
-                symbols, never_false = _symbols([test]), self._rules_out(test, False)
+                symbols = _symbols([test])
+                never_false = self._rules_out(test, False)
                 never_true = self._rules_out(test, True)
                 is_decided = self._visit(body, symbols, never_true)
                 self._visit(orelse, symbols, never_false)

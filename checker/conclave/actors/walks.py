@@ -25,7 +25,9 @@ class ActorWalk:
     """One random run."""
 
     def __init__(self, behavior: Behavior, initial: Sequence[LocalState], random: Random) -> None:
-        self._behavior, self._random, self._states = behavior, random, list(initial)
+        self._behavior = behavior
+        self._random = random
+        self._states = list(initial)
         self._config = behavior.config
         self._values = values = behavior.config.values
         self._budgets = {name: values[name] for name in ("crashes", "restarts", "losses", "duplicates", "delays")}
@@ -122,7 +124,8 @@ class ActorWalk:
         return None
 
     def _is_held(self, local: LocalState, timer: Hashable) -> bool:
-        behavior, cls = self._behavior, self._config.classes[local.me]
+        behavior = self._behavior
+        cls = self._config.classes[local.me]
         if overrides(cls, "awaits_actor") and any(behavior.awaits(local, timer, peer) for peer in self._states):
             return True
         messages = ((*ends, message) for ends, link in self._links.items() if local.me in ends for message in link)
@@ -130,7 +133,8 @@ class ActorWalk:
 
     def _apply(self, after: LocalState, outcome: MoveOutcome) -> bool:
         """Apply a move, and return whether the run can continue."""
-        me, capacity = after.me, self._values["room"]
+        me = after.me
+        capacity = self._values["room"]
         self._states[me] = after
         self._set_timers(after, outcome)
         for target, message in outcome.sent:

@@ -26,7 +26,8 @@ from conclave.actors.runtime import Reply, Request
 from conclave.actors.snapshot import Snapshot, attributes_of, layout
 
 _MAX_DEPTH = 100
-_AGAIN, _BOUNDED_DEQUE = "<again>", "<bounded deque>"
+_AGAIN = "<again>"
+_BOUNDED_DEQUE = "<bounded deque>"
 _FACTORIES = {repr(factory): factory for factory in (None, int, float, bool, str, list, set, dict, deque, Counter)}
 
 
@@ -182,7 +183,8 @@ class Portability:
     """Finds the messages and disks of a search that ``serve`` would not restore as they are."""
 
     def __init__(self, classes: Iterable[type]) -> None:
-        self._codec, self._passed = Codec(classes), set[bytes]()
+        self._codec = Codec(classes)
+        self._passed = set[bytes]()
         self.problems: dict[str, str] = {}
         """For "send" and "store", the first value that fails."""
 

@@ -73,7 +73,8 @@ class _SearchAudit:
     """Compares the machine code of a search with the interpreter."""
 
     def __init__(self, exploration: Exploration) -> None:
-        self._native, self._system = exploration.native, exploration.system
+        self._native = exploration.native
+        self._system = exploration.system
         self._comparison = StateComparison(self._system)
         self._step = self._native.address("step")
         self._check = ctypes.CFUNCTYPE(ctypes.c_uint64, ctypes.c_void_p, ctypes.c_uint64)(self._native.check)
@@ -84,7 +85,8 @@ class _SearchAudit:
 
     def check_sample(self, sample: Sample) -> None:
         """Compare the subject of a sample: some instances of a rule, or one predicate."""
-        subject, cells = sample.subjects[0], self._native.layout.unpack(sample.state)
+        subject = sample.subjects[0]
+        cells = self._native.layout.unpack(sample.state)
         state = self._system.decode(cells)
         if isinstance(subject, Predicate):
             self._check_predicates(sample.state, cells, state, subject)
@@ -127,7 +129,8 @@ class _SearchAudit:
         if transitions is None:
             assert self._system.reduction, "a complete search has met no model error"
             return False  # a link is full in a state between two eager steps
-        system, is_at_horizon = self._system, False
+        system = self._system
+        is_at_horizon = False
         compiled: dict[Step, CellState | None] = {}
         for after, label in zip(transitions[0], transitions[1].tolist(), strict=True):
             block = system.block_of(label)

@@ -54,7 +54,8 @@ class StateComparison:
         attempts = (self.interpreter.perform(state, step) for step in steps)
         outcomes = {outcome.step: outcome for outcome in attempts if outcome is not None}
         for step in {**outcomes, **compiled}:
-            outcome, cells = outcomes.get(step), compiled.get(step)
+            outcome = outcomes.get(step)
+            cells = compiled.get(step)
             after = None if cells is None else self._decode(cells, state, before)
             if outcome is None or step not in compiled or outcome.state != after:
                 raise step_discrepancy(self.system, state, step, outcome, compiled)

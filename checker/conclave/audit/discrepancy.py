@@ -50,7 +50,8 @@ def step_discrepancy(
     compiled: Mapping[Step, CellState | None],
 ) -> AuditError:
     """Return the error for a step. ``outcome`` is None if Python disables it, and ``compiled`` maps steps to cells."""
-    model, cells = system.model, system.encode(state)
+    model = system.model
+    cells = system.encode(state)
     interpreter = Interpreter(model, keeps_frames=True)
     obstacle = interpreter.obstacle(state, step)
     python_lines = _executed_lines(lambda: interpreter.obstacle(state, step))
@@ -61,7 +62,8 @@ def step_discrepancy(
     ]
     reached = [entry for execution in executions for entry in _reached_in(execution.log, cells)]
     after = compiled.get(step)
-    python_result, compiled_result = "the step is enabled", "the step is enabled"
+    python_result = "the step is enabled"
+    compiled_result = "the step is enabled"
     suspects: Sequence[Line | None] = []
     if outcome is None or outcome.fault is not None:
         disabled = "a bound cuts off the step" if isinstance(obstacle, Beyond) else "the step is disabled"
@@ -78,10 +80,8 @@ def step_discrepancy(
     elif outcome is not None and outcome.state is not None:
         compiled_state = system.decode(after)
         names = [name for name, a, b in zip(model.variables, outcome.state, compiled_state, strict=True) if a != b]
-        python_result, compiled_result = (
-            _format_state(model, outcome.state, names),
-            _format_state(model, compiled_state, names),
-        )
+        python_result = _format_state(model, outcome.state, names)
+        compiled_result = _format_state(model, compiled_state, names)
         named = re.compile(rf"\.({'|'.join(names)})\b")
         writing = [line for line in python_lines if named.search(line.text)]
         suspects = sorted(writing, key=lambda line: bool(re.match(r"(if|elif|for|while|when)\b", line.text)))[:1]
@@ -207,9 +207,11 @@ def _is_failed_guard(entry: Reached, cells: CellState) -> bool:
 
 def _first_divergence(python_lines: Sequence[Line], reached: Sequence[Reached]) -> Line | None:
     """Return the line of the first ``if`` at which the compiled model and Python take different branches."""
-    ran, compiled = set(python_lines), {entry.node for entry in reached}
+    ran = set(python_lines)
+    compiled = {entry.node for entry in reached}
     for entry in reached:
-        statement, line = entry.node, Line(entry.node.at.file, entry.node.position.line)
+        statement = entry.node
+        line = Line(entry.node.at.file, entry.node.position.line)
         if isinstance(statement, core.If) and line in ran:
             for first in (block[0] for block in (statement.then, statement.otherwise) if block):
                 first_line = Line(line.file, first.position.line)

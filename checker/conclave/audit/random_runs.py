@@ -46,7 +46,8 @@ class RandomRunAudit:
         The runs take a share of ``seconds_so_far``, the time of the engine.
         """
         if self._contradictions is None:
-            has_time, random = time_budget(seconds_so_far, _MIN_SECONDS), Random(0)
+            has_time = time_budget(seconds_so_far, _MIN_SECONDS)
+            random = Random(0)
             contradictions: dict[str, Callable[[], AuditError]] = {}
             runs = _RandomRuns(self._model, self._system, self._properties, random, contradictions)
             while has_time():
@@ -69,7 +70,9 @@ class _RandomRuns:
         random: Random,
         contradictions: dict[str, Callable[[], AuditError]],
     ) -> None:
-        self.model, self._random, self._contradictions = model, random, contradictions
+        self.model = model
+        self._random = random
+        self._contradictions = contradictions
         self._comparison = None if system is None else StateComparison(system)
         self._interpreter = Interpreter(model)
         self._properties = [prop for prop in properties if prop.name != NO_MODEL_ERROR.name]
@@ -80,7 +83,8 @@ class _RandomRuns:
 
     def run(self, has_time: Callable[[], bool]) -> bool:
         """Simulate one run, and return whether it ends because an open size is too small."""
-        random, state = self._random, random_initial_state(self.model, self._random)
+        random = self._random
+        state = random_initial_state(self.model, self._random)
         weights = {rule.name: 10 ** random.uniform(-1.5, 1.5) for rule in self.model.rules}
         for length in range(_MAX_RUN_LENGTH):
             rules = sorted(self.model.rules, key=lambda rule: random.expovariate(weights[rule.name]))

@@ -55,7 +55,9 @@ class _Coverage:
     """Separates the blocks that the parameters switch off from those that are dead for other reasons."""
 
     def __init__(self, system: TransitionSystem, reached: Collection[core.Node | None]) -> None:
-        self._system, self._model, self._reached = system, system.model, reached
+        self._system = system
+        self._model = system.model
+        self._reached = reached
         classes = type(self._model).__mro__[:-1]
         self._functions = _lowered(base for base in classes if not is_environment_class(base))
         self._environment = {name for base in classes if is_environment_class(base) for name in vars(base)}
@@ -98,7 +100,8 @@ class _Coverage:
 
     def _names(self, block: _DeadBlock, expressions: Iterable[core.Node]) -> set[str]:
         """Return the attributes that expressions depend on, directly or through locals and methods."""
-        nodes, followed = list(core.walk(*expressions)), set[str]()
+        nodes = list(core.walk(*expressions))
+        followed = set[str]()
         for node in nodes:  # a worklist, which grows during the loop
             if isinstance(node, core.Local) and node.name not in followed:
                 followed.add(node.name)

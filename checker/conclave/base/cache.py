@@ -52,7 +52,8 @@ def _read(path: Path) -> bytes | None:
             content = file.read()
     except OSError:
         return None
-    digest, payload = content[:_DIGEST_BYTES], content[_DIGEST_BYTES:]
+    digest = content[:_DIGEST_BYTES]
+    payload = content[_DIGEST_BYTES:]
     return payload if payload and hashlib.sha256(payload).digest() == digest else None
 
 

@@ -201,7 +201,8 @@ class _Alarm(Deadline):
 @contextmanager
 def time_limit(deadline: Deadline) -> Iterator[None]:
     """Interrupt the block like Ctrl-C when the time is up, and raise ``GaveUp`` unless it handles that. Limits nest."""
-    outer, is_main = _deadlines.get(), threading.current_thread() is threading.main_thread()
+    outer = _deadlines.get()
+    is_main = threading.current_thread() is threading.main_thread()
     try:
         if deadline.remaining is None:
             yield

@@ -12,7 +12,8 @@ else:
         """Each uppercase attribute of a subclass becomes a singleton instance with that ``value``."""
 
         def __init__(self, name, value):
-            self.name, self.value = name, value
+            self.name = name
+            self.value = value
 
         def __init_subclass__(cls):
             for name, value in list(vars(cls).items()):

@@ -64,7 +64,8 @@ class RayCluster:
 
     def wait_for_any(self, calls: list[Any], deadline: Deadline) -> None:
         """Wait until one of ``calls`` completes, with a notice if that takes long. Raises ``NoProcessor``."""
-        started, has_notified = time.monotonic(), False
+        started = time.monotonic()
+        has_notified = False
         while not self.ray.wait(calls, num_returns=1, timeout=_POLL_SECONDS)[0]:
             if deadline.remaining == 0:
                 raise NoProcessor(f"out of time after {deadline.elapsed:.0f} s, waiting for {self._awaited}")
@@ -223,9 +224,11 @@ def _forward_result(future: Future[Any], task: Future[bytes]) -> None:
     try:
         value, error = pickle.loads(task.result())
     except RayTaskError as failed:  # the task could not start
-        value, error = None, UsageError(describe_broken_machine(str(failed.cause)))
+        value = None
+        error = UsageError(describe_broken_machine(str(failed.cause)))
     except RayError as killed:
-        value, error = None, BrokenProcessPool(str(killed))
+        value = None
+        error = BrokenProcessPool(str(killed))
     if error is None:
         future.set_result(value)
     else:

@@ -25,7 +25,8 @@ class SentFiles:
         import shutil
 
         global _sent
-        _sent, old_cwd = self, Path.cwd()
+        _sent = self
+        old_cwd = Path.cwd()
         try:
             if self.content:
                 self._write()

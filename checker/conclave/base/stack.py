@@ -7,7 +7,8 @@ from typing import TypeVar
 
 T = TypeVar("T")
 
-_TEMPORARY_LIMIT, _PERMANENT_LIMIT = 7_000, 8_000
+_TEMPORARY_LIMIT = 7_000
+_PERMANENT_LIMIT = 8_000
 """In frames. Python's default is 1000."""
 
 

@@ -32,7 +32,8 @@ class Arithmetic:
     """Applies operators to Booleans (single BDDs) and to bit vectors."""
 
     def __init__(self, true: Bdd) -> None:
-        self._true, self._false = true, ~true
+        self._true = true
+        self._false = ~true
 
     def apply(self, expr: Expr, args: list[Any]) -> Bdd | BitVector:
         if expr.kind is Sort.BOOL:
@@ -65,13 +66,15 @@ class Arithmetic:
         raise Unsupported(f"the operator {expr.op.value}")
 
     def _bits(self, expr: Expr, args: list[Any], width: int) -> Sequence[Bdd]:
-        op, low = expr.op, expr.low
+        op = expr.op
+        low = expr.low
         if op in _BITWISE:
             size = max(arg.high for arg in expr.args).bit_length()
             masks = (self.rebased(arg, 0, size) for arg in args)
             return self.rebased(BitVector(tuple(map(_BITWISE[op], *masks)), 0), low, width)
         if op is Op.MUL and expr.args[1].is_const and (factor := expr.args[1].data) > 0:
-            product, operand = self._constant(-low, width), self.rebased(args[0], 0, width)
+            product = self._constant(-low, width)
+            operand = self.rebased(args[0], 0, width)
             for shift in (k for k in range(width) if factor >> k & 1):
                 product = self._sum(product, [*[self._false] * shift, *operand[: width - shift]], self._false)
             return product

@@ -26,7 +26,8 @@ class ConfirmationScript:
     """All obligations of a proof. Raises ``LookupError`` if the proof names something that the model lacks."""
 
     def __init__(self, subject: ProofSubject, proof: Proof) -> None:
-        self._subject, self._proof = subject, proof
+        self._subject = subject
+        self._proof = proof
         self.encoding = encoding = Encoding(subject.system, subject.has_sets)
         cells = {subject.system.cells[link].name: link for link in encoding.alphabets}
         encoding.admit([(cells[name], m) for name, messages in proof.alphabets.items() for m in messages])
@@ -88,7 +89,8 @@ def verify(text: str, subject: ProofSubject, proof: Proof, limits: Limits) -> st
     try:
         if proof.arguments.keys() != subject.properties.keys():
             raise LookupError(", ".join(subject.properties))
-        script, stored = ConfirmationScript(subject, proof), ProofScript.read(text)
+        script = ConfirmationScript(subject, proof)
+        stored = ProofScript.read(text)
         _require_proved(script.confirm(limits))
     except (LookupError, Unsupported) as error:
         raise Refused(f"the proof does not fit the model: {error}") from None
@@ -123,7 +125,8 @@ def _to_json(value: Diagram | Argument | Rank | RankKind) -> Any:
 
 
 def _parse_diagram(data: Any) -> Diagram:
-    root, nodes = int(data[0]), tuple((str(name), int(k), int(a), int(b)) for name, k, a, b in data[1])
+    root = int(data[0])
+    nodes = tuple((str(name), int(k), int(a), int(b)) for name, k, a, b in data[1])
     is_ordered = all(0 <= child < index for index, node in enumerate(nodes, start=2) for child in node[2:])
     if not is_ordered or not 0 <= root < len(nodes) + 2:
         raise ValueError(root)

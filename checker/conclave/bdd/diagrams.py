@@ -118,9 +118,11 @@ class Diagrams:
 
     def __init__(self, variables: VariableTable, order: Order, max_nodes: int) -> None:
         self.manager = new_manager(max_nodes)
-        self.true, self.false = self.manager.true(), self.manager.false()
+        self.true = self.manager.true()
+        self.false = self.manager.false()
         self.arithmetic = Arithmetic(self.true)
-        self.variables, self.order = variables, order
+        self.variables = variables
+        self.order = order
         self.bits: dict[EncodedVariable, range] = {}
         self._cache: dict[Expr, Any] = {}
         self._relations: dict[object, TransitionRelation] = {}
@@ -185,9 +187,12 @@ class Diagrams:
         return self._relations[key]
 
     def _relation(self, guard: Expr, updates: Mapping[EncodedVariable, Expr], is_lossy: bool) -> TransitionRelation:
-        var, read = self.manager.var, self.variables.read_by([guard, *updates.values()])
+        var = self.manager.var
+        read = self.variables.read_by([guard, *updates.values()])
         self.declare([*read, *updates])
-        taken, same, written = self.truth(guard), self.true, []
+        taken = self.truth(guard)
+        same = self.true
+        written = []
         # Build one part per cell first: the whole relation is far too large to rebuild for each bit.
         by_cell = dict.fromkeys((var.cell for var in updates), taken)
         for target in sorted(updates, key=lambda target: sort_key(self.order, target), reverse=True):
@@ -204,7 +209,8 @@ class Diagrams:
         for part in by_cell.values():
             self.collect_garbage()
             pairs &= part
-        before, after = self.cube(written), self.cube(bit + 1 for bit in written)
+        before = self.cube(written)
+        after = self.cube(bit + 1 for bit in written)
         return TransitionRelation(pairs, before & self.inputs(read), before, after, same, frozenset(written))
 
     def cube(self, bits: Iterable[int]) -> Bdd:
@@ -223,12 +229,15 @@ class Diagrams:
 
     def export_diagram(self, states: Bdd) -> Diagram:
         names = {bit: (var.name, k) for var, bits in self.bits.items() for k, bit in enumerate(bits)}
-        numbers, nodes, stack = {self.false: 0, self.true: 1}, [], [states]
+        numbers = {self.false: 0, self.true: 1}
+        nodes = []
+        stack = [states]
         while stack:
             node = stack.pop()
             if node in numbers:
                 continue
-            children, bit = node.cofactors(), node.node_var()
+            children = node.cofactors()
+            bit = node.node_var()
             assert children is not None and bit is not None
             if missing := [child for child in children if child not in numbers]:
                 stack += [node, *missing]

@@ -41,7 +41,8 @@ def discharge(
     preamble: Sequence[str], obligations: Sequence[Obligation], limits: Limits, threads: int = 1
 ) -> Confirmation:
     """Check that all obligations are unsatisfiable. The first failure is reported, whatever the thread count."""
-    work, stopped = _BatchQueue("\n".join(preamble), obligations, limits), None
+    work = _BatchQueue("\n".join(preamble), obligations, limits)
+    stopped = None
     try:
         with session(), deadline_scope(limits):
             z3.set_param("tactic.blast_term_ite.max_inflation", MAX_INFLATION)  # the tactic takes no parameters
@@ -59,7 +60,9 @@ class _BatchQueue:
     """Batches of obligations that threads take in order. ``refuted`` holds (batch number, obligation name) pairs."""
 
     def __init__(self, preamble: str, obligations: Sequence[Obligation], limits: Limits) -> None:
-        self._preamble, self._limits, self._is_stopped = preamble, limits, False
+        self._preamble = preamble
+        self._limits = limits
+        self._is_stopped = False
         self._pending = iter(list(enumerate(_batches(obligations))))  # unlike a generator, safe among threads
         self.proved: list[Obligation] = []
         self.refuted: list[tuple[int, str]] = []

@@ -70,7 +70,8 @@ class Encoding:
     """
 
     def __init__(self, system: TransitionSystem, has_sets: bool) -> None:
-        self.system, self.terms = system, Terms()
+        self.system = system
+        self.terms = Terms()
         self.variables = VariableTable(system, self.terms)
         self.alphabets: dict[int, list[int]] = {link: [] for link in links_of(system)} if has_sets else {}
         self.steps: list[EncodedStep] = []
@@ -92,7 +93,8 @@ class Encoding:
         system = self.system
         real = [(i, system.block_of(i.label)) for i in system.instances if system.rules[i.rule] not in HORIZONS]
         self.steps = [step for instance, block in real for step in self._steps(instance, block)]
-        never, zero = self.terms.false, self.terms.int(0)
+        never = self.terms.false
+        zero = self.terms.int(0)
         self.horizon = []
         for cut in system.cut_off:
             instance = Instance(cut.block.rule, 0, cut.block.arguments, cut.condition, (), never, {}, zero)
@@ -104,7 +106,8 @@ class Encoding:
         return [var for cell in self.system.variable_cells for var in self.variables_of(cell)]
 
     def variables_of(self, cell: int) -> list[EncodedVariable]:
-        variable, leaf = self.variables.intern, self.system.cells[cell].leaf
+        variable = self.variables.intern
+        leaf = self.system.cells[cell].leaf
         if cell in self.alphabets:
             return [variable(Role.HAS, cell, message) for message in self.alphabets[cell]]
         if isinstance(leaf, FifoLeaf):
@@ -137,7 +140,8 @@ class Encoding:
     def _initial_values(self) -> Iterator[list[dict[int, tuple[int, ...]]]]:
         """For each variable of the model, yield the initial assignments of its cells."""
         for name, (typ, cells) in self.system.places.items():
-            values, varying = self.system.model.initial_values[name], set(cells) - self.system.constants.keys()
+            values = self.system.model.initial_values[name]
+            varying = set(cells) - self.system.constants.keys()
             if varying and values.count > MAX_INITIAL_VALUES:
                 raise Unsupported(f"{name} has more than {MAX_INITIAL_VALUES} initial values")
             if varying:
@@ -154,7 +158,8 @@ class Encoding:
         return parts if start is None else [*parts, self.condition(Terms().or_(start.value, start.error))]
 
     def equals(self, variable: EncodedVariable, value: int) -> Expr:
-        terms, expr = self.terms, variable.expr
+        terms = self.terms
+        expr = variable.expr
         return terms.eq(expr, terms.bool(bool(value)) if expr.kind is Sort.BOOL else terms.int(value))
 
     def all_disabled(self, is_selected: Callable[[EncodedStep], bool]) -> list[Expr]:
@@ -188,13 +193,15 @@ class Encoding:
                     yield link, when, message
 
     def _steps(self, instance: Instance, block: LabelBlock) -> Iterator[EncodedStep]:
-        terms, rule = self.terms, self.system.rules[instance.rule]
+        terms = self.terms
+        rule = self.system.rules[instance.rule]
         name = f"{rule.name}({', '.join(map(str, instance.arguments))})"
         checks = [check for check in instance.checks if not self.is_capacity_check(check)]
         link = block.queue if block.queue in self.alphabets else None
         for head in [None] if link is None else self.alphabets[link]:
             check_deadlines()
-            flattener, precondition = self._flattener, terms.true
+            flattener = self._flattener
+            precondition = terms.true
             if link is not None and head is not None:
                 flattener = QueueFlattener(terms, self.variables, self.alphabets, (link, head))
                 precondition = self.variables.intern(Role.HAS, link, head).expr

@@ -53,7 +53,8 @@ class Obligations:
     def __init__(
         self, encoding: Encoding, proof: Proof, props: Sequence[NegatedProperty], needs_no_horizon: bool
     ) -> None:
-        self._encoding, self._terms = encoding, encoding.terms
+        self._encoding = encoding
+        self._terms = encoding.terms
         self._constants = _LazyConstants(encoding)
         self._translator = Translator(self._constants)
         self._named = {var.name: var for var in encoding.state}
@@ -79,7 +80,8 @@ class Obligations:
     # The invariant.
 
     def _invariant_obligations(self, has_no_horizon: bool) -> Iterator[Obligation]:
-        encoding, invariant = self._encoding, self._member(self._invariant)
+        encoding = self._encoding
+        invariant = self._member(self._invariant)
         yield Obligation("initiation", (*self._all(encoding.initial()), _not(invariant)))
         for step in encoding.steps:
             check_deadlines()
@@ -99,7 +101,9 @@ class Obligations:
     # Runs.
 
     def _run_obligations(self, name: str, shape: BadRuns, argument: Argument) -> Iterator[Obligation]:
-        encoding, region, inv = self._encoding, argument.region, self._member(self._invariant)
+        encoding = self._encoding
+        region = argument.region
+        inv = self._member(self._invariant)
         within = self._all(map(encoding.condition, shape.within))
         inside = [] if region is None else [self._member(region)]
         if region is not None:
@@ -133,13 +137,16 @@ class Obligations:
         elif rank.states is None:
             raise LookupError("the set of a rank")
         else:
-            now, after = self._member(rank.states), self._member(rank.states, step)
+            now = self._member(rank.states)
+            after = self._member(rank.states, step)
             rises, falls = ("false", "false") if now == after else (_and(now, _not(after)), _and(_not(now), after))
             if rank.kind is RankKind.FAIR:
                 fair = fairness[rank.name]
                 done = _and(self._truth(fair.steps.get(step, terms.false)), _not(after))
-                rises, falls = _or(rises, _or(done, _and(self._truth(fair.excused), _not(now)))), _not(now)
-        applies, applies_after = self._member(rank.where), self._member(rank.where, step)
+                rises = _or(rises, _or(done, _and(self._truth(fair.excused), _not(now))))
+                falls = _not(now)
+        applies = self._member(rank.where)
+        applies_after = self._member(rank.where, step)
         crosses = "false" if applies == applies_after else f"(xor {applies} {applies_after})"
         return _or(crosses, _and(applies, rises)), _and(applies, falls)
 
@@ -156,7 +163,8 @@ class Obligations:
     def _define(self, key: object, sort: str, text: Any) -> str:
         """Return the name of a term, defining it on first use."""
         if key not in self._names:
-            body, name = text(), f"t{len(self._names)}"
+            body = text()
+            name = f"t{len(self._names)}"
             self._names[key] = name
             self._definitions.append(f"(define-fun {name} () {sort} {body})")
         return self._names[key]
@@ -169,7 +177,8 @@ class Obligations:
         new = step.updates[variable]
         if variable.expr.kind is Sort.BOOL:
             return self._truth(new)
-        low, width = variable.expr.low, variable.width
+        low = variable.expr.low
+        width = variable.width
         return self._define(
             (new, low, width), _sort(variable), lambda: rebase(self._translator.value(new), low, width).sexpr()
         )
@@ -193,7 +202,9 @@ class Obligations:
 
     def _formula(self, states: Diagram) -> str:
         """Print a diagram as nested ``let`` bindings, one per height."""
-        names, heights, layers = ["false", "true"], [0, 0], defaultdict[int, list[str]](list)
+        names = ["false", "true"]
+        heights = [0, 0]
+        layers = defaultdict[int, list[str]](list)
         for name, k, high, low in states.nodes:
             var = self._named[name]
             if not 0 <= k < var.width or min(high, low) < 0:
@@ -220,8 +231,20 @@ def _not(a: str) -> str:
 
 
 def _and(a: str, b: str) -> str:
-    return "false" if "false" in (a, b) else b if a == "true" else a if b == "true" else f"(and {a} {b})"
+    if "false" in (a, b):
+        return "false"
+    if a == "true":
+        return b
+    if b == "true":
+        return a
+    return f"(and {a} {b})"
 
 
 def _or(a: str, b: str) -> str:
-    return "true" if "true" in (a, b) else b if a == "false" else a if b == "false" else f"(or {a} {b})"
+    if "true" in (a, b):
+        return "true"
+    if a == "false":
+        return b
+    if b == "false":
+        return a
+    return f"(or {a} {b})"

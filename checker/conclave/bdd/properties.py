@@ -98,7 +98,8 @@ def _negate_reachability(formula: Formula, formulas: StateFormulas) -> BadRuns:
             premise, then = (inner.left, inner.right) if isinstance(inner, Implies) else (ANY_STATE, inner)
             match then:
                 case CtlFormula("E", "F", (goal,)) if is_propositional(premise) and is_propositional(goal):
-                    start, away = formulas.value(to_nnf(premise)), formulas.value(to_nnf(goal, positive=False))
+                    start = formulas.value(to_nnf(premise))
+                    away = formulas.value(to_nnf(goal, positive=False))
                     return BadRuns(False, (start,), (away,), fair_only=True)
     raise Unsupported("of branching time, only AG(p -> EF q) is proved")
 
@@ -127,7 +128,8 @@ def fairness_constraints(encoding: Encoding, shape: BadRuns) -> dict[str, Fairne
         constraints[f"recurring {k}"] = FairnessConstraint(encoding.condition(expr), {})
     groups: dict[Hashable, list[EncodedStep]] = defaultdict(list)
     for step in encoding.steps:
-        group, block = step.rule.fairness_group(step.block.arguments), step.block
+        group = step.rule.fairness_group(step.block.arguments)
+        block = step.block
         is_random = any(parameter.is_random for parameter in step.rule.parameters)
         is_plain = (block.message is None or block.queue is not None) and not is_random
         if step.is_fair and (group is not None or is_plain):
@@ -146,10 +148,12 @@ def fairness_constraints(encoding: Encoding, shape: BadRuns) -> dict[str, Fairne
 
 def _message_constraints(encoding: Encoding, name: str, link: int, disabled: Expr) -> dict[str, FairnessConstraint]:
     """A message that stays forever on a moving link is received, and therefore sent, infinitely often."""
-    terms, constraints = encoding.terms, {}
+    terms = encoding.terms
+    constraints = {}
     disrupting = dict.fromkeys(_steps_applying(encoding, link, Op.PREPEND, Op.FIFO_EMPTY), terms.true)
     for has in encoding.variables_of(link):
-        excused, message = terms.or_(terms.not_(has.expr), disabled), terms.int(has.index)
+        excused = terms.or_(terms.not_(has.expr), disabled)
+        message = terms.int(has.index)
         takes = {step: terms.true for step in encoding.steps if (step.link, step.head) == (link, has.index)}
         sends = {step: contains(terms, step.sends[link], message) for step in encoding.steps if link in step.sends}
         constraints[f"{name} takes {has.index}"] = FairnessConstraint(excused, takes | disrupting)

@@ -39,7 +39,9 @@ NON_COMPACT_PENALTY = 8
 """Factor on the work of a set abstraction while its BDD is not compact."""
 LOSSY_DELAY = 300_000_000
 """Work by which lossy sets fall behind plain sets once they can prove less."""
-PROBE_WORK, PROBE_NODES, PROBE_SECONDS = 15_000_000, 1 << 22, 8.0
+PROBE_WORK = 15_000_000
+PROBE_NODES = 1 << 22
+PROBE_SECONDS = 8.0
 """Limits for the exact encoding when it only probes whether a link can be full."""
 EXACT_SHARE = 4
 """The set abstractions get this many times the work of the exact encoding."""
@@ -59,7 +61,9 @@ class Attempt:
     """A proof attempt with at most ``max_nodes`` BDD nodes. It calls ``on_progress`` regularly."""
 
     def __init__(self, encoding: Encoding, is_lossy: bool, max_nodes: int, on_progress: Callable[[], None]) -> None:
-        self.encoding, self.is_lossy, self._on_progress = encoding, is_lossy, on_progress
+        self.encoding = encoding
+        self.is_lossy = is_lossy
+        self._on_progress = on_progress
         self.search = ReachabilitySearch(encoding, is_lossy, max_nodes)
         self._general_ranks: dict[frozenset[EncodedStep], tuple[Rank, ...] | None] = {}
 
@@ -96,8 +100,11 @@ class Attempt:
 
     def refute_runs(self, shape: BadRuns) -> Argument:
         """Prove that no such run exists. The search must be complete. Raises ``NotProved``."""
-        encoding, diagrams, steps = self.encoding, self.search.diagrams, shape.loop_steps(self.encoding)
-        end, region = shape.end(encoding), None
+        encoding = self.encoding
+        diagrams = self.search.diagrams
+        steps = shape.loop_steps(self.encoding)
+        end = shape.end(encoding)
+        region = None
         general = self._termination_ranks(steps)
         if general is None or self.has_state(end):
             region = self._region(shape)
@@ -126,13 +133,16 @@ class Attempt:
 
     def _region(self, shape: BadRuns) -> Bdd | None:
         """Compute the states of bad runs from their trigger on, as a fixpoint. None stands for all reachable states."""
-        search, diagrams, encoding = self.search, self.search.diagrams, self.encoding
+        search = self.search
+        diagrams = self.search.diagrams
+        encoding = self.encoding
         start = search.initial() if shape.from_start else search.states
         states = diagrams.restrict(start, map(encoding.condition, shape.trigger)).exists(diagrams.inputs())
         constraints = [encoding.condition(expr) for expr in shape.within]
         if shape.from_start and not shape.trigger and not constraints:
             return None
-        before, steps = None, shape.steps(encoding)
+        before = None
+        steps = shape.steps(encoding)
         while states != before:
             before = states
             for step in steps:
@@ -182,7 +192,11 @@ class _ScheduledAttempt:
 
     @property
     def title(self) -> str:
-        return "lossy sets" if self.is_lossy else "links as sets" if self.has_sets else "the exact encoding"
+        if self.is_lossy:
+            return "lossy sets"
+        if self.has_sets:
+            return "links as sets"
+        return "the exact encoding"
 
     @property
     def work(self) -> int:
@@ -203,7 +217,8 @@ class BddProver:
         memory: int,
         notify: Callable[[bool, bool, int], None],
     ):
-        self.open, self.reasons = list(names), dict[str, str]()
+        self.open = list(names)
+        self.reasons = dict[str, str]()
         self._on_progress = notify
         sets = [subject for subject in subjects if subject.has_sets]
         self._tasks = [_ScheduledAttempt(subject, is_lossy, 0) for subject in sets for is_lossy in (False, True)]
@@ -323,7 +338,8 @@ class BddProver:
 
     def _conclude(self, task: _ScheduledAttempt, attempt: Attempt) -> Iterator[Proved]:
         """Prove the remaining properties from the complete set of reachable states."""
-        props, arguments = task.subject.properties, dict[str, list[Argument]]()
+        props = task.subject.properties
+        arguments = dict[str, list[Argument]]()
         names = [name for name in self._undecided(task) if name in props]
         for name in names:
             try:
@@ -351,7 +367,9 @@ def shortest_refutation(
 
     One of the two must be reachable. A run to a model error ends with the failing step.
     """
-    diagrams, encoding, system = search.diagrams, search.encoding, search.encoding.system
+    diagrams = search.diagrams
+    encoding = search.encoding
+    system = search.encoding.system
     relations = [search.relation(step) for step in encoding.steps if step.updates]
     layers = [seen := search.initial()]
     while True:
@@ -372,7 +390,8 @@ def shortest_refutation(
     for layer in layers[-2::-1]:
         diagrams.collect_garbage()
         run.append(_pick_state(search, reduce(or_, (layer & relation.preimage(run[-1][1]) for relation in relations))))
-    states, successors = [cells for cells, _ in reversed(run)], StepEvaluator(system).successors
+    states = [cells for cells, _ in reversed(run)]
+    successors = StepEvaluator(system).successors
     moves = zip(states, states[1:] if failing is None else [*states[1:], None], strict=False)
     steps = [system.step(next(k for _, k, to in successors(before) if to == after), before) for before, after in moves]
     return Refuted(name if failing is None else NO_MODEL_ERROR.name, system.decode(states[0]), steps)
@@ -380,7 +399,9 @@ def shortest_refutation(
 
 def _pick_state(search: ReachabilitySearch, states: Bdd) -> tuple[CellState, Bdd]:
     """Return the cells of one state in ``states``, and the BDD of that state alone."""
-    diagrams, encoding, system = search.diagrams, search.encoding, search.encoding.system
+    diagrams = search.diagrams
+    encoding = search.encoding
+    system = search.encoding.system
     bits = states.pick_cube()
     assert bits is not None
     values = {

@@ -42,7 +42,10 @@ class QueueFlattener:
         alphabets: Mapping[int, Iterable[int]],
         head: tuple[int, int] | None = None,
     ) -> None:
-        self._terms, self._variables, self._alphabets, self._head = terms, variables, alphabets, head
+        self._terms = terms
+        self._variables = variables
+        self._alphabets = alphabets
+        self._head = head
         self._cache: dict[Expr, Any] = {}
         self._sources: dict[EncodedVariable, MessageSet] = {}
 
@@ -56,7 +59,8 @@ class QueueFlattener:
 
     def constraint(self, roots: list[Expr]) -> Expr:
         """Constrain the inputs of translated expressions: a message that is peeked at is on its link."""
-        terms, facts = self._terms, dict[EncodedVariable, Expr]()
+        terms = self._terms
+        facts = dict[EncodedVariable, Expr]()
         while self._sources and (
             new := [v for v in self._variables.read_by(roots) if v in self._sources.keys() - facts]
         ):
@@ -95,7 +99,8 @@ class QueueFlattener:
     # Queues.
 
     def _queue(self, expr: Expr, args: list[Any]) -> Slots | MessageSet:
-        terms, var = self._terms, self._variables.intern
+        terms = self._terms
+        var = self._variables.intern
         free = (terms.false, terms.int(0))
         if expr.op is Op.FIFO_EMPTY:
             return [free] * terms.shape(expr)[1]
@@ -131,7 +136,8 @@ class QueueFlattener:
             return [
                 (terms.ite(condition, p, q), terms.ite(condition, x, y)) for (p, x), (q, y) in zip(a, b, strict=True)
             ]
-        left, right = entries_of(a), entries_of(b)
+        left = entries_of(a)
+        right = entries_of(b)
         merged = {}
         for key, (_, message) in {**left, **right}.items():
             (p, x), (q, y) = (side.get(key, (terms.false, message)) for side in (left, right))
@@ -139,7 +145,8 @@ class QueueFlattener:
         return MessageSet(next(queue.cell for queue in (a, b) if isinstance(queue, MessageSet)), merged)
 
     def _without_head(self, source: Expr, queue: MessageSet) -> MessageSet:
-        terms, stays = self._terms, self._variables.intern(Role.STAYS, queue.cell, source=source).expr
+        terms = self._terms
+        stays = self._variables.intern(Role.STAYS, queue.cell, source=source).expr
         head = self._known_head(source)
         if head is None:
             raise Unsupported("a step takes a message from a link other than by receiving it")
@@ -156,7 +163,8 @@ class QueueFlattener:
     # Queries on queues.
 
     def _length(self, source: Expr, queue: Slots | MessageSet) -> Expr:
-        terms, result = self._terms, self._terms.int(0)
+        terms = self._terms
+        result = self._terms.int(0)
         if isinstance(queue, MessageSet):
             length = self._variables.intern(Role.LENGTH, queue.cell, source=source).expr
             positive = terms.ite(terms.lt(result, length), length, terms.int(1))
@@ -166,7 +174,8 @@ class QueueFlattener:
         return result
 
     def _length_compared(self, expr: Expr) -> Expr:
-        terms, (a, b) = self._terms, expr.args
+        terms = self._terms
+        (a, b) = expr.args
         source, k = (b.args[0], a.data) if a.is_const else (a.args[0], b.data)
         if expr.op is Op.EQ:
             return terms.and_(self._at_least(source, k), terms.not_(self._at_least(source, k + 1)))
@@ -175,7 +184,8 @@ class QueueFlattener:
         return terms.not_(self._at_least(source, k + (expr.op is Op.LE)))
 
     def _at_least(self, src: Expr, k: int) -> Expr:
-        terms, queue = self._terms, self.queue(src)
+        terms = self._terms
+        queue = self.queue(src)
         if k <= 0:
             return terms.true
         if not isinstance(queue, MessageSet):
@@ -198,7 +208,8 @@ class QueueFlattener:
 
     def _over_members(self, expr: Expr, args: list[Expr]) -> list[Expr]:
         """Rewrite a junction's arguments so that ``any`` or ``all`` over a link's slots ranges over its messages."""
-        terms, is_any = self._terms, expr.op is Op.OR
+        terms = self._terms
+        is_any = expr.op is Op.OR
         quantifiers: dict[tuple[Expr, Expr], dict[int, int]] = {}
         for index, arg in enumerate(expr.args):
             slot = match_slot(arg, is_any)

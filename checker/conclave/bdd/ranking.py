@@ -34,7 +34,9 @@ class Ranking:
     def __init__(
         self, search: ReachabilitySearch, states: Bdd, steps: list[EncodedStep], on_progress: Callable[[], None]
     ) -> None:
-        self._diagrams, self._encoding, self._on_progress = search.diagrams, search.encoding, on_progress
+        self._diagrams = search.diagrams
+        self._encoding = search.encoding
+        self._on_progress = on_progress
         self._relations = {step: search.relation(step) for step in steps}
         self.remaining: Edges = {}
         self._keep({step: self._diagrams.restrict(states, [step.precondition, step.guard]) for step in steps})
@@ -73,7 +75,8 @@ class Ranking:
 
     def _drains(self) -> Iterator[tuple[Edges, Edges, EncodedVariable]]:
         """For each message, yield the transitions that send it and those that receive it."""
-        terms, steps = self._encoding.terms, list(self.remaining)
+        terms = self._encoding.terms
+        steps = list(self.remaining)
         for link in self._encoding.alphabets:
             sending = [step for step in steps if step.sends.get(link)]
             taking = [step for step in steps if step.link == link]
@@ -84,7 +87,8 @@ class Ranking:
 
     def _flags(self) -> Iterator[tuple[Edges, Edges, Bdd]]:
         """For each candidate set, yield the transitions that leave it and those that enter it."""
-        diagrams, writers = self._diagrams, defaultdict[EncodedVariable, list[EncodedStep]](list)
+        diagrams = self._diagrams
+        writers = defaultdict[EncodedVariable, list[EncodedStep]](list)
         for step in self.remaining:
             for var in step.updates:
                 writers[var].append(step)
@@ -100,10 +104,13 @@ class Ranking:
 
     def _candidate_sets(self, scalars: list[EncodedVariable]) -> Iterator[tuple[Bdd, list[EncodedVariable]]]:
         """Yield simple sets that may serve as ranks, each with the variables that it depends on."""
-        diagrams, encoding, terms = self._diagrams, self._encoding, self._encoding.terms
+        diagrams = self._diagrams
+        encoding = self._encoding
+        terms = self._encoding.terms
         for var in scalars:
             yield from ((diagrams.manager.var(bit), [var]) for bit in diagrams.bits[var])
-            low, high = var.expr.low, var.expr.high
+            low = var.expr.low
+            high = var.expr.high
             for value in range(low, high + 1) if 1 < high - low < MAX_THRESHOLD_VALUES else ():
                 yield diagrams.truth(terms.le(var.expr, terms.int(value))), [var]
                 if high - low < 8:
@@ -126,7 +133,8 @@ class Ranking:
 
         If ``varying`` is given, each valuation of the other bits is considered separately.
         """
-        diagrams, applies = self._diagrams, self._diagrams.true
+        diagrams = self._diagrams
+        applies = self._diagrams.true
         if not any(self._still_remaining(decreasing)):
             return False
         for _, states in self._still_remaining(increasing):

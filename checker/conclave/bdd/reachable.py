@@ -12,11 +12,13 @@ from oxidd.bcdd import BCDDFunction as Bdd
 from conclave.bdd.diagrams import Diagrams, TransitionRelation, candidate_orders
 from conclave.bdd.encoding import EncodedStep, Encoding
 
-FIRST_REORDER_NODES, LAST_REORDER_NODES = 1_000, 20_000
+FIRST_REORDER_NODES = 1_000
+LAST_REORDER_NODES = 20_000
 """BDD sizes between which the order is reconsidered. A copy costs one Python call per node."""
 NEW_NODE_COST = 4
 """The work of creating a node, relative to visiting one."""
-COMPACT_NODES, COMPACT_STATES = 200_000, 1_000
+COMPACT_NODES = 200_000
+COMPACT_STATES = 1_000
 """A BDD is compact if it has fewer than ``COMPACT_NODES`` nodes, and more than ``COMPACT_STATES`` states per node.
 
 The BDDs for Bully and Ring soon become compact and stay so. Those for Lamport's algorithm, Paxos and ZooKeeper do not.
@@ -31,12 +33,16 @@ class ReachabilitySearch:
     """
 
     def __init__(self, encoding: Encoding, is_lossy: bool, max_nodes: int) -> None:
-        self.encoding, self._is_lossy, self._max_nodes = encoding, is_lossy, max_nodes
+        self.encoding = encoding
+        self._is_lossy = is_lossy
+        self._max_nodes = max_nodes
         self._orders = candidate_orders(encoding.system)
         self.diagrams = Diagrams(encoding.variables, self._orders[0], max_nodes)
         self.diagrams.declare(encoding.state)
         self.states = self.initial()
-        self.size, self.work, self._choose_at = 1, 0, FIRST_REORDER_NODES
+        self.size = 1
+        self.work = 0
+        self._choose_at = FIRST_REORDER_NODES
 
     def initial(self) -> Bdd:
         diagrams = self.diagrams
@@ -64,7 +70,9 @@ class ReachabilitySearch:
                     count = self.diagrams.manager.approx_num_inner_nodes()
                     states = self.states | self.relation(step, self._is_lossy).image(self.states)
                     if states != self.states:
-                        has_grown, self.states, self.size = True, states, states.node_count()
+                        has_grown = True
+                        self.states = states
+                        self.size = states.node_count()
                     new_nodes = max(self.diagrams.manager.approx_num_inner_nodes() - count, 0)
                     self.work += self.size + NEW_NODE_COST * new_nodes
                     if self._choose_at < self.size and self._choose_at < LAST_REORDER_NODES:
@@ -76,7 +84,9 @@ class ReachabilitySearch:
 
     def _discover(self) -> bool:
         """Add the messages sent from the states found so far to the alphabets. Return whether any was new."""
-        encoding, diagrams, messages = self.encoding, self.diagrams, set[tuple[int, int]]()
+        encoding = self.encoding
+        diagrams = self.diagrams
+        messages = set[tuple[int, int]]()
         for step in encoding.steps:
             for link, is_new, message in encoding.unknown_messages(step):
                 if not message.is_const or (link, message.data) not in messages:
@@ -93,7 +103,9 @@ class ReachabilitySearch:
         return bool(messages)
 
     def _choose_order(self) -> None:
-        copy, variables, best = self.diagrams.export_diagram(self.states), self.encoding.variables, self.diagrams.order
+        copy = self.diagrams.export_diagram(self.states)
+        variables = self.encoding.variables
+        best = self.diagrams.order
         for order in self._orders:
             if order is not self.diagrams.order:
                 trial = Diagrams(variables, order, 1 << 16 + (self.size // 1000).bit_length())
@@ -101,7 +113,8 @@ class ReachabilitySearch:
                 with suppress(MemoryError):
                     size = trial.import_diagram(copy).node_count()
                     if size < 0.9 * self.size:
-                        best, self.size = order, size
+                        best = order
+                        self.size = size
         if best is not self.diagrams.order:
             self.diagrams = Diagrams(variables, best, self._max_nodes)
             self.diagrams.declare(self.encoding.state)

@@ -30,7 +30,8 @@ from conclave.smt.translate import Translator
 from conclave.smt.variables import state_vector
 from conclave.transitions.expr import Expr, cells_in
 
-RANDOM_STEPS, LONGEST_RUN = 120, 60
+RANDOM_STEPS = 120
+LONGEST_RUN = 60
 """Number of steps in all random runs together, and in a single run."""
 SIMULATION_PREFIX = "the encoding has"
 """Name prefix of the simulation obligations."""
@@ -43,7 +44,8 @@ class Simulation(dict[int, Any]):
     """
 
     def __init__(self, encoding: Encoding) -> None:
-        self._encoding, self._state = encoding, state_vector(encoding.system, " in the model")
+        self._encoding = encoding
+        self._state = state_vector(encoding.system, " in the model")
         self._model, self._encoded = Translator(self._state.values), Translator(self)
         self._message = {cell: z3.BitVec(f"any message {cell}", self._bits(cell)) for cell in encoding.alphabets}
         self._definitions: list[str] = []
@@ -98,10 +100,12 @@ class Simulation(dict[int, Any]):
     def _is_typed(self, cell: int) -> str:
         """State that a cell is well typed. An abstracted link must hold only messages of its alphabet."""
         if cell not in self._typed:
-            value, parts = self._state.values[cell], []
+            value = self._state.values[cell]
+            parts = []
             if isinstance(value, SlotQueue):
                 ahead = "true"
-                free, known = self._slots(value, [0]), self._slots(value, self._encoding.alphabets.get(cell, []))
+                free = self._slots(value, [0])
+                known = self._slots(value, self._encoding.alphabets.get(cell, []))
                 for (used, is_zero), (_, is_known) in zip(free, known, strict=True):
                     is_known = is_known if cell in self._encoding.alphabets else "true"
                     parts.append(f"(ite {used} (and {ahead} {is_known}) {is_zero})")
@@ -123,8 +127,10 @@ class Simulation(dict[int, Any]):
         return Obligation(f"{SIMULATION_PREFIX} {name}", (*typed, f"(not {format_term(formula)})"))
 
     def _initial_obligation(self) -> Obligation:
-        start, truth = self._encoding.system.start, self._model.truth
-        values, given = self._state.values, [z3.Or(truth(start.value), truth(start.error))] if start else []
+        start = self._encoding.system.start
+        truth = self._model.truth
+        values = self._state.values
+        given = [z3.Or(truth(start.value), truth(start.error))] if start else []
         for opts in self._encoding.starts:
             given.append(z3.Or(False, *(z3.And(True, *(equals(values[c], v) for c, v in opt.items())) for opt in opts)))
         typed = [z3.Bool(self._is_typed(cell)) for cell in self._state.values]
@@ -139,9 +145,13 @@ class Simulation(dict[int, Any]):
             yield self._obligation(f"condition {k}", cells_in([expr]), formula)
 
     def _step_obligation(self, steps: list[EncodedStep]) -> Obligation:
-        encoding, model, encoded = self._encoding, self._model.truth, self._encoded.truth
-        instance, link = steps[0].instance, steps[0].link
-        guard, error = model(instance.guard), model(instance.error)
+        encoding = self._encoding
+        model = self._model.truth
+        encoded = self._encoded.truth
+        instance = steps[0].instance
+        link = steps[0].link
+        guard = model(instance.guard)
+        error = model(instance.error)
         checks = [check for check in instance.checks if encoding.is_capacity_check(check)]
         overflows = z3.Or([False] + [z3.And(model(c.path), model(c.guard), z3.Not(model(c.holds))) for c in checks])
         queue = None if link is None else self._state.values[link]
@@ -173,8 +183,14 @@ class Simulation(dict[int, Any]):
         value = self._model.value(expr)
         if cell not in self._encoding.alphabets:
             return value
-        message, before = self._message[cell], self._state.values[cell]
-        shift = 0 if step.link != cell else -1 if step.rule.action is RuleAction.DUPLICATE else 1
+        message = self._message[cell]
+        before = self._state.values[cell]
+        if step.link != cell:
+            shift = 0
+        elif step.rule.action is RuleAction.DUPLICATE:
+            shift = -1
+        else:
+            shift = 1
         return self._holds(before, message), self._holds(value, message), self._holds(value, message, before, shift)
 
     def _holds(self, queue: SlotQueue, message: Term, before: SlotQueue | None = None, shift: int = 0) -> Term:
@@ -203,10 +219,13 @@ class Simulation(dict[int, Any]):
 
     def _effect(self, step: EncodedStep, cell: int, after: Any) -> list[Term]:
         """State that the encoded step updates ``cell`` as the model does."""
-        encoding, value = self._encoding, self._encoded.value
+        encoding = self._encoding
+        value = self._encoded.value
         variables = encoding.variables_of(cell)
         if cell in encoding.alphabets:
-            (was, is_present, is_new), message, width = after, self._message[cell], self._bits(cell)
+            (was, is_present, is_new) = after
+            message = self._message[cell]
+            width = self._bits(cell)
             for var in variables:
                 was = z3.If(message == var.index, value(step.updates[var]), was) if var in step.updates else was
             sends = step.sends.get(cell, ())
@@ -214,7 +233,8 @@ class Simulation(dict[int, Any]):
             return [is_present == was, z3.Implies(is_new, z3.Or(False, *sent))]
         equalities = []
         for var in variables:
-            real, new = after, value(step.updates.get(var, var.expr))
+            real = after
+            new = value(step.updates.get(var, var.expr))
             if isinstance(after, SlotQueue):
                 is_flag = var.role is Role.USED
                 real = after.used[var.index] if is_flag else Number(after.items[var.index], 0, var.expr.high)
@@ -224,12 +244,15 @@ class Simulation(dict[int, Any]):
 
 def find_escaping_step(encoding: Encoding, invariant: Diagram) -> str:
     """Name a step by which a random run of the interpreter leaves ``invariant``. The name is empty if none does."""
-    system, rng = encoding.system, random.Random(0)
-    interpreter, rules = Interpreter(system.model), {rule.name: rule for rule in system.model.rules}
+    system = encoding.system
+    rng = random.Random(0)
+    interpreter = Interpreter(system.model)
+    rules = {rule.name: rule for rule in system.model.rules}
     starts = [state for state, _ in zip(system.model.initial_states(), range(100), strict=False)]
     budget = RANDOM_STEPS if starts else 0
     while budget > 0:
-        state, name = rng.choice(starts), "the start"
+        state = rng.choice(starts)
+        name = "the start"
         for _ in range(LONGEST_RUN):
             check_deadlines()
             budget -= 1
@@ -240,7 +263,8 @@ def find_escaping_step(encoding: Encoding, invariant: Diagram) -> str:
             taken = next((outcome for step in steps if (outcome := interpreter.perform(state, step)) is not None), None)
             if taken is None or taken.state is None:
                 break
-            state, name = taken.state, str(taken.step)
+            state = taken.state
+            name = str(taken.step)
     return ""
 
 

@@ -102,7 +102,9 @@ class OpenLinkTerms(Terms):
 
     def __init__(self, cells: set[int | None]) -> None:
         super().__init__()
-        self._cells, self._is_quantifying, self.is_indexed = cells, False, False
+        self._cells = cells
+        self._is_quantifying = False
+        self.is_indexed = False
         self._is_open_by_queue: dict[Expr, bool] = {}
 
     def is_open(self, queue: Expr) -> bool:
@@ -118,7 +120,8 @@ class OpenLinkTerms(Terms):
 
     @contextmanager
     def quantifying(self) -> Iterator[None]:
-        before, self._is_quantifying = self._is_quantifying, True
+        before = self._is_quantifying
+        self._is_quantifying = True
         try:
             yield
         finally:

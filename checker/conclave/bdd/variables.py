@@ -53,7 +53,8 @@ class VariableTable:
     """Interns variables. Their expressions are cells, numbered in order of creation."""
 
     def __init__(self, system: TransitionSystem, terms: Terms) -> None:
-        self._system, self._terms = system, terms
+        self._system = system
+        self._terms = terms
         self._numbered: list[EncodedVariable] = []
         self._interned: dict[tuple[Role, int, int, Expr | None], EncodedVariable] = {}
 
@@ -64,7 +65,8 @@ class VariableTable:
         """Return the variable with this meaning, creating it on first use."""
         key = (role, cell, index, source)
         if key not in self._interned:
-            number, name = len(self._numbered), self._system.cells[cell].name
+            number = len(self._numbered)
+            name = self._system.cells[cell].name
             if role is not Role.SCALAR:
                 name += f".{role.value}[{index if source is None else number}]"
             expr = self._terms.cell(number, *self._bounds(role, cell))

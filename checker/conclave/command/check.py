@@ -158,13 +158,19 @@ def _shipped_banner(count: int) -> str:
 
     local = suites_in(Path())
     hint = f"\nTo check the suites of this folder ({local[0].name}, ...): conclave check ." if local else ""
-    suffix = "s, which takes about a minute the first time" if count > 100 else "s" if count > 1 else ""
+    if count > 100:
+        suffix = "s, which takes about a minute the first time"
+    elif count > 1:
+        suffix = "s"
+    else:
+        suffix = ""
     return f"Checking {count} shipped configuration{suffix}.{hint}"
 
 
 def _parse_engines(text: str) -> tuple[str, ...]:
     """Parse ``--engines`` into the cross-checking engines, in registry order. May raise ``UsageError``."""
-    names, available = {name.strip() for name in text.split(",")}, _cross_checkers()
+    names = {name.strip() for name in text.split(",")}
+    available = _cross_checkers()
     if unknown := names - {"all", EXPLORER, *available}:
         raise UsageError(f"there is no engine {', '.join(sorted(unknown))}: write all, or {', '.join(available)}")
     return tuple(name for name in available if name in names or "all" in names)

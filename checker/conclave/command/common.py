@@ -2,7 +2,10 @@
 
 from typing import Any
 
-EXIT_OK, EXIT_FAILED, EXIT_USAGE, EXIT_BUG = 0, 1, 2, 3
+EXIT_OK = 0
+EXIT_FAILED = 1
+EXIT_USAGE = 2
+EXIT_BUG = 3
 """All as expected; an unexpected result; a usage error or an invalid model; a bug in Conclave."""
 
 

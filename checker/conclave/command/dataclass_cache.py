@@ -27,7 +27,8 @@ def cache_dataclass_methods() -> None:
         if source in cached:
             source = marshal.loads(cached[source])
         elif isinstance(source, str) and (scope or {}).get("__name__", "").startswith("conclave."):
-            text, source = source, compile(source, "<string>", "exec", dont_inherit=True)
+            text = source
+            source = compile(source, "<string>", "exec", dont_inherit=True)
             new[text] = marshal.dumps(source)
         exec(source, scope, *more)
 

@@ -135,7 +135,8 @@ def _compare_pair(
     from conclave.runs.request import Request
 
     configurations = [("", args.parameters)] if args.parameters else _configurations([new, old], suites)
-    pair, is_compared = f"{old.name} → {new.name}", False
+    pair = f"{old.name} → {new.name}"
+    is_compared = False
     for title, parameters in configurations:
         deadline = Deadline(args.seconds)
         try:

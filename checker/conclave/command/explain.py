@@ -79,4 +79,8 @@ def run(args: argparse.Namespace) -> int:
         print(json.dumps(explanation_as_dict(explanation, result), indent=2))
     else:
         show_explanation(explanation, result, args.diagram)
-    return EXIT_USAGE if explanation.doubts else EXIT_OK if explanation.is_explained else EXIT_FAILED
+    if explanation.doubts:
+        return EXIT_USAGE
+    if explanation.is_explained:
+        return EXIT_OK
+    return EXIT_FAILED

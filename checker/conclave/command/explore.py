@@ -54,7 +54,8 @@ def run(args: argparse.Namespace) -> int:
 
     unclaimed = unclaimed_properties(model)
     properties = [prop for prop in state_properties(bound) if prop.name not in unclaimed]
-    title, summary = title_of(args.model, bound), " ".join((model.__doc__ or "").split("\n\n")[0].split())
+    title = title_of(args.model, bound)
+    summary = " ".join((model.__doc__ or "").split("\n\n")[0].split())
     try:
         serve(
             ExplorerSession(subject_of(bound).for_single_runs(fit_sizes), properties, check),

@@ -26,7 +26,9 @@ def follow(files: LogFiles, explain: Callable[[Logs], Explanation]) -> Explanati
     A node that waits for a message is no contradiction, since the sender's log may lag. The lines of one step may also
     arrive separately, so a contradiction counts only if it persists until the next poll.
     """
-    pause, line_count, suspect = POLL_SECONDS, -1, ""
+    pause = POLL_SECONDS
+    line_count = -1
+    suspect = ""
     printed: set[str] = set()
     waits_since = 0.0
     while True:

@@ -46,8 +46,14 @@ def run(args: argparse.Namespace) -> int:
     parameters = dict(arg.split("=", 1) for arg in args.parameters)
     if args.parameters and args.suite:
         raise UsageError("give a suite or parameters, not both")
-    suites = [read_suite(find_suite(args.suite))] if args.suite else [] if args.parameters else suites_for(model)
-    configurations, mutants = smallest_first(suites), mutants_of(model)
+    if args.suite:
+        suites = [read_suite(find_suite(args.suite))]
+    elif args.parameters:
+        suites = []
+    else:
+        suites = suites_for(model)
+    configurations = smallest_first(suites)
+    mutants = mutants_of(model)
     if not mutants:
         raise UsageError(f"{args.model} has no rule of its own to change")
     names = dict.fromkeys(config.suite.name for config in configurations)

@@ -71,7 +71,9 @@ class _TerminalDisplay(ProgressDisplay):
 
     def __init__(self, everything: bool, diagram: bool) -> None:
         super().__init__()
-        self._everything, self._diagram, self._is_shown = everything, diagram, False
+        self._everything = everything
+        self._diagram = diagram
+        self._is_shown = False
         self._pending: list[Verdict] = []
         self.watch = self._show
 
@@ -111,7 +113,12 @@ class _TerminalDisplay(ProgressDisplay):
 def progress_display(quiet: bool = False, everything: bool = False, diagram: bool = False) -> Iterator[ProgressDisplay]:
     """Provide the display that suits the output. ``everything`` and ``diagram`` are as for ``show_run``."""
     is_terminal = sys.stderr.isatty() and os.environ.get("TERM") != "dumb"
-    display = ProgressDisplay() if quiet else _TerminalDisplay(everything, diagram) if is_terminal else _LogDisplay()
+    if quiet:
+        display = ProgressDisplay()
+    elif is_terminal:
+        display = _TerminalDisplay(everything, diagram)
+    else:
+        display = _LogDisplay()
     try:
         yield display
     finally:
@@ -141,7 +148,8 @@ class ProgressCounter:
     """A context manager that shows "k of ``total``" on a terminal."""
 
     def __init__(self, total: int) -> None:
-        self._total, self._done = total, 0
+        self._total = total
+        self._done = 0
         self._is_shown = sys.stderr.isatty() and os.environ.get("TERM") != "dumb"
 
     def __enter__(self) -> ProgressCounter:

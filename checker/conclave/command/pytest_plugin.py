@@ -105,7 +105,8 @@ class ConfigurationTest(pytest.Item):
             return super().repr_failure(excinfo, style)
         shown = excinfo.getrepr(style="value", chain=False)
         if shown.reprcrash is not None:  # used by pytest's summary and by other tools
-            shown.reprcrash.path, shown.reprcrash.lineno = str(self.path), self.line + 1
+            shown.reprcrash.path = str(self.path)
+            shown.reprcrash.lineno = self.line + 1
             shown.reprcrash.message = excinfo.value.summary
         return shown
 

@@ -132,7 +132,8 @@ def _heading(verdict: Verdict) -> str:
 def _format_trace(verdict: Verdict, trace: Trace, everything: bool, diagram: bool) -> str:
     """Format a counterexample as a sequence diagram, a list of steps, or both."""
     has_text = _explains_itself(verdict.property, trace.model)
-    views, folded = [], frozenset[int]()
+    views = []
+    folded = frozenset[int]()
     holds_objects = subject_of(trace.model).holds_objects
     if holds_objects and not everything:
         from conclave.reports.flow import message_flow, routine_steps
@@ -172,7 +173,8 @@ def _search_summary(result: Run, everything: bool) -> str:
     elif stats is not None and not stats.complete and result.verdicts[0].outcome is Outcome.HOLDS:
         lines.append(f"{stats.total:.1f} s")  # the scope is that of a proof, not of the explorer that it stopped
     elif stats is not None:
-        transitions, ends = plural(stats.transitions, "transition"), plural(stats.terminal, "terminal state")
+        transitions = plural(stats.transitions, "transition")
+        ends = plural(stats.terminal, "terminal state")
         lines.append(f"{starts}{transitions}, depth {stats.depth}, {ends}, {stats.total:.1f} s")
     return "\n".join(lines)
 
@@ -193,7 +195,11 @@ def format_length(trace: Trace) -> str:
     start = len(trace) if trace.loop_start is None else trace.loop_start
     loop = len(trace) - start
     prefix = plural(start, "step")
-    return f"{prefix} and a loop of {loop}" if loop and start else f"a loop of {loop}" if loop else prefix
+    if loop and start:
+        return f"{prefix} and a loop of {loop}"
+    if loop:
+        return f"a loop of {loop}"
+    return prefix
 
 
 def _status_text(verdict: Verdict) -> str:

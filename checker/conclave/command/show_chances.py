@@ -32,7 +32,8 @@ def show_chances(chances: Chances) -> None:
 
 
 def _show_distribution(distribution: Distribution, noun: str) -> None:
-    unit, marks = distribution.what, [mark for mark in distribution.marks if mark[2]][-MAX_ROWS:]
+    unit = distribution.what
+    marks = [mark for mark in distribution.marks if mark[2]][-MAX_ROWS:]
     rows = [(format_count(k), f"{format_percent(lo):>5} %", f"{format_percent(hi):>5} %", lo) for k, lo, hi in marks]
     differ = any(low != high for _, low, high, _ in rows)
     width = max([len(unit), *(len(row[0]) for row in rows)])

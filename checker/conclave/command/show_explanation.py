@@ -111,7 +111,12 @@ def _late_start_text(logs: Logs) -> str:
 def _lead_rows(leads: Sequence[LeaderPeriod], term: str) -> list[tuple[str, ...]]:
     rows: list[tuple[str, ...]] = [("leader", term, "from", "for", "nobody led for", "why the election began")]
     for lead in leads:
-        until = "" if not lead.line.time else "to the end" if lead.seconds is None else _duration(lead.seconds)
+        if not lead.line.time:
+            until = ""
+        elif lead.seconds is None:
+            until = "to the end"
+        else:
+            until = _duration(lead.seconds)
         gap = "" if lead.gap is None or not lead.line.time else _duration(lead.gap)
         since = f"before {_time_or_place(lead.line)}" if lead.is_implied else _time_or_place(lead.line)
         if lead.end is not None:

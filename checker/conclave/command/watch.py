@@ -37,7 +37,8 @@ def watch(args: argparse.Namespace, argv: Sequence[str]) -> int:
             raise UsageError(f"--{option} and --watch do not go together: leave one of them out")
     if hasattr(signal, "SIGHUP"):
         signal.signal(signal.SIGHUP, signal.default_int_handler)  # stop when the terminal closes
-    suites, status = _suites(args), 0
+    suites = _suites(args)
+    status = 0
     with tempfile.TemporaryDirectory() as folder:
         child_argv = [arg for arg in argv if arg != "--watch"]
         command = [sys.executable, "-P", "-m", "conclave", *child_argv, f"{LAST_OPTION}={folder}/last.json"]

@@ -73,7 +73,8 @@ def row_of(checked: SuiteResult) -> SuiteRow:
     from conclave.reports.output import RowDifference, SuiteRow
     from conclave.runs.scope_text import describe_faults
 
-    configuration, result = checked.configuration, checked.run
+    configuration = checked.configuration
+    result = checked.run
     nodes = [f"n={result.parameters['n']}"] if result is not None and "n" in result.parameters else []
     return SuiteRow(
         configuration.suite.stem,

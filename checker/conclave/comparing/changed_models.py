@@ -61,7 +61,8 @@ class ChangedModels:
     """
 
     def __init__(self, revision: str, stack: ExitStack) -> None:
-        self._revision, self._stack = revision, stack
+        self._revision = revision
+        self._stack = stack
         self.root = root_of_repository()
         self._changed = changed_since(self.root, revision)
         self.suites = suites_of_repository(self.root) if self._changed else []
@@ -100,16 +101,19 @@ class ChangedModels:
             return
         has_new_suite = any(suite.path in self._changed and _model_file(suite) == file for suite in self.suites)
         for model in models if has_new_suite else filter(self._may_have_changed, models):
-            name, old = model.__name__, self._old_models(file)
+            name = model.__name__
+            old = self._old_models(file)
             if isinstance(old, str):
                 yield NotCompared(SkipReason.UNKNOWN, f"{relpath(file)}:{name}", old)
                 continue
             # A new model that matches exactly one removed model was moved or renamed.
             matches = [key for key in removed if key[1] == name] or [key for key in removed if key[0] == file]
             if name in old:
-                place, before = (file, name), old[name]
+                place = (file, name)
+                before = old[name]
             elif len(matches) == 1:
-                place, before = matches[0], removed.pop(matches[0])
+                place = matches[0]
+                before = removed.pop(matches[0])
             else:
                 yield NotCompared(SkipReason.NEW, f"{relpath(file)}:{name}")
                 continue

@@ -76,7 +76,8 @@ class _ExploredVersion:
             raise GaveUp(f"{request.name} has too many states for the time and memory given")
         self.runs = RunGraph(exploration)
         graph = self.runs.graph
-        self._columns, self._names = list(columns_of(self.runs, observed, table, shared)), table
+        self._columns = list(columns_of(self.runs, observed, table, shared))
+        self._names = table
         if subject_of(request.model).has_compiled_steps:
             audit_search(exploration)
         self.behavior = ObservedGraph(
@@ -98,7 +99,8 @@ class _ExploredVersion:
         graph = self.runs.graph
         steps = []
         for state, target in pairwise(states):
-            start, end = int(graph.offsets[state]), int(graph.offsets[state + 1])
+            start = int(graph.offsets[state])
+            end = int(graph.offsets[state + 1])
             edge = start + int(np.flatnonzero(graph.targets[start:end] == target)[0])
             steps.append((int(graph.labels[edge]), int(target)))
         trace = replay(self.runs.exploration.model, *self.runs.decode_path(int(states[0]), tuple(steps)))
@@ -112,7 +114,8 @@ class _ExploredVersion:
     def _may_end_in(self, states: Sequence[int], counterpart: _ExploredVersion) -> bool:
         """Return whether ``counterpart`` has a run with the same observations, which differs in that it may end."""
         wanted = [key for key, _ in groupby(self._without_ending[states].tolist())]
-        behavior, observations = counterpart.behavior, counterpart._without_ending
+        behavior = counterpart.behavior
+        observations = counterpart._without_ending
         sources = np.repeat(np.arange(len(observations)), np.diff(behavior.offsets))
         reached = np.zeros(len(observations), np.bool_)
         reached[behavior.initial] = True
@@ -189,7 +192,8 @@ class VersionChange:
         """Yield (name, old, new) for each property whose outcome, vacuity or counterexample length has changed."""
         old, new = ({verdict.property: verdict for verdict in result.verdicts} for result in (self.old, self.new))
         for name in dict.fromkeys([*old, *new]):
-            before, after = old.get(name), new.get(name)
+            before = old.get(name)
+            after = new.get(name)
             if before is None or after is None or _comparison_key(before) != _comparison_key(after):
                 yield name, before, after
 
@@ -214,8 +218,10 @@ def compare_versions(
     title: str, old: Request, new: Request, visible: Sequence[str], in_old: EnterTree, in_new: EnterTree
 ) -> VersionChange:
     """Check both versions and compare their ``visible`` behavior. Raises the errors of ``behavior_difference``."""
-    before, after = _check_in_tree(old, in_old), _check_in_tree(new, in_new)
-    old, new = replace(old, model=before.model), replace(new, model=after.model)  # with the sizes that were found
+    before = _check_in_tree(old, in_old)
+    after = _check_in_tree(new, in_new)
+    old = replace(old, model=before.model)
+    new = replace(new, model=after.model)  # with the sizes that were found
     return VersionChange(title, before, after, behavior_difference(old, new, visible, in_old, in_new), in_old, in_new)
 
 

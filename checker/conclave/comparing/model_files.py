@@ -33,7 +33,8 @@ def model_files(files: Iterable[Path]) -> list[Path]:
     reached = {"conclave"}
     while reached:
         mention = re.compile(b"|".join(rb"\b%s\b" % re.escape(name.encode()) for name in sorted(reached)))
-        wanted, reached = reached, set()
+        wanted = reached
+        reached = set()
         for path in [path for path, text in texts.items() if mention.search(text)]:
             outline = _outline(texts[path])
             if outline is None:

@@ -82,7 +82,8 @@ class Mutant:
         file = f"<{self.file.name} with a mistake in line {self.position.line}: {name}>"
         linecache.cache[file] = (len(self.source), None, self.source.splitlines(keepends=True), file)
         module = sys.modules[name] = ModuleType(name)
-        module.__file__, module.__package__ = str(self.file), package
+        module.__file__ = str(self.file)
+        module.__package__ = package
         with sibling_imports(self.file.parent, home), redirect_stdout(sys.stderr):
             exec(compile(self.source, file, "exec", dont_inherit=True), module.__dict__)
         model_class: type[Model] = getattr(module, self.class_name)
@@ -105,7 +106,8 @@ def mutants_of(model: type[Model]) -> list[Mutant]:
     for function in (function for name, defs in functions.items() if name in targets for function in defs):
         for node, kind, text in mutations_in(function):
             assert node.end_lineno is not None and node.end_col_offset is not None
-            start, end = starts[node.lineno - 1] + node.col_offset, starts[node.end_lineno - 1] + node.end_col_offset
+            start = starts[node.lineno - 1] + node.col_offset
+            end = starts[node.end_lineno - 1] + node.end_col_offset
             if source[start - 1 : start] + source[end : end + 1] == b"()" and text.startswith("("):
                 text = text[1:-1]
             mutants.append(Mutant(file, model.__name__, kind, start, end, text))

@@ -140,7 +140,8 @@ def _worker_pool(cluster: str, seconds: float | None) -> Iterator[ProcessPoolExe
 
 def baseline_from_suite(configuration: Configuration) -> Baseline:
     """Return the baseline of a suite's configuration. Raise ``UsageError`` if the original does not match it."""
-    model, config = find_model(configuration.model), replace(configuration, bounds=None)
+    model = find_model(configuration.model)
+    config = replace(configuration, bounds=None)
     checked = compare(config, run_engine(_request(model, config)))
     if not checked.as_expected:
         place = f"{configuration.suite.name}: {configuration.name}"
@@ -187,7 +188,8 @@ def run_mutant(mutant: Mutant, name: str, baselines: Sequence[Baseline], end_tim
 def _classify(
     mutant: Mutant, model: type[Model], original: type[Model], baselines: Sequence[Baseline], deadline: Deadline
 ) -> MutantResult:
-    different, noticed = [], False
+    different = []
+    noticed = False
     for base in baselines:
         if base.fingerprint and fingerprint(_request(model, base.configuration, deadline)) == base.fingerprint:
             continue
@@ -197,7 +199,12 @@ def _classify(
         differences = compare(base.configuration, result).differences
         decided = {verdict.property for verdict in result.verdicts if verdict.outcome is not Outcome.UNKNOWN}
         if failure := next((str(mismatch) for mismatch in differences if mismatch.subject in decided), ""):
-            end = MutantStatus.CAUGHT if not base.is_new else MutantStatus.NOTICED if noticed else MutantStatus.SURVIVED
+            if not base.is_new:
+                end = MutantStatus.CAUGHT
+            elif noticed:
+                end = MutantStatus.NOTICED
+            else:
+                end = MutantStatus.SURVIVED
             return MutantResult(mutant, end, base.configuration.name, failure, base.is_new)
         noticed |= bool(differences) and not base.is_new
     for config in different:

@@ -21,14 +21,16 @@ from conclave.liveness.run_graph import RunGraph
 from conclave.search.exploration import Exploration
 from conclave.search.handover import level_blocks
 
-MESSAGES, PROPERTIES = "messages", "properties"
+MESSAGES = "messages"
+PROPERTIES = "properties"
 """The default kinds of observations."""
 
 Column = tuple[str, NDArray[np.int64]]
 """The title of an observation, and its value in each state as a number from ``ValueTable``."""
 
 
-TERMINAL, QUIESCENT = "nothing more can happen", "only faults can still happen"
+TERMINAL = "nothing more can happen"
+QUIESCENT = "only faults can still happen"
 """Titles for the states in which a run may end."""
 _ENABLED = "{} is possible"
 
@@ -62,13 +64,15 @@ def observation_ids(states: int, columns: Sequence[Column], table: ValueTable) -
 
 def _group_states(states: int, columns: Sequence[NDArray[np.int64]]) -> tuple[NDArray[np.int64], NDArray[np.int64]]:
     """Group the states that agree in all columns. Return the first state of each group and the group of each state."""
-    keys, size = np.zeros(states, np.int64), 1
+    keys = np.zeros(states, np.int64)
+    size = 1
     for values in columns:
         distinct, group = np.unique(values, return_inverse=True)
         if size * len(distinct) >= 1 << 62:
             used, keys = np.unique(keys, return_inverse=True)
             size = len(used)
-        keys, size = keys * len(distinct) + group, size * len(distinct)
+        keys = keys * len(distinct) + group
+        size = size * len(distinct)
     _, first, group = np.unique(keys, return_index=True, return_inverse=True)
     return first, group
 
@@ -90,7 +94,8 @@ def describe_change(before: Mapping[str, int], after: Mapping[str, int], table: 
     """Describe how the observations of two states differ. Both are given as value numbers by title."""
     parts = []
     for title in dict.fromkeys([*before, *after]):
-        old, new = table.value(before.get(title, 0)), table.value(after.get(title, 0))
+        old = table.value(before.get(title, 0))
+        new = table.value(after.get(title, 0))
         if old == new or (title == QUIESCENT and after.get(TERMINAL)):
             continue
         if True in (old, new):
@@ -128,7 +133,8 @@ def columns_of(runs: RunGraph, observed: Sequence[str], table: ValueTable, share
     shared: the ``temporal_titles`` common to both versions. Other temporal atoms are ignored.
     """
     exploration = runs.exploration
-    model, words = exploration.model, packed_states(exploration)
+    model = exploration.model
+    words = packed_states(exploration)
     unknown = set(observed) - {MESSAGES, PROPERTIES, *model.variables}
     if unknown:
         listed = ", ".join([MESSAGES, PROPERTIES, *(name for name in model.variables if name not in model.networks)])
@@ -187,7 +193,8 @@ def _ending_columns(runs: RunGraph, table: ValueTable) -> Iterator[Column]:
 def _links(network: Type, cells: Sequence[int]) -> Iterator[tuple[str, Type, Sequence[int]]]:
     """Yield the title, type and cells of each link of a network."""
     assert isinstance(network, MapType) and isinstance(network.element_type, MapType)
-    link, start = network.element_type.element_type, 0
+    link = network.element_type.element_type
+    start = 0
     size = len(cells) // (len(network.keys) * len(network.element_type.keys))
     for source in network.keys:
         for target in network.element_type.keys:
@@ -204,7 +211,8 @@ def _value_ids(
     exploration: Exploration, words: NDArray[np.uint64], value_type: Type, cells: Sequence[int], table: ValueTable
 ) -> NDArray[np.int64]:
     """Return the interned value of ``cells`` in each state. Each distinct value is decoded only once."""
-    layout, constants = exploration.native.layout, exploration.system.constants
+    layout = exploration.native.layout
+    constants = exploration.system.constants
     fields = [place for cell in cells if cell in layout.places for place in layout.places[cell].fields]
     parts = [(words[:, f.word] >> np.uint64(f.shift) & np.uint64(f.mask)).astype(np.int64) for f in fields]
     first, group = _group_states(len(words), parts)

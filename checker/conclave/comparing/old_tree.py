@@ -35,7 +35,9 @@ class OldTree:
     """The files of the repository at ``root`` as of ``revision``, unpacked in ``folder``."""
 
     def __init__(self, revision: str, root: Path, folder: Path) -> None:
-        self.revision, self.root, self.folder = revision, root, folder
+        self.revision = revision
+        self.root = root
+        self.folder = folder
         self._modules: dict[str, ModuleType] = {}
 
     def old_path(self, path: Path | str) -> Path | None:
@@ -51,7 +53,8 @@ class OldTree:
         current = self._unload(self.root)
         _install_modules(self._modules)
         self._retag_classes(self._suffix, "")
-        path, finder = sys.path[:], _OldTreeFinder(self)
+        path = sys.path[:]
+        finder = _OldTreeFinder(self)
         cwd = self.old_path(Path()) or self.folder
         cwd.mkdir(parents=True, exist_ok=True)
         # Child processes inherit the path, and must import this Conclave even if the repository holds an older one.

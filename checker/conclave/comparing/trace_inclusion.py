@@ -66,7 +66,8 @@ def _refine(classes: Ints, sources: Ints, targets: Ints) -> Ints:
         if new_count == count:
             _assert_stable(classes, pairs, count)
             return classes
-        classes, count = refined, new_count
+        classes = refined
+        count = new_count
 
 
 def sorted_unique(numbers: Ints) -> Ints:
@@ -77,7 +78,8 @@ def sorted_unique(numbers: Ints) -> Ints:
 
 def _assert_stable(classes: Ints, pairs: Ints, count: int) -> None:
     """Assert that all states of a class have the same successor classes."""
-    sources, successors = pairs // count, pairs % count
+    sources = pairs // count
+    successors = pairs % count
     first = np.full(count, len(classes), np.int64)
     np.minimum.at(first, classes, np.arange(len(classes)))
     degree = np.bincount(sources, minlength=len(classes))
@@ -122,7 +124,8 @@ def find_unmatched_run(a: ObservedGraph, b: ObservedGraph, classes_a: Ints, clas
 
     The classes come from ``bisimulation_classes``. Raises the exceptions of ``check_deadlines``.
     """
-    qa, qb = _Quotient(a, classes_a), _Quotient(b, classes_b)
+    qa = _Quotient(a, classes_a)
+    qb = _Quotient(b, classes_b)
 
     @cache
     def advance(states: frozenset[int], observation: int) -> frozenset[int]:

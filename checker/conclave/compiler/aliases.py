@@ -19,7 +19,8 @@ from conclave.transitions.expr import Expr
 
 class Aliases:
     def __init__(self, context: Context) -> None:
-        self.context, self.terms = context, context.terms
+        self.context = context
+        self.terms = context.terms
         self._live: dict[Alias, Box] = {}
         """For each alias that is live on some path, a box with the condition under which it is live."""
         self._shared: list[tuple[Alias, Alias, Expr]] = []
@@ -34,7 +35,8 @@ class Aliases:
         return Alias(place, copy, len(self.context.history), None if is_live else whole)
 
     def make_live(self, alias: Alias) -> None:
-        terms, context = self.terms, self.context
+        terms = self.terms
+        context = self.context
         if self.is_live(alias) is not terms.true:
             box = self._live.setdefault(alias, Box(truth(terms.false), terms.true))
             before = context.heap.get(box, box.first).leaf
@@ -43,7 +45,8 @@ class Aliases:
 
     def is_live(self, alias: Alias) -> Expr:
         """Return the condition under which the alias is live, simplified by the path condition."""
-        terms, box = self.terms, self._live.get(alias)
+        terms = self.terms
+        box = self._live.get(alias)
         live: Expr = terms.false if box is None else self.context.heap.get(box, box.first).leaf
         if live.is_const or self.context.are_disjoint(self.context.path, live):
             return terms.bool(live is terms.true)
@@ -55,7 +58,8 @@ class Aliases:
         if live is self.terms.false:
             return alias.copy
         # This load must stay out of a loop's footprint: the parts that are used are loaded separately.
-        footprints, self.context.footprints = self.context.footprints, []
+        footprints = self.context.footprints
+        self.context.footprints = []
         current = self.context.load(self.place(alias, node))
         self.context.footprints = footprints
         pairs = zip(current.leaves, alias.copy.leaves, strict=True)
@@ -63,7 +67,8 @@ class Aliases:
 
     def read(self, alias: Alias, node: Node) -> tuple[Value, ModelWarning | None]:
         """Return the current value, and a warning if Python may see a different one."""
-        value, context = self.current_value(alias, node), self.context
+        value = self.current_value(alias, node)
+        context = self.context
         if context.footprints:
             context.load(alias.place)
         first = alias
@@ -97,7 +102,8 @@ class Aliases:
         if isinstance(value, Box):
             context.stored[value] = target
         if source is not None and source.rows != target.rows:
-            since, empty = len(context.history), Value(target.type, ())
+            since = len(context.history)
+            empty = Value(target.type, ())
             first = Alias(source, empty, value.since if isinstance(value, Alias) else since)
             self._shared.append((first, Alias(target, empty, since), context.path))
 
@@ -117,7 +123,8 @@ class Aliases:
 
     def _changes(self, alias: Alias) -> Iterator[tuple[Change, bool]]:
         """Yield each change to the alias's cells since it was read, and whether it replaces the object."""
-        history, chain = self.context.history, [alias]
+        history = self.context.history
+        chain = [alias]
         while chain[-1].parent is not None:
             chain.append(chain[-1].parent)
         if len(history) == chain[-1].since:

@@ -110,7 +110,9 @@ def _state_variable(evaluator: Evaluator, model: SelfReference, node: core.Attri
 
 def _unpack(evaluator: Evaluator, target: core.Unpack, value: Any) -> list[Any]:
     """Return the value for each target. A wrong number of elements is a model error."""
-    terms, count, star = evaluator.terms, len(target.targets), target.star
+    terms = evaluator.terms
+    count = len(target.targets)
+    star = target.star
     is_tuple = type(value) is Aggregate and value.kind == "tuple" and value.presence is None and value.is_ordered
     fits_exactly = is_tuple and star is None and len(value.items) == count
     if fits_exactly and (value.cls is None or custom_method(evaluator, value, ["__iter__"]) is None):
@@ -124,7 +126,8 @@ def _unpack(evaluator: Evaluator, target: core.Unpack, value: Any) -> list[Any]:
     evaluator.check(fits, f"not as many elements as {target.text} has names", target)
     if count == 1 and star is None:
         elements = Aggregate(elements.items, "list", elements.presence)  # one element has an order
-    entries, indices = elements.entries(terms), sequences.ranks(evaluator, elements, target)
+    entries = elements.entries(terms)
+    indices = sequences.ranks(evaluator, elements, target)
 
     def part(k: int) -> Any:
         if k == star:
@@ -137,7 +140,8 @@ def _unpack(evaluator: Evaluator, target: core.Unpack, value: Any) -> list[Any]:
 
 
 def update(evaluator: Evaluator, node: core.Update, frame: Frame) -> None:
-    target, context = node.target, evaluator.context
+    target = node.target
+    context = evaluator.context
     if isinstance(target, core.Local):
         old = evaluator.evaluate(target, frame)
         _reject_custom_update(evaluator, node, old)
@@ -207,7 +211,10 @@ def _apply_operator(evaluator: Evaluator, node: core.Update, old: Any, value: An
 
 
 def _update_in_place(evaluator: Evaluator, node: core.Update, old: Box | Alias, value: Any, is_list: bool) -> Any:
-    terms, symbol, content, name = evaluator.terms, node.operator, evaluator.peek(old), node.target.text
+    terms = evaluator.terms
+    symbol = node.operator
+    content = evaluator.peek(old)
+    name = node.target.text
     is_builtin = isinstance(content, Aggregate) or has_type(content, LocalSetType)
     if is_builtin and (is_declared(evaluator.peek(value)) or has_type(evaluator.peek(value), types.FifoType)):
         # A built-in list or set defers to the state variable's reflected operator, which creates a new object.

@@ -100,7 +100,8 @@ def _enum_attribute(evaluator: Evaluator, member: Value, name: str, node: Node) 
 
 def _opaque_attribute(evaluator: Evaluator, constant: Opaque, name: str, node: Node) -> Any:
     """Inline user methods, use the compiler's own for the built-in base class, and let Python compute the rest."""
-    value, cls = constant.value, type(constant.value)
+    value = constant.value
+    cls = type(constant.value)
     member = inspect.getattr_static(value, name, None)
     function: Any = member.fget if isinstance(member, property) else getattr(member, "__func__", member)
     if "__getattribute__" not in user_attributes(cls) and name not in getattr(value, "__dict__", ()):
@@ -134,7 +135,8 @@ def _static_attribute(evaluator: Evaluator, base: Static, name: str, node: Node)
 
 
 def _model_attribute(evaluator: Evaluator, base: SelfReference, name: str, node: Node) -> Any:
-    cache, key = evaluator.context.cells.members, (name, base.after)
+    cache = evaluator.context.cells.members
+    key = (name, base.after)
     member = cache.get(key)
     if member is None:
         member = cache[key] = _resolve_member(evaluator, base, name, node)
@@ -155,7 +157,8 @@ def _read_member(evaluator: Evaluator, value: Any, name: str, instance: Any, cls
 
 def _resolve_member(evaluator: Evaluator, base: SelfReference, name: str, node: Node) -> Any:
     """Look up an attribute of the model. The result does not depend on the state."""
-    model, places = evaluator.model, evaluator.context.cells.places
+    model = evaluator.model
+    places = evaluator.context.cells.places
     classes = type(model).__mro__
     if base.after is not None:
         classes = classes[classes.index(base.after) + 1 :]

@@ -169,7 +169,8 @@ def _build_groups(occurrences: Sequence[tuple[int, Path, Sequence[Branch]]]) -> 
     by_sites: defaultdict[frozenset[tuple[int, Path]], list[Branch]] = defaultdict(list)
     for branch, sites in sites_of.items():
         by_sites[frozenset(sites)].append(branch)
-    groups, classes = [], list(by_sites.values())
+    groups = []
+    classes = list(by_sites.values())
     for members in (classes[start : start + BITS] for start in range(0, len(classes), BITS)):
         trees: defaultdict[int, DecisionTree] = defaultdict(DecisionTree)
         for bit, branches in enumerate(members):

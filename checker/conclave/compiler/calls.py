@@ -117,7 +117,8 @@ def _call_library(
     evaluator: Evaluator, function: Any, arguments: Sequence[Any], keywords: dict[str, Any], node: Node
 ) -> Any:
     """Call a library function that was passed as a value, as in ``key=len``."""
-    at, scope = node.at, evaluator.call_stack[-1].function
+    at = node.at
+    scope = evaluator.call_stack[-1].function
     positional = tuple(core.Local(at, f"%argument{k}") for k in range(len(arguments)))
     keyword_nodes = tuple((name, core.Local(at, f"%named{name}")) for name in keywords)
     callee = node.callee if isinstance(node, core.Call) else core.Constant(at, None)
@@ -144,13 +145,15 @@ def table_field(context: Context, table: Table, key: Expr, field: int, position:
 
 def any_timer_running(evaluator: Evaluator, arguments: Sequence[Any]) -> Value:
     """Return the condition that some timer is running, optionally among the timers of one clock."""
-    terms, current = evaluator.terms, evaluator.context.current
+    terms = evaluator.terms
+    current = evaluator.context.current
     return truth(terms.or_(*(terms.lt(terms.int(0), current(cell)) for cell in _timer_cells(evaluator, arguments))))
 
 
 def count_down(evaluator: Evaluator, arguments: Sequence[Any]) -> Static:
     """Decrement every running timer, optionally only the timers of one clock."""
-    terms, context = evaluator.terms, evaluator.context
+    terms = evaluator.terms
+    context = evaluator.context
     for cell in _timer_cells(evaluator, arguments):
         remaining = context.current(cell)
         decremented = terms.narrow(terms.sub(remaining, terms.int(1)), 0, remaining.high)

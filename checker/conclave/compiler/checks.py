@@ -81,7 +81,8 @@ def blame_model(model: Model) -> Iterator[None]:
     try:
         yield
     except ModelMistake as mistake:
-        position, model_position = mistake.position, class_position(type(model))
+        position = mistake.position
+        model_position = class_position(type(model))
         if position is None or model_position is None or not is_environment_file(position.file):
             raise
         expression = expression_at(position)

@@ -91,7 +91,8 @@ def _identical(evaluator: Evaluator, a: Any, b: Any, node: Node) -> Expr:
     """Evaluate ``is``, which is supported for singletons only: None, Booleans, enum members and classes."""
     if isinstance(a, Alias) and is_none(b):  # mutation cannot turn an object into None
         a = evaluator.aliases.current_value(a, node)
-    a, b = evaluator.rvalue(a, node), evaluator.rvalue(b, node)
+    a = evaluator.rvalue(a, node)
+    b = evaluator.rvalue(b, node)
     if isinstance(a, Cases) or isinstance(b, Cases):
         return evaluator.test_pairs(a, b, lambda x, y: _identical(evaluator, x, y, node), node)
     if is_none(a) or is_none(b) or all(isinstance(arg, Static) and isinstance(arg.value, type) for arg in (a, b)):
@@ -128,7 +129,8 @@ def less(evaluator: Evaluator, a: Any, b: Any, strict: bool, node: Node) -> Expr
 
 def _less(evaluator: Evaluator, a: Any, b: Any, strict: bool, node: Node) -> Expr:
     terms = evaluator.terms
-    a, b = evaluator.operand(a, node), evaluator.operand(b, node)
+    a = evaluator.operand(a, node)
+    b = evaluator.operand(b, node)
     if not (has_type(a, types.IntType) and has_type(b, types.IntType)):
         result = _less_non_integer(evaluator, a, b, strict, node)
         if result is not None:
@@ -136,7 +138,8 @@ def _less(evaluator: Evaluator, a: Any, b: Any, strict: bool, node: Node) -> Exp
     if is_counter(a) or is_counter(b):
         x, y = comparable_pair(evaluator, a, b, node)
     else:
-        x, y = evaluator.number(a, node), evaluator.number(b, node)
+        x = evaluator.number(a, node)
+        y = evaluator.number(b, node)
     return terms.lt(x, y) if strict else terms.le(x, y)
 
 
@@ -160,7 +163,8 @@ def _less_non_integer(evaluator: Evaluator, a: Any, b: Any, strict: bool, node: 
     if are_records or (is_sequence(a) and is_sequence(b)):
         if isinstance(a, Aggregate) and isinstance(b, Aggregate) and a.kind != b.kind:
             raise node.would_raise("a list and a tuple have no order", "make both tuples: tuple(...)")
-        x, y = _dense_entries(evaluator, a, node), _dense_entries(evaluator, b, node)
+        x = _dense_entries(evaluator, a, node)
+        y = _dense_entries(evaluator, b, node)
         return _less_sequence(evaluator, x, y, strict, node)
     if any(isinstance(value_type := base_type(arg), types.EnumType) and not is_int_enum(value_type) for arg in (a, b)):
         raise node.refuse("enum members have no order", "derive the enum from IntEnum, or compare their .value")
@@ -169,7 +173,8 @@ def _less_non_integer(evaluator: Evaluator, a: Any, b: Any, strict: bool, node: 
 
 def _less_with_float(evaluator: Evaluator, a: Any, b: Any, strict: bool, node: Node) -> Expr:
     """Compare an integer with a float, by rounding the float in the direction that preserves the result."""
-    terms, float_is_left = evaluator.terms, is_float(a)
+    terms = evaluator.terms
+    float_is_left = is_float(a)
     real, number = (a.value, evaluator.number(b, node)) if float_is_left else (b.value, evaluator.number(a, node))
     if not number.low <= real <= number.high:
         return terms.bool(real < number.low if float_is_left else number.high < real)
@@ -185,7 +190,8 @@ def _dense_entries(evaluator: Evaluator, value: Any, node: Node) -> Entries:
 def _less_sequence(evaluator: Evaluator, a: Entries, b: Entries, strict: bool, node: Node) -> Expr:
     """Compare two sequences lexicographically."""
     terms = evaluator.terms
-    result, same_prefix = terms.false, terms.true
+    result = terms.false
+    same_prefix = terms.true
     for (x, has_x), (y, has_y) in zip(a, b, strict=False):
         same = terms.or_(terms.not_(terms.and_(has_x, has_y)), equal(evaluator, x, y, node))
         decides = terms.and_(same_prefix, terms.not_(same))
@@ -203,12 +209,14 @@ def as_masks(evaluator: Evaluator, a: Any, b: Any, node: Node) -> tuple[Value, V
         common = set_type(evaluator.terms, evaluator.snapshot(a, node), evaluator.snapshot(b, node))
     except ConversionError:
         return None
-    (x, fits_a), (y, fits_b) = evaluator.try_convert(a, common, node), evaluator.try_convert(b, common, node)
+    (x, fits_a) = evaluator.try_convert(a, common, node)
+    (y, fits_b) = evaluator.try_convert(b, common, node)
     return (x, y) if x is not None and y is not None and fits_a is fits_b is evaluator.terms.true else None
 
 
 def is_subset(evaluator: Evaluator, a: Any, b: Any, strict: bool, node: Node) -> Expr:
-    terms, masks = evaluator.terms, as_masks(evaluator, a, b, node)
+    terms = evaluator.terms
+    masks = as_masks(evaluator, a, b, node)
     if masks is None or isinstance(masks[0].type, WideSetType):
         entries = entries_of(evaluator, a)
         subset = terms.and_(*(terms.or_(terms.not_(has), contains(evaluator, b, item, node)) for item, has in entries))
@@ -226,7 +234,8 @@ _SIMPLE_TYPES = (types.BoolType, types.IntType, types.EnumType)
 def equal(evaluator: Evaluator, a: Any, b: Any, node: Node) -> Expr:
     """Evaluate ``a == b`` with Python's semantics."""
     terms = evaluator.terms
-    a, b = evaluator.rvalue(a, node), evaluator.rvalue(b, node)
+    a = evaluator.rvalue(a, node)
+    b = evaluator.rvalue(b, node)
     if type(a) is type(b) is Value and isinstance(a.type, _SIMPLE_TYPES) and (a.type is b.type or a.type == b.type):
         return terms.eq(a.leaves[0], b.leaves[0])  # fast path
     if isinstance(a, Cases) or isinstance(b, Cases):
@@ -278,7 +287,8 @@ def _equal_strings(evaluator: Evaluator, a: Value, b: Any, node: Node) -> Expr:
     if isinstance(b, Static) and not any(string == b.value for string in a.type.values()):
         choices = ", ".join(repr(str.__str__(string)) for string in a.type.values())
         raise node.refuse(f"{describe(a)} is never equal to {describe(b)}", f"its strings are {choices}")
-    values_a, values_b = possible_values(evaluator, a, node), possible_values(evaluator, b, node)
+    values_a = possible_values(evaluator, a, node)
+    values_b = possible_values(evaluator, b, node)
     matches = (evaluator.terms.and_(is_x, is_y) for x, is_x in values_a for y, is_y in values_b if x == y)
     return evaluator.terms.or_(*matches)
 
@@ -289,7 +299,8 @@ def _equal_aggregate(evaluator: Evaluator, a: Any, b: Aggregate, node: Node) -> 
     if isinstance(a, Aggregate) and (a.kind != b.kind or (a.kind == "record" and a.cls is not b.cls)):
         return terms.false
     if is_dict(a) and a.cls is b.cls is Counter:
-        a, b = _without_zeros(evaluator, a, node), _without_zeros(evaluator, b, node)
+        a = _without_zeros(evaluator, a, node)
+        b = _without_zeros(evaluator, b, node)
     if is_dict(a) and not (a.cls is b.cls is OrderedDict):
         same = [terms.eq(a.length(terms), b.length(terms))]
         for pair, present in a.entries(terms):
@@ -305,7 +316,8 @@ def _equal_aggregate(evaluator: Evaluator, a: Any, b: Aggregate, node: Node) -> 
 
 def _without_zeros(evaluator: Evaluator, counter: Aggregate, node: Node) -> Aggregate:
     """Drop zero counts: ``Counter`` equality treats them as missing keys."""
-    terms, zero = evaluator.terms, integer(evaluator.terms.int(0))
+    terms = evaluator.terms
+    zero = integer(evaluator.terms.int(0))
 
     is_zero = (equal(evaluator, pair.items[1], zero, node) for pair in counter.items)
     return counter.with_entries(select_entries(terms, counter.entries(terms), is_zero, False))
@@ -317,7 +329,8 @@ def _equal_sequences(evaluator: Evaluator, a: Any, b: Any, node: Node) -> Expr:
     same = [terms.eq(x, y)]
     if same[0] is terms.false or 0 in (x.high, y.high):
         return same[0]
-    entries_a, entries_b = _dense_entries(evaluator, a, node), _dense_entries(evaluator, b, node)
+    entries_a = _dense_entries(evaluator, a, node)
+    entries_b = _dense_entries(evaluator, b, node)
     for (item_a, has_a), (item_b, has_b) in zip(entries_a, entries_b, strict=False):
         absent = terms.false if has_b is terms.true else terms.not_(has_a)
         same.append(terms.or_(absent, equal(evaluator, item_a, item_b, node)))
@@ -325,7 +338,9 @@ def _equal_sequences(evaluator: Evaluator, a: Any, b: Any, node: Node) -> Expr:
 
 
 def _equal_values(evaluator: Evaluator, a: Value, b: Value, node: Node) -> Expr:
-    terms, type_a, type_b = evaluator.terms, a.type, b.type
+    terms = evaluator.terms
+    type_a = a.type
+    type_b = b.type
     if isinstance(type_a, types.FifoType) and isinstance(type_b, types.FifoType):
         return _equal_sequences(evaluator, a, b, node)
     if isinstance(type_a, types.CounterType) or isinstance(type_b, types.CounterType):
@@ -423,7 +438,8 @@ def to_map_key(evaluator: Evaluator, domain: types.Type, key: Any, node: Node) -
 
 
 def _in_set(evaluator: Evaluator, container: Value, element: Any, node: Node) -> Expr:
-    terms, declared = evaluator.terms, container.type
+    terms = evaluator.terms
+    declared = container.type
     assert isinstance(declared, types.SetType)
     converted, fits = evaluator.try_convert(element, declared.element_type, node)
     if converted is None and (is_none(element) or isinstance(declared, LocalSetType)):

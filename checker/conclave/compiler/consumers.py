@@ -63,7 +63,8 @@ def call_consuming(evaluator: Evaluator, callee: Any, name: str, arguments: Sequ
     def content() -> list[Any]:
         return [evaluator.snapshot(method.receiver, node) for method, _ in cases_of(evaluator.terms, callee)]
 
-    before, stops_early = content(), name in ("isdisjoint", "issuperset", *STOP_WHEN_COVERED)
+    before = content()
+    stops_early = name in ("isdisjoint", "issuperset", *STOP_WHEN_COVERED)
     for argument in arguments:
         if is_iterator(argument):
             if stops_early:
@@ -91,7 +92,9 @@ def _take_until(
     evaluator: Evaluator, iterator: Any, is_decided: Callable[[Aggregate], Expr], node: Node
 ) -> tuple[Aggregate, Expr]:
     """Return the elements up to the first that decides, and whether one does. Later elements are arbitrary."""
-    terms, taken, decided = evaluator.terms, LIST, evaluator.terms.false
+    terms = evaluator.terms
+    taken = LIST
+    decided = evaluator.terms.false
 
     def take(item: Any, is_present: Expr) -> None:
         nonlocal taken, decided
@@ -110,13 +113,16 @@ def fill(evaluator: Evaluator, receiver: Any, source: Any, add: Callable[[Any], 
     if not is_iterator(source):
         add(source)
         return
-    context, writes = evaluator.context, 0
+    context = evaluator.context
+    writes = 0
     entries: list[tuple[Any, Expr]] = []
     iterations: list[tuple[Footprint, Footprint]] = []
 
     def take(item: Any, is_present: Expr) -> None:
         nonlocal writes
-        produced, first_change, writes_before = dict(footprint), len(context.history), context.writes
+        produced = dict(footprint)
+        first_change = len(context.history)
+        writes_before = context.writes
         footprint.clear()
         evaluator.eval_under(is_present, lambda: add(Aggregate((item,))))
         iterations.append((produced, dict(footprint)))
@@ -124,7 +130,8 @@ def fill(evaluator: Evaluator, receiver: Any, source: Any, add: Callable[[Any], 
         entries.append((item, is_present))
         # A generator over a set must have no side effects, but these changes belong to its consumer.
         evaluator.consumer_changes.update(range(first_change, len(context.history)))
-        writes, context.writes = writes + context.writes - writes_before, writes_before
+        writes = writes + context.writes - writes_before
+        context.writes = writes_before
 
     with context.commuting(None), recording(context) as footprint:
         has_order = visit(evaluator, source, node, Filler(take))

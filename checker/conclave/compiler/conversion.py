@@ -107,7 +107,8 @@ def _merge_same_type(terms: Terms, condition: Expr, a: Any, b: Any) -> Any:
         return _merge_itemwise(terms, condition, a, b)
     try:
         to_type = set_type(terms, a, b) if _are_local_sets(a, b) else common_type(a, b)
-        a, b = convert(terms, a, to_type), convert(terms, b, to_type)
+        a = convert(terms, a, to_type)
+        b = convert(terms, b, to_type)
     except ConversionError:
         return _merge_itemwise(terms, condition, a, b) if are_aggregates else None
     leaves = tuple(terms.ite(condition, x, y) for x, y in zip(a.leaves, b.leaves, strict=True))
@@ -169,7 +170,8 @@ def to_bit_set(terms: Terms, items: Sequence[tuple[Any, Expr]]) -> Value:
         raise ConversionError(
             f"a set over {element_type.size} possible elements; at most {types.MAX_PACKED_BITS} are possible,"
         )
-    bits, mask = [terms.false] * element_type.size, terms.int(0)
+    bits = [terms.false] * element_type.size
+    mask = terms.int(0)
     for item, present in items:
         ordinal = ordinal_of(terms, convert(terms, item, element_type))
         if ordinal.is_const:
@@ -253,7 +255,8 @@ def convert(terms: Terms, value: Any, to_type: Type, check: CheckCallback = _alw
         truncated = terms.narrow(value.leaf, 0, to_type.spread)
         check(terms.le(value.leaf, terms.int(to_type.spread)), SpreadExceeded(to_type, truncated))
         return Value(to_type, value.leaves)
-    old, new = value.type, to_type
+    old = value.type
+    new = to_type
     if isinstance(old, types.FifoType) and isinstance(new, types.FifoType) and old.element_type == new.element_type:
         fits = terms.le(terms.length(value.leaf), terms.int(new.capacity))
         check(fits, f"a queue of capacity {new.capacity} is full")
@@ -343,7 +346,8 @@ def _convert_variant(terms: Terms, value: Any, to_type: UnionType, check: CheckC
 
 
 def _convert_set(terms: Terms, value: Value, to_type: types.SetType, check: CheckCallback) -> Value:
-    old, new = value.type.element_type, to_type.element_type  # type: ignore[attr-defined]
+    old = value.type.element_type
+    new = to_type.element_type  # type: ignore[attr-defined]
     if old == new:
         return Value(to_type, value.leaves)
     is_mask = not isinstance(value.type, WideSetType) and not isinstance(to_type, WideSetType)
@@ -376,7 +380,8 @@ def _convert_optional(terms: Terms, value: Any, to_type: types.OptionalType, che
 
 
 def _convert_aggregate(terms: Terms, value: Aggregate, to_type: Type, check: CheckCallback) -> Value:
-    entries, is_listed = value.entries(terms), value.kind in ("tuple", "list")
+    entries = value.entries(terms)
+    is_listed = value.kind in ("tuple", "list")
 
     def elements(inner: Type) -> Iterator[tuple[Value, Expr]]:
         return ((convert(terms, item, inner, _guarded(terms, present, check)), present) for item, present in entries)
@@ -423,14 +428,16 @@ def _convert_aggregate(terms: Terms, value: Aggregate, to_type: Type, check: Che
 
 
 def _convert_dict(terms: Terms, value: Aggregate, to_type: types.MapType, check: CheckCallback) -> Value:
-    parts, has_key = [first_value(terms, to_type.element_type)] * len(to_type.keys), [terms.false] * len(to_type.keys)
+    parts = [first_value(terms, to_type.element_type)] * len(to_type.keys)
+    has_key = [terms.false] * len(to_type.keys)
     for pair, present in value.entries(terms):
         key = convert(terms, pair.items[0], to_type.domain, _guarded(terms, present, check))
         item = convert(terms, pair.items[1], to_type.element_type, _guarded(terms, present, check))
         for k in range(len(parts)):
             hit = terms.and_(present, terms.eq(ordinal_of(terms, key), terms.int(k)))
             leaves = tuple(terms.ite(hit, x, y) for x, y in zip(item.leaves, parts[k].leaves, strict=True))
-            parts[k], has_key[k] = Value(to_type.element_type, leaves), terms.or_(has_key[k], hit)
+            parts[k] = Value(to_type.element_type, leaves)
+            has_key[k] = terms.or_(has_key[k], hit)
     check(terms.and_(*has_key), f"a dict lacks a key of {to_type}")
     return Value(to_type, tuple(leaf for part in parts for leaf in part.leaves))
 

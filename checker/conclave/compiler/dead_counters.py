@@ -33,12 +33,14 @@ class DeadCounters:
 
     def __init__(self, model: Model, cells: Cells) -> None:
         self.model = model
-        self._cells, self._terms = cells, cells.terms
+        self._cells = cells
+        self._terms = cells.terms
         self._by_node: list[dict[int, str]] = []
         """For each node, the cells with its counters, mapped to the names of their variables."""
         for variable in model.counting:
             if variable.ignores_dead:
-                row, keys = cells.places[variable.name].rows[0], variable.type.keys
+                row = cells.places[variable.name].rows[0]
+                keys = variable.type.keys
                 self._by_node = self._by_node or [{} for _ in keys]
                 self._node = variable.type.domain
                 for k, node_cells in enumerate(self._by_node):
@@ -88,7 +90,12 @@ class DeadCounters:
         for expr in () if root in cache else postorder([root], cache):
             cell = cell_of(expr)
             parts = {cache[arg] for arg in expr.args} - {_NO_CELLS}
-            cache[expr] = frozenset({cell}) if cell is not None else _NO_CELLS.union(*parts) if parts else _NO_CELLS
+            if cell is not None:
+                cache[expr] = frozenset({cell})
+            elif parts:
+                cache[expr] = _NO_CELLS.union(*parts)
+            else:
+                cache[expr] = _NO_CELLS
         return cache[root]
 
     def _substitute(self, expr: Expr, literals: Mapping[int, Expr]) -> Expr:

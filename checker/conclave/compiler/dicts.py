@@ -70,7 +70,8 @@ def look_up(evaluator: Evaluator, base: Any, key: Any, node: Node) -> Any:
 
 def with_entry(evaluator: Evaluator, table: Aggregate, key: Any, value: Any, present: Expr, node: Node) -> Aggregate:
     """Return the dict with ``key`` set to ``value`` if ``present`` holds. Existing keys keep their order."""
-    terms, matches = evaluator.terms, _key_matches(evaluator, table, key, node)
+    terms = evaluator.terms
+    matches = _key_matches(evaluator, table, key, node)
     key = evaluator.snapshot(key, node)
     entries = [
         (Aggregate((pair.items[0], evaluator.choose(terms.and_(present, hit), value, pair.items[1]))), is_in)
@@ -126,7 +127,8 @@ def require_mapping(evaluator: Evaluator, source: Any, node: Node) -> Any:
 
 
 def make_counter(evaluator: Evaluator, collection: Any, node: Builtin) -> Aggregate:
-    terms, table = evaluator.terms, replace(DICT, cls=Counter)
+    terms = evaluator.terms
+    table = replace(DICT, cls=Counter)
     if is_dict(evaluator.peek(_as_dict(evaluator, collection, node))):
         return with_pairs(evaluator, collection, node, table)
     reject_map(collection, node.arguments[0])
@@ -160,7 +162,8 @@ def _view(pick: Callable[[Any, Any], Any]) -> Callable[..., Stream]:
     """Return the method ``values`` or ``items``. Its view reads each entry only when a loop reaches it."""
 
     def method(evaluator: Evaluator, receiver: Any, node: Node) -> Stream:
-        terms, base = evaluator.terms, evaluator.to_object(receiver, node)
+        terms = evaluator.terms
+        base = evaluator.to_object(receiver, node)
 
         def visit_map(on_item: Visitor, wants_more: WantsMore, is_all: bool | None) -> bool:
             map_type = base.type
@@ -221,7 +224,9 @@ def _setdefault(evaluator: Evaluator, receiver: Any, node: Node, key: Any, defau
 
 
 def pop(evaluator: Evaluator, receiver: Any, node: Node, key: Any, default: Any = None, /) -> Any:
-    terms, box, table = evaluator.terms, evaluator.lvalue(receiver, node), evaluator.rvalue(receiver, node)
+    terms = evaluator.terms
+    box = evaluator.lvalue(receiver, node)
+    table = evaluator.rvalue(receiver, node)
     matches = _key_matches(evaluator, table, key, node)
     if default is None:
         evaluator.check(terms.or_(*matches), "the dict has no such key", node)
@@ -254,7 +259,8 @@ def _most_common(evaluator: Evaluator, receiver: Any, node: Node, count: Any = N
     ranked = sort_elements(evaluator, pairs, lambda pair: pair.items[1], evaluator.terms.true, node)
     if count is None or is_none(count):
         return evaluator.box(ranked)
-    limit, zero = evaluator.number(count, node), evaluator.terms.int(0)
+    limit = evaluator.number(count, node)
+    zero = evaluator.terms.int(0)
     stop = evaluator.terms.ite(evaluator.terms.lt(limit, zero), zero, limit)
     return evaluator.box(sliced(evaluator, ranked, (None, stop, 1), node))
 

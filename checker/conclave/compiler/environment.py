@@ -22,7 +22,8 @@ def in_range(evaluator: Evaluator, value_type: types.Type, value: Any) -> Expr:
 
 def is_up(evaluator: Evaluator, process: Value, node: Node | None = None) -> Expr:
     """Return the condition that a node or party takes steps and receives messages. See ``Model.is_up``."""
-    party_type, terms = evaluator.model.party_type, evaluator.terms
+    party_type = evaluator.model.party_type
+    terms = evaluator.terms
     if party_type is None or not isinstance(process.type, types.IntType):
         return _call_hook(evaluator, "is_alive", [process], node)
     is_party = in_range(evaluator, party_type, process)

@@ -63,12 +63,14 @@ def _slice(evaluator: Evaluator, node: core.Slice, frame: Frame) -> Any:
 
 
 def _items(evaluator: Evaluator, nodes: Sequence[core.Expression], kind: str, frame: Frame) -> Aggregate:
-    terms, is_ordered = evaluator.terms, True
+    terms = evaluator.terms
+    is_ordered = True
     entries: list[tuple[Any, Expr]] = []
     for node in nodes:
         if isinstance(node, core.Spread):
             spread = to_list(evaluator, evaluator.evaluate(node.value, frame), node.value)
-            entries, is_ordered = entries + spread.entries(terms), is_ordered and spread.is_ordered
+            entries = entries + spread.entries(terms)
+            is_ordered = is_ordered and spread.is_ordered
         else:
             entries.append((evaluator.eval_object(node, frame), terms.true))
     return Aggregate((), kind).with_entries(entries, is_ordered)
@@ -97,7 +99,8 @@ def _binary(evaluator: Evaluator, node: core.Binary, frame: Frame) -> Any:
 
 
 def _compare(evaluator: Evaluator, node: core.Compare, frame: Frame) -> Value:
-    left, right = evaluator.eval_object(node.left, frame), evaluator.eval_object(node.right, frame)
+    left = evaluator.eval_object(node.left, frame)
+    right = evaluator.eval_object(node.right, frame)
     if node.is_negated:
         return truth(evaluator.terms.not_(comparison.compare(evaluator, "!=", left, right, node)))
     if node.relation != "in":
@@ -174,7 +177,8 @@ def _let(evaluator: Evaluator, node: core.Let, frame: Frame) -> Any:
 def _lambda(evaluator: Evaluator, node: core.Lambda, frame: Frame) -> Closure:
     scope: Frame | None = frame
     while scope is not None:
-        scope.is_captured, scope = True, scope.enclosing
+        scope.is_captured = True
+        scope = scope.enclosing
     return Closure(node.function, frame, {name: evaluator.eval_object(value, frame) for name, value in node.defaults})
 
 

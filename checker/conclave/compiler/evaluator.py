@@ -79,7 +79,8 @@ class Evaluator(ABC):
 
     def with_context(self, context: Context) -> Evaluator:
         evaluator = type(self)(self.model, context)
-        evaluator.call_stack, evaluator.loop_limits = self.call_stack, self.loop_limits
+        evaluator.call_stack = self.call_stack
+        evaluator.loop_limits = self.loop_limits
         return evaluator
 
     @abstractmethod
@@ -147,7 +148,8 @@ class Evaluator(ABC):
         return obj
 
     def _rvalue_under(self, obj: Any, guard: Expr, node: Node) -> Any:
-        path, self.context.path = self.context.path, self.terms.and_(self.context.path, guard)
+        path = self.context.path
+        self.context.path = self.terms.and_(self.context.path, guard)
         value = self.rvalue(obj, node)
         self.context.path = path
         return value
@@ -212,7 +214,8 @@ class Evaluator(ABC):
         """Apply ``compute`` to an object. For ``Cases``, apply it to each case under its guard, and merge."""
         if type(obj) is not Cases:
             return compute(obj)
-        context, failures = self.context, []
+        context = self.context
+        failures = []
 
         def attempt(case: Any) -> Any:
             start = context.path
@@ -263,7 +266,8 @@ class Evaluator(ABC):
 
     def to_stored(self, obj: Any, value_type: types.Type, node: Node) -> Value:
         """Convert an object for storing it in the state. See ``Context.defer_range_checks``."""
-        context, value = self.context, self.rvalue(obj, node)
+        context = self.context
+        value = self.rvalue(obj, node)
         if isinstance(value_type, types.IntType) and type(value) is Cases:
             value = self.map_cases(value, lambda case: self._as_number(case, value_type, node), node)
         source_type = without_optional(value.type) if isinstance(value, Value) else None
@@ -341,7 +345,8 @@ class Evaluator(ABC):
                 if self.aliases.is_live(base) is self.terms.true:
                     self.aliases.make_live(inner)
             else:
-                inner, present = payload, self.context.load(place.part(types.BoolType(), 0, place.text)).leaf
+                inner = payload
+                present = self.context.load(place.part(types.BoolType(), 0, place.text)).leaf
         self.check(present, problem, node)
         return inner
 
@@ -381,7 +386,8 @@ class Evaluator(ABC):
         value_type = obj.type if isinstance(obj, Alias) else None
         if isinstance(value_type, types.OptionalType) and isinstance(value_type.element_type, types.RecordType):
             obj = self.aliases.current_value(obj, node)  # mutation cannot turn a record into None
-        terms, value = self.terms, self.rvalue(obj, node)
+        terms = self.terms
+        value = self.rvalue(obj, node)
         if isinstance(value, Cases):
             return self.test_cases(value, lambda case: self.truth(case, node), node)
         value = self.custom_truth(value, node) or value
@@ -399,7 +405,8 @@ class Evaluator(ABC):
         raise node.refuse(f"{describe(value)} used as a truth value", remedy)
 
     def _truth_of_value(self, value: Value, node: Node) -> Expr:
-        terms, value_type = self.terms, value.type
+        terms = self.terms
+        value_type = value.type
         if isinstance(value_type, types.BoolType):
             return value.leaf
         if isinstance(value_type, WideSetType):
@@ -468,7 +475,8 @@ class Evaluator(ABC):
 
     def clear(self, collection: Any, node: Node) -> Static:
         """The method ``clear`` of every collection."""
-        target, content = self.lvalue(collection, node), self.peek(collection)
+        target = self.lvalue(collection, node)
+        content = self.peek(collection)
         if isinstance(content, Aggregate):
             self.write(target, content.with_entries([]), node)
         else:

@@ -90,8 +90,10 @@ def execute_function(
 
 class Executor:
     def __init__(self, evaluator: Evaluator, frame: Frame) -> None:
-        self.evaluator, self.frame = evaluator, frame
-        self.context, self.terms = evaluator.context, evaluator.terms
+        self.evaluator = evaluator
+        self.frame = frame
+        self.context = evaluator.context
+        self.terms = evaluator.terms
         self.loops: list[LoopJumps] = []
         self.returns: list[tuple[Expr, Any, Names]] = []
         self.ended = 0
@@ -99,7 +101,9 @@ class Executor:
 
     def result(self) -> Any:
         """Execute the body, and merge the values returned on all paths."""
-        context, frame, path = self.context, self.frame, self.context.path
+        context = self.context
+        frame = self.frame
+        path = self.context.path
         self.block(frame.function.body)
         if context.path is not self.terms.false:
             self.returns.append((context.path, NONE, frame.names))
@@ -114,11 +118,14 @@ class Executor:
         return result
 
     def block(self, statements: Block) -> None:
-        context, evaluator = self.context, self.evaluator
+        context = self.context
+        evaluator = self.evaluator
         for k, statement in enumerate(statements):
             if context.path is self.terms.false:
                 return
-            path, base, self.frame.start = context.path, context.base, context.path
+            path = context.path
+            base = context.base
+            self.frame.start = context.path
             context.reach(statement)
             try:
                 if type(statement) is not core.If:
@@ -130,7 +137,9 @@ class Executor:
                     problem = statement.refuse("a number here may pass 2^62", "bound it: give variables smaller ranges")
                 if evaluator.mistakes is None:
                     raise problem from None
-                context.path, context.base, context.enabled = path, base, self.terms.true
+                context.path = path
+                context.base = base
+                context.enabled = self.terms.true
                 if isinstance(problem, ModelMistake):
                     self._recover(statement, problem, evaluator.mistakes)
 
@@ -142,7 +151,8 @@ class Executor:
             self.returns.append((self.context.path, NOTHING, self.frame.names))
             self._end_path()
         elif isinstance(statement, core.If):
-            then, otherwise = partial(self.block, statement.then), partial(self.block, statement.otherwise)
+            then = partial(self.block, statement.then)
+            otherwise = partial(self.block, statement.otherwise)
             self._branch(self._fresh_condition(), then, otherwise)
         elif isinstance(statement, core.For | core.While):
             self.loops.append(LoopJumps())
@@ -176,7 +186,8 @@ class Executor:
         return bool(absorbed)
 
     def _branch(self, condition: Expr, then: Callable[[], None], otherwise: Callable[[], None]) -> None:
-        frame, before = self.frame, self.frame.names
+        frame = self.frame
+        before = self.frame.names
         live: list[Names] = []
 
         def side(execute: Callable[[], None]) -> None:
@@ -185,13 +196,20 @@ class Executor:
             live.extend([] if self.context.path is self.terms.false else [frame.names])
 
         self.context.branch(condition, lambda: side(then), lambda: side(otherwise))
-        frame.names = merge_names(self.evaluator, condition, *live) if len(live) == 2 else live[0] if live else before
+        if len(live) == 2:
+            frame.names = merge_names(self.evaluator, condition, *live)
+        elif live:
+            frame.names = live[0]
+        else:
+            frame.names = before
 
     def _assign(self, node: core.Assign) -> None:
         self.evaluator.assign(node.target, self.evaluator.eval_object(node.value, self.frame), node, self.frame)
 
     def _delete(self, node: core.Delete) -> None:
-        evaluator, frame, target = self.evaluator, self.frame, node.target
+        evaluator = self.evaluator
+        frame = self.frame
+        target = node.target
         base = evaluator.evaluate(target.base, frame)
         subscript: Any
         if isinstance(target, core.Slice):
@@ -224,7 +242,9 @@ class Executor:
 
     def _rejoin(self, jumps: Jumps, union: Expr | None) -> None:
         """Merge ``jumps`` into the current path. ``union`` is the combined path condition, if it is known."""
-        context, terms, frame = self.context, self.terms, self.frame
+        context = self.context
+        terms = self.terms
+        frame = self.frame
         for path, names in jumps:
             is_first = context.path is terms.false
             frame.names = names if is_first else merge_names(self.evaluator, path, names, frame.names)
@@ -233,7 +253,9 @@ class Executor:
             context.path = union
 
     def _loop(self, unroll: Callable[[], None], otherwise: Block) -> None:
-        start, ended, loop = self.context.path, self.ended, LoopJumps()
+        start = self.context.path
+        ended = self.ended
+        loop = LoopJumps()
         self.loops.append(loop)
         try:
             unroll()
@@ -246,13 +268,17 @@ class Executor:
 
     def _iterate(self, body: Block) -> None:
         loop = self.loops[-1]
-        start, ended = self.context.path, self.ended + len(loop.broken)
+        start = self.context.path
+        ended = self.ended + len(loop.broken)
         self.block(body)
         self._rejoin(loop.continued, start if self.ended + len(loop.broken) == ended else None)
         loop.continued.clear()
 
     def _for(self, node: core.For) -> None:
-        evaluator, frame, context, terms = self.evaluator, self.frame, self.context, self.terms
+        evaluator = self.evaluator
+        frame = self.frame
+        context = self.context
+        terms = self.terms
         collection = evaluator.evaluate(node.over, frame)
         is_lazy = isinstance(collection, Stream) or is_iterator(collection)
         content = evaluator.rvalue(collection, node) if isinstance(collection, Cases) else collection
@@ -284,7 +310,9 @@ class Executor:
 
     def _while(self, node: core.While) -> None:
         """Nest each iteration inside the previous one, so that interval bounds show when the loop must end."""
-        context, frame, false = self.context, self.frame, self.terms.false
+        context = self.context
+        frame = self.frame
+        false = self.terms.false
         loops = self.evaluator.loop_limits
 
         def unroll() -> None:

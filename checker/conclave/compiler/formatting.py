@@ -60,7 +60,8 @@ def _rows(evaluator: Evaluator, values: Sequence[Any]) -> Rows:
 
 def _stand_ins(evaluator: Evaluator, obj: Any) -> Rows:
     """Return a Python object for each type that ``obj`` may have, with the condition that it has that type."""
-    terms, value = evaluator.terms, obj.copy if isinstance(obj, Alias) else evaluator.peek(obj)
+    terms = evaluator.terms
+    value = obj.copy if isinstance(obj, Alias) else evaluator.peek(obj)
     if isinstance(value, Cases):
         return expand_cases(terms, value, lambda case: _stand_ins(evaluator, case))
     if isinstance(value, Value) and isinstance(value.type, types.OptionalType):

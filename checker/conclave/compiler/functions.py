@@ -92,7 +92,8 @@ def _abs(evaluator: Evaluator, node: Builtin, value: Any) -> Any:
         return result
     if is_float(value):
         return tabulate(evaluator, abs, [value], node)
-    terms, number = evaluator.terms, evaluator.number(value, node)
+    terms = evaluator.terms
+    number = evaluator.number(value, node)
     negative = terms.lt(number, terms.int(0))
     return integer(terms.ite(negative, terms.sub(terms.int(0), number), number))
 

@@ -87,7 +87,8 @@ def visit(
 
     ``is_all`` is True if the consumer is ``all``, and False for ``any``. A generator may then pass one combined result.
     """
-    context, terms = evaluator.context, evaluator.terms
+    context = evaluator.context
+    terms = evaluator.terms
     if isinstance(collection, Stream):
         if not collection.is_view and any(not context.are_disjoint(context.path, path) for path in collection.used):
             problem = f"{node.text} uses an iterator that has been used before"
@@ -102,7 +103,8 @@ def visit(
         orders = [evaluator.eval_under(guard, partial(visit_case, case, guard)) for case, guard in collection.cases]
         return False not in orders
     elements = to_list(evaluator, collection, node)
-    since, entries = len(context.history), elements.entries(terms)
+    since = len(context.history)
+    entries = elements.entries(terms)
     evaluator.loop_limits.enter(len(entries))
     try:
         for k, (item, present) in enumerate(entries):
@@ -130,7 +132,9 @@ def scanning(evaluator: Evaluator, collection: Any, node: Node, is_quantified: b
         yield collection
         return
     context = evaluator.context
-    since, writes, first_box = len(context.history), context.writes, next(BOX_NUMBERS)
+    since = len(context.history)
+    writes = context.writes
+    first_box = next(BOX_NUMBERS)
     with evaluator.terms.quantifying():
         elements = to_list(evaluator, collection, node)
     yield elements
@@ -166,7 +170,8 @@ def has_item_writes(evaluator: Evaluator, collection: Any, since: int, node: Nod
     """Return whether list items were assigned since history index ``since``. Reject or warn of other changes."""
     if isinstance(collection, (Static, Value, Aggregate)):
         return False
-    context, has_writes = evaluator.context, False
+    context = evaluator.context
+    has_writes = False
     objects = [case for case, _ in collection.cases] if isinstance(collection, Cases) else [collection]
     for change in context.history[since:]:
         for case in objects:
@@ -238,7 +243,8 @@ def to_list(evaluator: Evaluator, collection: Any, node: Node) -> Aggregate:
 
 def _is_singleton(evaluator: Evaluator, mask: Value) -> bool:
     """Return whether the path condition or a guard implies that a set has one element, and thus an order."""
-    terms, context = evaluator.terms, evaluator.context
+    terms = evaluator.terms
+    context = evaluator.context
     not_single = terms.not_(terms.eq(terms.popcount(mask.leaf), terms.int(1)))
     return context.are_disjoint(context.path, not_single) or context.are_disjoint(context.enabled, not_single)
 
@@ -249,7 +255,8 @@ def _distinct(evaluator: Evaluator, entries: Entries, node: Node) -> Entries:
     presence: dict[Any, Expr] = {}
     for item, present in entries:
         presence[item] = terms.or_(presence.get(item, terms.false), present)
-    entries, distinct = list(presence.items()), []
+    entries = list(presence.items())
+    distinct = []
     constants = [_as_constant(evaluator, item) for item in presence]
     for k, ((item, present), own) in enumerate(zip(entries, constants, strict=True)):
         rivals = [entries[j] for j, other in enumerate(constants[:k]) if not (own and other and own.differs(other))]
@@ -280,7 +287,9 @@ def _as_constant(evaluator: Evaluator, item: Any) -> _Constant | None:
 
 
 def _static_elements(evaluator: Evaluator, container: Static, node: Node) -> Aggregate:
-    terms, domain, members = evaluator.terms, container.value, enum_of(container)
+    terms = evaluator.terms
+    domain = container.value
+    members = enum_of(container)
     if members is not None:
         domain = types.EnumType(members)
     if not isinstance(domain, types.Type | range | str):
@@ -345,8 +354,11 @@ class _GeneratorUnroller:
 
     def unroll(self, k: int, present: Expr, first: Any = None) -> bool:
         """Unroll clause ``k`` and the clauses inside it. Return whether all iterables so far were ordered."""
-        evaluator, node, frame = self.evaluator, self.node, self.frame
-        terms, context = evaluator.terms, evaluator.context
+        evaluator = self.evaluator
+        node = self.node
+        frame = self.frame
+        terms = evaluator.terms
+        context = evaluator.context
         if k == len(node.clauses):
             context.reach(node.element)
             self.on_item(evaluator.eval_object(node.element, frame), present)
@@ -359,7 +371,8 @@ class _GeneratorUnroller:
                 self.on_item(truth(quantified), present)
                 return self.in_order
         has_order = is_ordered(evaluator, collection, clause.over) and not isinstance(collection, Stream)
-        before, first_box = () if has_order else self._effects(), next(BOX_NUMBERS)
+        before = () if has_order else self._effects()
+        first_box = next(BOX_NUMBERS)
 
         def test(i: int, holds: Expr) -> None:
             if i == len(clause.conditions):
@@ -397,7 +410,8 @@ class _GeneratorUnroller:
         return not changes_older_box and self._effects()[1:] == before[1:]
 
     def _effects(self) -> tuple[Any, ...]:
-        context, outside = self.evaluator.context, self.frame
+        context = self.evaluator.context
+        outside = self.frame
         while outside.is_generator and outside.enclosing is not None:
             outside = outside.enclosing
         changed = len(context.history), context.writes, outside.user_names
@@ -408,10 +422,13 @@ class _GeneratorUnroller:
 
         Links can be long, so the predicate is executed once for a generic element and instantiated for each slot.
         """
-        evaluator, predicate = self.evaluator, self.node.element
+        evaluator = self.evaluator
+        predicate = self.node.element
         if not has_type(collection, (types.BagType, types.FifoType)) or not _is_call_free(predicate):
             return None
-        terms, context, container = evaluator.terms, evaluator.context, evaluator.rvalue(collection, clause.over)
+        terms = evaluator.terms
+        context = evaluator.context
+        container = evaluator.rvalue(collection, clause.over)
         slots = context.cells.packed_entries.get(container.leaves)
         if slots is None:
             with terms.quantifying():
@@ -419,7 +436,9 @@ class _GeneratorUnroller:
         if len(slots) < MIN_GENERIC_SCAN or slots[0][0].is_const:
             return None
         generic = terms.cell(GENERIC_ELEMENT, 0, max(packed.high for packed, _ in slots), Sort.INT)
-        effects, checks, logged = context.effects, len(context.checks), len(context.log)
+        effects = context.effects
+        checks = len(context.checks)
+        logged = len(context.log)
         element = evaluator.to_object(unpack(terms, container.type.element_type, generic), clause)
         evaluator.assign(clause.target, element, clause, self.frame)
         holds = evaluator.truth(evaluator.evaluate(predicate, self.frame), predicate)

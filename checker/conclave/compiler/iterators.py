@@ -54,7 +54,9 @@ def _stream_of(evaluator: Evaluator, collection: Any, node: Node, is_view: bool 
 
 
 def _range(evaluator: Evaluator, node: Builtin, *bounds: Any) -> Any:
-    terms, start, stop = evaluator.terms, evaluator.number(bounds[0], node), evaluator.number(bounds[1], node)
+    terms = evaluator.terms
+    start = evaluator.number(bounds[0], node)
+    stop = evaluator.number(bounds[1], node)
     step = constant_int(evaluator, bounds[2], "a step of a range", node)
     if step == 0:
         raise node.refuse("range with a step of 0", "use another step")
@@ -74,7 +76,9 @@ def _range(evaluator: Evaluator, node: Builtin, *bounds: Any) -> Any:
 
 
 def _enumerate(evaluator: Evaluator, node: Builtin, collection: Any, start: Any) -> Stream:
-    terms, first, over = evaluator.terms, evaluator.number(start, node), node.arguments[0]
+    terms = evaluator.terms
+    first = evaluator.number(start, node)
+    over = node.arguments[0]
     reject_map(collection, over)
     check_size = size_check(evaluator, collection, node)
 
@@ -83,7 +87,8 @@ def _enumerate(evaluator: Evaluator, node: Builtin, collection: Any, start: Any)
         index = [first]
 
         def numbered(item: Any, present: Expr) -> None:
-            pair, index[0] = Aggregate((integer(index[0]), item)), terms.add(index[0], terms.number(present))
+            pair = Aggregate((integer(index[0]), item))
+            index[0] = terms.add(index[0], terms.number(present))
             on_item(pair, present)
 
         require_order(visit(evaluator, collection, over, numbered, wants_more), node)
@@ -95,8 +100,10 @@ def _enumerate(evaluator: Evaluator, node: Builtin, collection: Any, start: Any)
 @contextmanager
 def _prefetched(evaluator: Evaluator, sources: Sequence[Any], node: Node) -> Iterator[list[Aggregate]]:
     """Yield the elements of iterables that Python would read lazily during the block. Reject it if that matters."""
-    context, outer_names = evaluator.context, evaluator.names_read
-    since, first_box = len(context.history), next(BOX_NUMBERS)
+    context = evaluator.context
+    outer_names = evaluator.names_read
+    since = len(context.history)
+    first_box = next(BOX_NUMBERS)
     remedy = "write a list in place of the generator: [... for ...], or list(...)"
 
     def effects() -> tuple[Any, ...]:
@@ -104,12 +111,14 @@ def _prefetched(evaluator: Evaluator, sources: Sequence[Any], node: Node) -> Ite
 
     is_stream = [isinstance(source, Stream) or is_iterator(source) for source in sources]
     columns = {k: to_list(evaluator, source, node) for k, source in enumerate(sources) if not is_stream[k]}
-    before, evaluator.names_read = effects(), []
+    before = effects()
+    evaluator.names_read = []
     with recording(context) as produced:
         try:
             elements = [columns.get(k) or to_list(evaluator, source, node) for k, source in enumerate(sources)]
         finally:
-            names_read, evaluator.names_read = evaluator.names_read, outer_names
+            names_read = evaluator.names_read
+            evaluator.names_read = outer_names
     if outer_names is not None:
         outer_names += names_read
     changed = (change.target for change in context.history[since:])
@@ -129,7 +138,8 @@ def _prefetched(evaluator: Evaluator, sources: Sequence[Any], node: Node) -> Ite
 
 def _zip(evaluator: Evaluator, node: Builtin, collections: Aggregate, strict: Any) -> Stream:
     """One iterator among the arguments is consumed lazily; the other arguments are read in advance."""
-    terms, is_strict = evaluator.terms, evaluator.truth(strict, node)
+    terms = evaluator.terms
+    is_strict = evaluator.truth(strict, node)
     cases = (case for source in collections.items for case, _ in cases_of(terms, evaluator.peek(source)))
     is_fixed = collections.presence is None and collections.is_ordered
     if not is_fixed and all(is_sequence(case) or is_none(case) for case in cases):
@@ -185,7 +195,8 @@ def _zip(evaluator: Evaluator, node: Builtin, collections: Aggregate, strict: An
 
 def _transpose(evaluator: Evaluator, rows: Aggregate, is_strict: Expr, node: Node) -> Stream:
     """Evaluate ``zip(*rows)`` for tuples and lists, if their number depends on the state or they have no order."""
-    terms, presence = evaluator.terms, [present for _, present in rows.entries(evaluator.terms)]
+    terms = evaluator.terms
+    presence = [present for _, present in rows.entries(evaluator.terms)]
 
     def read_rows() -> list[Any]:
         return [evaluator.eval_under(has, partial(to_list, evaluator, row, node)) for row, has in rows.entries(terms)]
@@ -193,7 +204,10 @@ def _transpose(evaluator: Evaluator, rows: Aggregate, is_strict: Expr, node: Nod
     read_rows()  # None fails when the zip is created
 
     def produce(on_item: Visitor, wants_more: WantsMore, is_all: bool | None) -> bool:
-        since, columns, fits, uneven = len(evaluator.context.history), [], terms.true, terms.false
+        since = len(evaluator.context.history)
+        columns = []
+        fits = terms.true
+        uneven = terms.false
         table = [[] if row is NOTHING else dense(evaluator, row, node) for row in read_rows()]
         for column in itertools.zip_longest(*table, fillvalue=(NOTHING, terms.false)):
             pairs = [(present, has_item) for present, (_, has_item) in zip(presence, column, strict=True)]
@@ -249,12 +263,15 @@ def _pairwise(evaluator: Evaluator, node: Builtin, collection: Any) -> Stream:
 
     def produce(on_item: Visitor, wants_more: WantsMore, is_all: bool | None) -> bool:
         check_size()
-        previous, has_previous = NOTHING, terms.false
+        previous = NOTHING
+        has_previous = terms.false
 
         def take(item: Any, is_present: Expr) -> None:
             nonlocal previous, has_previous
-            pair, has_pair = Aggregate((previous, item)), terms.and_(has_previous, is_present)
-            previous, has_previous = evaluator.choose(is_present, item, previous), terms.or_(has_previous, is_present)
+            pair = Aggregate((previous, item))
+            has_pair = terms.and_(has_previous, is_present)
+            previous = evaluator.choose(is_present, item, previous)
+            has_previous = terms.or_(has_previous, is_present)
             if has_pair is not terms.false:
                 on_item(pair, has_pair)
 
@@ -274,7 +291,8 @@ def _product(evaluator: Evaluator, node: Builtin, collections: Aggregate, repeat
 
 def _selections(evaluator: Evaluator, node: Builtin, collection: Any, length: Any) -> Stream:
     """Evaluate ``combinations`` or ``permutations``."""
-    terms, elements = evaluator.terms, to_list(evaluator, collection, node)
+    terms = evaluator.terms
+    elements = to_list(evaluator, collection, node)
     keeps_order = node.name == "combinations"
     length = integer(elements.length(terms)) if is_none(length) and not keeps_order else length
     count = constant_int(evaluator, length, "a length", node)

@@ -17,7 +17,8 @@ def known_bits(mask: Expr, cache: dict[Expr, KnownBits]) -> KnownBits:
     if mask.is_const:
         return KnownBits(mask.data, ~mask.data)
     if mask not in cache:
-        ones, zeros = 0, -1 << mask.high.bit_length()
+        ones = 0
+        zeros = -1 << mask.high.bit_length()
         if mask.op in (Op.BITAND, Op.BITOR, Op.BITXOR, Op.ITE):
             (a, not_a), (b, not_b) = (known_bits(part, cache) for part in mask.args[-2:])
             ones, more_zeros = {
@@ -30,7 +31,8 @@ def known_bits(mask: Expr, cache: dict[Expr, KnownBits]) -> KnownBits:
         elif mask.op is Op.CONCAT:
             for part, at, width in zip(mask.args, accumulate(mask.data, initial=0), mask.data, strict=False):
                 has, lacks = known_bits(part, cache)
-                ones, zeros = ones | has << at, zeros | (lacks & (1 << width) - 1) << at
+                ones = ones | has << at
+                zeros = zeros | (lacks & (1 << width) - 1) << at
         elif mask.op is Op.BIT:
             zeros |= mask.low - 1
         cache[mask] = KnownBits(ones, zeros)

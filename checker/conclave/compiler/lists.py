@@ -40,7 +40,9 @@ def _is_local_list(target: Place | Box, evaluator: Evaluator) -> TypeGuard[Box]:
 
 def extend(evaluator: Evaluator, receiver: Any, node: Node, more: Any, /) -> Any:
     """Execute ``receiver.extend(more)``. In a loop over a set this commutes, but the list loses its order."""
-    terms, added, target = evaluator.terms, to_list(evaluator, more, node), evaluator.lvalue(receiver, node)
+    terms = evaluator.terms
+    added = to_list(evaluator, more, node)
+    target = evaluator.lvalue(receiver, node)
     loses_order = _is_local_list(target, evaluator) and evaluator.context.is_shared(target)
     with evaluator.context.commuting("append" if loses_order else None):
         old = to_list(evaluator, target, node)
@@ -58,11 +60,14 @@ def _insert(evaluator: Evaluator, receiver: Any, node: Node, index: Any, item: A
 
 
 def assign_slice(evaluator: Evaluator, receiver: Any, bounds: SliceBounds, value: Any, node: Node) -> Any:
-    terms, (lower, _, step), new = evaluator.terms, bounds, to_list(evaluator, value, node)
+    terms = evaluator.terms
+    (lower, _, step) = bounds
+    new = to_list(evaluator, value, node)
     if step != 1:
         raise node.refuse("an assignment to a slice with a step", "assign element by element in a loop")
     target, old = _read(evaluator, receiver, node)
-    indices, length = ranks(evaluator, old, node), old.length(terms)
+    indices = ranks(evaluator, old, node)
+    length = old.length(terms)
     ahead = sequences.in_slice(evaluator, (None, lower or terms.int(0), 1), length, indices)
     selected = sequences.in_slice(evaluator, bounds, length, indices)
     rows = list(zip(old.entries(terms), ahead, selected, strict=True))
@@ -77,7 +82,8 @@ def assign_slice(evaluator: Evaluator, receiver: Any, bounds: SliceBounds, value
 
 def assign_element(evaluator: Evaluator, receiver: Any, index: Any, value: Any, node: Node) -> None:
     """Execute ``receiver[index] = value``. Items keep their positions, so a loop over the list can continue."""
-    terms, target = evaluator.terms, evaluator.lvalue(receiver, node)
+    terms = evaluator.terms
+    target = evaluator.lvalue(receiver, node)
     if _is_local_list(target, evaluator):
         old = evaluator.context.load_box(target, constant_key(index))
     else:
@@ -136,7 +142,8 @@ def _remove(evaluator: Evaluator, receiver: Any, node: Node, item: Any, /) -> An
 
 
 def _index(evaluator: Evaluator, receiver: Any, node: Node, item: Any, /) -> Any:
-    elements, result = to_list(evaluator, receiver, node), evaluator.terms.int(0)
+    elements = to_list(evaluator, receiver, node)
+    result = evaluator.terms.int(0)
     for matches, position in zip(_find(evaluator, elements, item, node), ranks(evaluator, elements, node), strict=True):
         result = evaluator.terms.ite(matches, position, result)
     return integer(result)

@@ -59,7 +59,8 @@ def let(evaluator: Evaluator, name: str, value: Any, frame: Frame) -> None:
 
 def read(evaluator: Evaluator, node: Local, frame: Frame) -> Any:
     """Return the value of a variable. Reading an unbound variable is a model error."""
-    name, scope = node.name, frame
+    name = node.name
+    scope = frame
     while (
         name not in scope.names
         and scope.enclosing is not None
@@ -92,7 +93,8 @@ def _make_live(evaluator: Evaluator, obj: Any) -> None:
 
 def _resolve(evaluator: Evaluator, obj: Any) -> tuple[Any, Expr]:
     """Return a variable's value on the current path, and the condition under which it is bound."""
-    terms, context = evaluator.terms, evaluator.context
+    terms = evaluator.terms
+    context = evaluator.context
     while isinstance(obj, Phi):
         if context.are_disjoint(context.path, obj.condition):
             obj = obj.otherwise
@@ -107,7 +109,8 @@ def _force(evaluator: Evaluator, obj: Any) -> tuple[Any, Expr]:
     if not isinstance(obj, Phi):
         return (NOTHING, evaluator.terms.false) if obj is None else (obj, evaluator.terms.true)
     if obj.resolved is None:
-        (x, has_x), (y, has_y) = _force(evaluator, obj.then), _force(evaluator, obj.otherwise)
+        (x, has_x) = _force(evaluator, obj.then)
+        (y, has_y) = _force(evaluator, obj.otherwise)
         poison = next((side for side in (x, y) if isinstance(side, Poison)), None)
         obj.resolved = poison or evaluator.choose(obj.condition, x, y), evaluator.terms.ite(obj.condition, has_x, has_y)
     return obj.resolved

@@ -72,7 +72,8 @@ class RunningStates:
         if not any(added):
             self._budget -= _MAX_EVALUATIONS // 4
             return True
-        order, numbers = sorted(self._needed, key=lambda expr: expr.number), list(map(cell_of, self._cells))
+        order = sorted(self._needed, key=lambda expr: expr.number)
+        numbers = list(map(cell_of, self._cells))
         for values in product(*self._cells.values()):
             cells: Any = dict(zip(numbers, values, strict=True))
             results: dict[Expr, Any] = {}

@@ -40,7 +40,8 @@ def normalize_counters(evaluator: Evaluator) -> tuple[Expr, Mapping[int, Expr] |
 
     Return ``Instance.advances`` and ``Instance.raw_updates``.
     """
-    context, cells = evaluator.context, evaluator.context.cells
+    context = evaluator.context
+    cells = evaluator.context.cells
     before = evaluator.with_context(Context(cells, writable=False))
     rows = (cells.places[variable.name].rows[0] for variable in evaluator.model.counting)
     dead = _dead_nodes(evaluator)
@@ -55,7 +56,9 @@ def normalize_counters(evaluator: Evaluator) -> tuple[Expr, Mapping[int, Expr] |
 def build_normalizer(model: Model, cells: Cells) -> Normalizer:
     """Build the normalization of an arbitrary state. The constant cells must be known by then."""
     evaluator = SymbolicExecution(model, Context(cells, writable=True))
-    terms, dead, kinds = evaluator.terms, _dead_nodes(evaluator), counter_types(model)
+    terms = evaluator.terms
+    dead = _dead_nodes(evaluator)
+    kinds = counter_types(model)
     queued = [name for name, links in model.networks.items() if isinstance(links.link, types.FifoType)]
     unqueued = [variable for variable in model.counting if variable.name not in queued]
     counters = list(_occurrences(evaluator, unqueued, dead))
@@ -85,7 +88,9 @@ def _minima_by_kind(terms: Terms, kinds: Sequence[CounterType], counters: Iterab
 
 
 def _link_normalizer(evaluator: Evaluator, network: str, shifts: Mapping[CounterType, Expr]) -> LinkNormalizer:
-    terms, cells, carries = evaluator.terms, evaluator.context.cells, evaluator.model.networks[network].carries
+    terms = evaluator.terms
+    cells = evaluator.context.cells
+    carries = evaluator.model.networks[network].carries
     packed = _fresh_int(terms, 0, carries.bits)
     message = unpack(terms, carries, packed)
     counters = [_Occurrence(kind, terms.false, has, number) for kind, has, number in _counters_of(cells, message)]
@@ -127,7 +132,9 @@ def _shift_variables(
     minima: Mapping[CounterType, Expr],
 ) -> Expr:
     """Subtract from each counter the minimum of its kind, and zero dead counters. Return ``Instance.advances``."""
-    context, terms, cells = evaluator.context, evaluator.terms, evaluator.context.cells
+    context = evaluator.context
+    terms = evaluator.terms
+    cells = evaluator.context.cells
     shift = partial(_shift, terms, minima)
     for variable in counting:
         place = cells.places[variable.name]
@@ -167,7 +174,8 @@ def check_initial_counters(model: Model) -> None:
 
 def _dead_nodes(evaluator: Evaluator) -> dict[str, list[Expr]]:
     """For each variable with counters per node, return the condition that each node is permanently down."""
-    terms, per_node = evaluator.terms, (variable for variable in evaluator.model.counting if variable.ignores_dead)
+    terms = evaluator.terms
+    per_node = (variable for variable in evaluator.model.counting if variable.ignores_dead)
     return {
         variable.name: [never_returns(evaluator, constant(terms, variable.type.domain, i)) for i in variable.type.keys]
         for variable in per_node
@@ -225,7 +233,8 @@ def _parts_of(terms: Terms, value: Value) -> Iterator[tuple[Value, Expr]]:
 
 def _map_counters(cells: Cells, value: Value, change: Callable[[CounterType, Expr], Expr]) -> tuple[Expr, ...]:
     """Return the leaves with ``change`` applied to each counter. Bags stay sorted, since the shift is uniform."""
-    value_type, terms = value.type, cells.terms
+    value_type = value.type
+    terms = cells.terms
     if not counters_in(value_type):
         return value.leaves
     if isinstance(value_type, CounterType):
@@ -238,6 +247,7 @@ def _map_counters(cells: Cells, value: Value, change: Callable[[CounterType, Exp
     if isinstance(value_type, types.FifoType):
         packed = ((pack(terms, part), has_part) for part, has_part in parts)
         return (queue_of(terms, value_type.element_type.bits, value_type.capacity, packed),)
-    (part, has_part), blank = parts[0], first_value(terms, value_type)
+    (part, has_part) = parts[0]
+    blank = first_value(terms, value_type)
     leaves = (terms.add(part.leaf, terms.int(1)),) if value_type.is_scalar else (terms.true, *part.leaves)
     return tuple(terms.ite(has_part, x, y) for x, y in zip(leaves, blank.leaves, strict=True))

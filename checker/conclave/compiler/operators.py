@@ -64,7 +64,8 @@ def unary(evaluator: Evaluator, symbol: str, value: Any, node: Node) -> Any:
 
 def binary(evaluator: Evaluator, symbol: str, left: Any, right: Any, node: Node) -> Any:
     """Apply a binary operator to two objects (see ``Evaluator.to_object``)."""
-    a, b = evaluator.operand(left, node), evaluator.operand(right, node)
+    a = evaluator.operand(left, node)
+    b = evaluator.operand(right, node)
     if has_type(a, types.IntType) and has_type(b, types.IntType):  # fast path
         return _integer_operator(evaluator, symbol, a, b, node)
     if is_deque(a) or is_deque(b):
@@ -112,7 +113,9 @@ def binary(evaluator: Evaluator, symbol: str, left: Any, right: Any, node: Node)
 
 
 def _integer_operator(evaluator: Evaluator, symbol: str, a: Any, b: Any, node: Node) -> Any:
-    terms, x, y = evaluator.terms, evaluator.number(a, node), evaluator.number(b, node)
+    terms = evaluator.terms
+    x = evaluator.number(a, node)
+    y = evaluator.number(b, node)
     if symbol == "+":
         return integer(terms.add(x, y))
     if symbol == "-":
@@ -159,10 +162,13 @@ def _sequence_operator(evaluator: Evaluator, symbol: str, a: Any, b: Any, node: 
         a, b = b, a
     kind = a.kind if isinstance(a, Aggregate) else "list"
     if symbol == "+" and is_sequence(a) and is_sequence(b) and (Value in (type(a), type(b)) or a.kind == b.kind):
-        first, second = to_list(evaluator, a, node), to_list(evaluator, b, node)
-        entries, is_ordered = first.entries(terms) + second.entries(terms), first.is_ordered and second.is_ordered
+        first = to_list(evaluator, a, node)
+        second = to_list(evaluator, b, node)
+        entries = first.entries(terms) + second.entries(terms)
+        is_ordered = first.is_ordered and second.is_ordered
     elif symbol == "*" and isinstance(a, Aggregate) and not is_sequence(b):
-        times, is_ordered = evaluator.number(b, node), a.is_ordered
+        times = evaluator.number(b, node)
+        is_ordered = a.is_ordered
         require_unrollable(times.high * len(a.items), node)
         repeats = (terms.lt(terms.int(k), times) for k in range(times.high))
         entries = [(item, terms.and_(is_repeated, has)) for is_repeated in repeats for item, has in a.entries(terms)]

@@ -29,7 +29,8 @@ def pack(terms: Terms, value: Value) -> Expr:
 
 
 def unpack(terms: Terms, value_type: Type, packed: Expr) -> Value:
-    leaves, shift = [], 0
+    leaves = []
+    shift = 0
     for leaf in value_type.scalar_leaves:
         number = terms.add(terms.extract(packed, shift, leaf.bits), terms.int(leaf.low))
         leaves.append(terms.narrow(number, leaf.low, leaf.high))

@@ -37,7 +37,8 @@ def _select(evaluator: Evaluator, base: Any, part: Callable[[Any], Any], node: N
 
 def constant_element(evaluator: Evaluator, base: Place, k: int) -> Place:
     """Like ``entry``, for a place and a constant index. The result is cached."""
-    cache, key = evaluator.context.cells.elements, (base[1:], k)
+    cache = evaluator.context.cells.elements
+    key = (base[1:], k)
     place = cache.get(key)
     if place is None:
         map_type = base.type
@@ -53,7 +54,8 @@ def element(evaluator: Evaluator, base: Place | Value, k: Expr) -> Place | Value
     assert isinstance(map_type, types.MapType)
     if k.is_const and isinstance(base, Place):
         return constant_element(evaluator, base, k.data)
-    width, count = len(map_type.element_type.leaves), len(map_type.keys)
+    width = len(map_type.element_type.leaves)
+    count = len(map_type.keys)
     if isinstance(base, Value):
         columns = zip(*(part.leaves for part in map_values(base)), strict=True)
         return Value(map_type.element_type, tuple(evaluator.terms.pick(k, column) for column in columns))

@@ -49,7 +49,8 @@ def _checked_index(evaluator: Evaluator, queue: Value, index: Any, node: Node) -
 
 def sliced(evaluator: Evaluator, queue: Value, bounds: SliceBounds, is_inside: bool = True) -> Value:
     """Return a queue of the elements inside a slice, or of those outside it."""
-    terms, queue_type = evaluator.terms, queue.type
+    terms = evaluator.terms
+    queue_type = queue.type
     assert isinstance(queue_type, types.FifoType)
     entries = queue_elements(terms, queue.leaf, queue_type.capacity)
     selected = in_slice(evaluator, bounds, terms.length(queue.leaf), [terms.int(k) for k in range(len(entries))])
@@ -81,7 +82,8 @@ def _append(evaluator: Evaluator, receiver: Any, node: Node, item: Any, /) -> An
 
 
 def _popleft(evaluator: Evaluator, receiver: Any, node: Node) -> Value:
-    terms, target = evaluator.terms, evaluator.lvalue(receiver, node)
+    terms = evaluator.terms
+    target = evaluator.lvalue(receiver, node)
     queue = evaluator.rvalue(target, node)
     evaluator.context.record_element_read(queue)
     evaluator.check(terms.lt(terms.int(0), terms.length(queue.leaf)), "an empty queue has no head", node)
@@ -91,7 +93,9 @@ def _popleft(evaluator: Evaluator, receiver: Any, node: Node) -> Value:
 
 
 def _remove(evaluator: Evaluator, receiver: Any, node: Node, item: Any, /) -> Any:
-    terms, target, queue_type = evaluator.terms, evaluator.lvalue(receiver, node), evaluator.peek(receiver).type
+    terms = evaluator.terms
+    target = evaluator.lvalue(receiver, node)
+    queue_type = evaluator.peek(receiver).type
     packed = pack(terms, evaluator.convert(item, queue_type.element_type, node))
     queue = evaluator.rvalue(target, node).leaf
     slots = map(terms.int, range(queue_type.capacity))

@@ -108,7 +108,8 @@ def member_of_value(
     evaluator: Evaluator, members: type[Enum], positional: Any, keywords: dict[str, Any], node: Node
 ) -> Any:
     """Evaluate an enum call such as ``Status(1)``. A value without a member is a model error."""
-    terms, enum = evaluator.terms, types.EnumType(members)
+    terms = evaluator.terms
+    enum = types.EnumType(members)
     if len(positional) != 1 or keywords:
         raise node.refuse(f"{node.text} makes no {enum}", f"write a member: {enum}.{enum.members[0].name}")
     value = evaluator.rvalue(positional[0], node)

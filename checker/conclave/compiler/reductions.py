@@ -32,7 +32,8 @@ def reduce(evaluator: Evaluator, node: Reduce, frame: Frame) -> Any:
 
 
 def _quantify(evaluator: Evaluator, node: Reduce, iterable: Any, *_: None) -> Value:
-    terms, is_all = evaluator.terms, node.kind == "all"
+    terms = evaluator.terms
+    is_all = node.kind == "all"
     result = [terms.bool(is_all)]
 
     def on_item(value: Any, present: Expr) -> None:

@@ -36,7 +36,8 @@ def ranks(evaluator: Evaluator, sequence: Aggregate, node: Node) -> list[Expr]:
 
 def at_rank(evaluator: Evaluator, entries: Sequence[tuple[Any, Expr]], indices: Sequence[Expr], index: Expr) -> Any:
     """Return the item whose rank is ``index``. The result is unspecified if there is none."""
-    result, terms = NOTHING, evaluator.terms
+    result = NOTHING
+    terms = evaluator.terms
     for (item, present), rank in zip(reversed(entries), reversed(indices), strict=True):
         matches = terms.and_(present, terms.eq(index, rank))
         if matches is not terms.false:
@@ -48,7 +49,8 @@ def arranged(
     evaluator: Evaluator, entries: Sequence[tuple[Any, Expr]], indices: Sequence[Expr]
 ) -> list[tuple[Any, Expr]]:
     """Return the entries reordered so that each item is at its index."""
-    terms, length = evaluator.terms, count_present(evaluator.terms, entries)
+    terms = evaluator.terms
+    length = count_present(evaluator.terms, entries)
     positions = map(terms.int, range(len(entries)))
     return [(at_rank(evaluator, entries, indices, k), terms.lt(k, length)) for k in positions]
 
@@ -68,7 +70,8 @@ def from_end(evaluator: Evaluator, index: Expr, length: Expr) -> Expr:
 
 def checked_index(evaluator: Evaluator, sequence: Aggregate, index: Any, node: Node) -> Expr:
     """Resolve an index, which may count from the end. An index out of range is a model error."""
-    terms, k = evaluator.terms, evaluator.number(index, node)
+    terms = evaluator.terms
+    k = evaluator.number(index, node)
     length = sequence.length(terms)
     in_range = terms.and_(terms.le(terms.sub(terms.int(0), length), k), terms.lt(k, length))
     size = f" of {length.data}" if length.is_const else ""
@@ -89,10 +92,23 @@ SliceBounds = tuple[Expr | None, Expr | None, int]
 
 def in_slice(evaluator: Evaluator, bounds: SliceBounds, length: Expr, indices: Sequence[Expr]) -> list[Expr]:
     """Return, for each of ``indices``, the condition that the slice selects it."""
-    terms, (lower, upper, step) = evaluator.terms, bounds
+    terms = evaluator.terms
+    (lower, upper, step) = bounds
     last = terms.sub(length, terms.int(1))
-    start = (terms.int(0) if step > 0 else last) if lower is None else from_end(evaluator, lower, length)
-    end = (length if step > 0 else terms.int(-1)) if upper is None else from_end(evaluator, upper, length)
+    if lower is None:
+        if step > 0:
+            start = terms.int(0)
+        else:
+            start = last
+    else:
+        start = from_end(evaluator, lower, length)
+    if upper is None:
+        if step > 0:
+            end = length
+        else:
+            end = terms.int(-1)
+    else:
+        end = from_end(evaluator, upper, length)
     if step > 0:
         selected = [terms.and_(terms.le(start, k), terms.lt(k, end)) for k in indices]
     else:
@@ -109,7 +125,8 @@ def sliced(
     evaluator: Evaluator, sequence: Aggregate, bounds: SliceBounds, node: Node, is_inside: bool = True
 ) -> Aggregate:
     """Return the items inside a slice, or those outside it."""
-    terms, entries = evaluator.terms, sequence.entries(evaluator.terms)
+    terms = evaluator.terms
+    entries = sequence.entries(evaluator.terms)
     is_whole = bounds == (None, None, 1)
     selected = in_slice(evaluator, bounds, sequence.length(terms), [] if is_whole else ranks(evaluator, sequence, node))
     kept = select_entries(terms, entries, selected or [terms.true] * len(entries), is_inside)

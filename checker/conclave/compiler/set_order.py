@@ -21,7 +21,9 @@ class OrderCheck:
     """Records the footprints of the iterations of one loop over a set."""
 
     def __init__(self, evaluator: Evaluator, loop: core.For, frame: Frame) -> None:
-        self.evaluator, self.loop, self.frame = evaluator, loop, frame
+        self.evaluator = evaluator
+        self.loop = loop
+        self.frame = frame
         self.footprints: list[Footprint] = []
         self.first_box = next(BOX_NUMBERS)
         self.before = evaluator.context.effects, len(evaluator.context.checks)
@@ -34,7 +36,8 @@ class OrderCheck:
         self._poison_locals()
         self.footprints.append({})
         before = context.footprints, context.loop_start
-        context.footprints, context.loop_start = [*context.footprints, self.footprints[-1]], self.first_box
+        context.footprints = [*context.footprints, self.footprints[-1]]
+        context.loop_start = self.first_box
         try:
             yield
         finally:
@@ -67,7 +70,8 @@ class OrderCheck:
 
     def _accumulators_commute(self) -> bool:
         """Accumulating integers, Booleans or sets commutes. Accumulating sequences does not."""
-        evaluator, names = self.evaluator, self.frame.names
+        evaluator = self.evaluator
+        names = self.frame.names
         for name, old in self.accumulators.items():
             value = evaluator.rvalue(names.get(name), self.loop)
             if names.get(name) is not old and isinstance(value, Aggregate | Cases) and not is_set(value):
@@ -143,10 +147,13 @@ def _classify_update(node: core.Assign | core.Update, name: str) -> tuple[Any, i
     kind: Any = None
     operands: tuple[core.Expression, ...] = ()
     if isinstance(value, core.Binary) and value.operator in ("+", "-", "*", "|", "&", "^"):
-        kind, operands = value.operator, (value.left,) if value.operator == "-" else (value.left, value.right)
+        kind = value.operator
+        operands = (value.left,) if value.operator == "-" else (value.left, value.right)
     elif isinstance(value, core.Reduce) and value.kind in ("min", "max") and value.key is None:
-        kind, operands = value.kind, value.over.items if isinstance(value.over, core.CollectionLiteral) else ()
+        kind = value.kind
+        operands = value.over.items if isinstance(value.over, core.CollectionLiteral) else ()
     elif isinstance(value, core.Junction) and all(core.is_condition(x) or x.text == name for x in value.operands):
         is_call_free = not any(isinstance(child, core.Call) for child in core.walk(value))
-        kind, operands = ("and", value.is_and) if is_call_free else None, value.operands
+        kind = ("and", value.is_and) if is_call_free else None
+        operands = value.operands
     return kind if any(isinstance(operand, core.Local) and operand.name == name for operand in operands) else None, 2

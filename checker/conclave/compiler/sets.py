@@ -99,7 +99,9 @@ def _try_element(evaluator: Evaluator, item: Any, set_type: types.SetType, node:
 
 
 def _add(evaluator: Evaluator, receiver: Any, node: Node, item: Any, /) -> Any:
-    terms, target, content = evaluator.terms, evaluator.lvalue(receiver, node), evaluator.peek(receiver)
+    terms = evaluator.terms
+    target = evaluator.lvalue(receiver, node)
+    content = evaluator.peek(receiver)
     if not is_declared(content):
         return change(evaluator, receiver, "|", literal(evaluator, [(item, terms.true)], node), node)
     converted = evaluator.convert(item, content.type.element_type, node)
@@ -114,7 +116,9 @@ def _add(evaluator: Evaluator, receiver: Any, node: Node, item: Any, /) -> Any:
 
 
 def _discard(evaluator: Evaluator, receiver: Any, node: Node, item: Any, /) -> Any:
-    terms, target, content = evaluator.terms, evaluator.lvalue(receiver, node), evaluator.peek(receiver)
+    terms = evaluator.terms
+    target = evaluator.lvalue(receiver, node)
+    content = evaluator.peek(receiver)
     if not is_declared(content) or isinstance(content.type, WideSetType):
         removed = literal(evaluator, [(lookup_key(evaluator, item, node), terms.true)], node)
         return change(evaluator, receiver, "-", removed, node)
@@ -173,12 +177,14 @@ def _update(operator: str) -> Callable[..., Any]:
 
 
 def _issubset(evaluator: Evaluator, receiver: Any, node: Node, other: Any, /) -> Any:
-    subset, superset = evaluator.rvalue(receiver, node), from_iterable(evaluator, other, node)
+    subset = evaluator.rvalue(receiver, node)
+    superset = from_iterable(evaluator, other, node)
     return truth(is_subset(evaluator, subset, superset, False, node))
 
 
 def _issuperset(evaluator: Evaluator, receiver: Any, node: Node, other: Any, /) -> Any:
-    subset, superset = from_iterable(evaluator, other, node), evaluator.rvalue(receiver, node)
+    subset = from_iterable(evaluator, other, node)
+    superset = evaluator.rvalue(receiver, node)
     return truth(is_subset(evaluator, subset, superset, False, node))
 
 

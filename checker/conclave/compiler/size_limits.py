@@ -155,7 +155,8 @@ def _state_size(model: Model) -> int:
 def _remedy(model: Model, fits: Callable[[Model], bool]) -> str:
     """Suggest the largest value of one parameter for which ``fits`` holds, found by bisection."""
     for name in sorted(_size_parameters(model), key=lambda name: name != "n"):
-        low, high = 0, int(model.parameters[name])
+        low = 0
+        high = int(model.parameters[name])
         while high - low > 1:
             middle = (low + high) // 2
             try:
@@ -183,5 +184,10 @@ def _count_instances(model: Model, rule: Rule) -> int:
         return choices
     links = model.networks[rule.network]
     link: Any = links.link
-    slots = len(link.keys) if isinstance(link, SentSetType) else links.capacity if links.order is Order.ANY else 1
+    if isinstance(link, SentSetType):
+        slots = len(link.keys)
+    elif links.order is Order.ANY:
+        slots = links.capacity
+    else:
+        slots = 1
     return choices * slots * links.node.size**2

@@ -67,12 +67,14 @@ def _with_ranks(evaluator: Evaluator, keyed: Keyed) -> Keyed:
 
 def sort_elements(evaluator: Evaluator, elements: Aggregate, key: Any, reverse: Expr, node: Node) -> Aggregate:
     """Sort stably, by counting for each item how many others precede it."""
-    terms, entries = evaluator.terms, elements.entries(evaluator.terms)
+    terms = evaluator.terms
+    entries = elements.entries(evaluator.terms)
     keyed = [(item, _key_of(evaluator, key, item, present, node), present) for item, present in entries]
     keyed = _with_ranks(evaluator, keyed)
     if any(_has_set(evaluator.snapshot(key, node)) for _, key, _ in keyed):
         raise node.refuse(f"{node.text} sorts sets, which are only partly ordered", "sort by key=len or key=sorted")
-    indices, fixed_indices = [terms.int(0)] * len(keyed), [0] * len(keyed)
+    indices = [terms.int(0)] * len(keyed)
+    fixed_indices = [0] * len(keyed)
     is_fixed = True  # whether only the presence of items depends on the state, not their order
     for (i, (_, x, has_x)), (j, (_, y, has_y)) in combinations(enumerate(keyed), 2):
         check_deadlines()

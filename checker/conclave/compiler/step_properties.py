@@ -79,7 +79,8 @@ class TwoStateEvaluator(SymbolicExecution):
 
     def _in_next_state(self, compute: Callable[[], Any], node: core.Node) -> Any:
         context = self.context
-        before, context.changes = context.changes, dict(self.changes)
+        before = context.changes
+        context.changes = dict(self.changes)
         try:
             result = self.snapshot(compute(), node)
         finally:
@@ -144,14 +145,18 @@ class _RefinementCheck:
     def __init__(
         self, refinement: Refinement, model: Model, cells: Cells, compile_model: Callable[[Model], TransitionSystem]
     ) -> None:
-        self._refinement, self._model, self._cells = refinement, model, cells
+        self._refinement = refinement
+        self._model = model
+        self._cells = cells
         self._start, context = self._image({})
         self.checks = context.checks
         self._abstract = list(self._abstract_steps(compile_model(refinement.abstract)))
 
     def _abstract_steps(self, system: TransitionSystem) -> Iterator[tuple[Expr, list[Expr]]]:
         """Yield the enabling condition of each abstract step, and the abstract cells after it."""
-        terms, cache, start = self._cells.terms, dict[Expr, Expr](), dict(enumerate(self._start))
+        terms = self._cells.terms
+        cache = dict[Expr, Expr]()
+        start = dict(enumerate(self._start))
         for step in system.instances:
             check_deadlines()
             if system.rules[step.rule] not in HORIZONS:
@@ -173,7 +178,8 @@ class _RefinementCheck:
 
     def initial_condition(self) -> Expr:
         """Return a condition that is false in the first initial state whose image is not initial, if there is one."""
-        model, terms = self._model, self._cells.terms
+        model = self._model
+        terms = self._cells.terms
         if count_initial(model) > MAX_MAPPED_INITIAL:
             raise UsageError("a refinement is checked for at most 100 000 initial states: choose smaller parameters")
         bad_state = next(filter(self._has_bad_image, model.initial_states()), None)
@@ -193,7 +199,8 @@ class _RefinementCheck:
 
     def _image(self, changes: Changes) -> tuple[list[Expr], Context]:
         """Apply the refinement mapping to the state after ``changes``, and return the abstract cells."""
-        context, node = Context(self._cells, writable=False), lower(self._refinement.method)
+        context = Context(self._cells, writable=False)
+        node = lower(self._refinement.method)
         context.changes = dict(changes)
         evaluator = SymbolicExecution(self._model, context)
         returned = execute_function(evaluator, self._refinement.method, [SelfReference()], {}, None)

@@ -131,7 +131,8 @@ def get_slice(evaluator: Evaluator, base: Any, bounds: SliceBounds, node: Slice)
 def delete(evaluator: Evaluator, base: Any, subscript: Any, node: Index | Slice) -> None:
     """Execute ``del base[key]`` or ``del base[a:b]``."""
     base = evaluator.not_none(base, "None cannot be indexed", node)
-    content, is_slice = evaluator.peek(base), isinstance(node, Slice)
+    content = evaluator.peek(base)
+    is_slice = isinstance(node, Slice)
     if has_type(content, types.FifoType):
         target = evaluator.lvalue(base, node)
         if is_slice:

@@ -50,13 +50,16 @@ class SymbolicExecution(Evaluator):
         return dispatch(self, "bool", [obj], node, lambda value: truth(self.truth(value, node)))
 
     def call(self, function: Any, arguments: Sequence[Any], keywords: dict[str, Any], position: Position | None) -> Any:
-        context, cache, impure = self.context, self.context.cells.pure_calls, self.context.cells.impure
+        context = self.context
+        cache = self.context.cells.pure_calls
+        impure = self.context.cells.impure
         call = function, arguments, keywords, position
         if type(function) is Closure or function in impure or self.mistakes is not None:
             return execute_function(self, *call)
         passed = (*arguments, *keywords.values())
         values = [arg if type(arg) in _IMMUTABLE else self._memo_key(arg) for arg in passed]
-        key, has_key = (function, *values, *keywords), NoneType not in map(type, values)
+        key = (function, *values, *keywords)
+        has_key = NoneType not in map(type, values)
         try:
             memo = cache.get(key) if has_key else None
         except TypeError:  # an unhashable argument

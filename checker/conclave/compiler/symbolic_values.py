@@ -92,7 +92,9 @@ class Aggregate:
         return Aggregate(tuple(item for item, _ in kept), self.kind, presence, is_ordered, self.cls, self.missing)
 
 
-LIST, SET, DICT = Aggregate((), "list"), Aggregate((), "set"), Aggregate((), "dict")
+LIST = Aggregate((), "list")
+SET = Aggregate((), "set")
+DICT = Aggregate((), "dict")
 
 
 @dataclass(frozen=True)

@@ -65,7 +65,8 @@ def guarded_rows(terms: Terms, rows: Iterable[Sequence[tuple[Any, Expr]]]) -> Ro
 
 def positional_call(function: Any, arguments: Sequence[Any], keywords: dict[str, Any]) -> tuple[Any, list[Any]]:
     """Return a function and arguments that make the same call without keywords."""
-    count, values = len(arguments), [*arguments, *keywords.values()]
+    count = len(arguments)
+    values = [*arguments, *keywords.values()]
     return lambda *row: function(*row[:count], **dict(zip(keywords, row[count:], strict=True))), values
 
 

@@ -41,7 +41,8 @@ def is_predicate(evaluator: Evaluator, callee: Any) -> bool:
     """Return whether Conclave itself uses the result of a function as a truth value."""
     if not isinstance(callee, FunctionType):
         return False
-    name, bases = callee.__name__, type(evaluator.model).__mro__
+    name = callee.__name__
+    bases = type(evaluator.model).__mro__
     if name in _PREDICATE_NAMES and any(vars(base).get(name) is callee for base in bases):
         return any(name in vars(base) and base.__module__.startswith("conclave.language.") for base in bases)
     return not _PREDICATE_MARKS.isdisjoint(vars(callee))
@@ -103,7 +104,8 @@ def _diagnose(evaluator: Evaluator, obj: Any, node: core.Node) -> tuple[str, str
 
 def _hides_false(evaluator: Evaluator, collection: Aggregate, node: core.Node) -> bool:
     """Return whether a collection may contain False, which does not make the collection false."""
-    terms, entries = evaluator.terms, collection.entries(evaluator.terms)
+    terms = evaluator.terms
+    entries = collection.entries(evaluator.terms)
     may_be_empty = not any(present.low for _, present in entries)
     if may_be_empty and any(map(_has_bool_collection, evaluator.model.variables.values())):
         return False  # it may be the content of a link or a bag, which is tested for emptiness

@@ -147,7 +147,8 @@ def ordinal_of(terms: Terms, value: Value) -> Expr:
     """Return the zero-based ordinal of a value in its type, which must be enumerable."""
     value_type = value.type
     if isinstance(value_type, UnionType):
-        ordinal, before = terms.int(0), 0
+        ordinal = terms.int(0)
+        before = 0
         for variant, matches in variants_of(terms, value):
             ordinal = terms.ite(matches, terms.add(ordinal_of(terms, variant), terms.int(before)), ordinal)
             before += variant.type.size

@@ -111,7 +111,8 @@ class _Quantifier(NamedTuple):
 def appended(slots: Sequence[Slot], message: Slot) -> list[Slot]:
     """Return the slots with ``message`` in the first free one, if it is used itself."""
     false = message.is_used & ~message.is_used
-    result, is_next = [], message.is_used
+    result = []
+    is_next = message.is_used
     for is_used, bits in [*slots, Slot(false, [false] * len(message.bits))]:
         lands = is_next & ~is_used
         result.append(Slot(is_used | lands, [lands.ite(new, old) for new, old in zip(message.bits, bits, strict=True)]))
@@ -141,7 +142,8 @@ class Abstraction:
     """
 
     def __init__(self, variables: Variables, open_links: Container[int]) -> None:
-        self.variables, self._open_links = variables, open_links
+        self.variables = variables
+        self._open_links = open_links
         self._values: dict[Expr, Any] = {}
         self._quantifiers: dict[tuple[int, Bdd], _Quantifier] = {}
         self._opaque: list[tuple[frozenset[int], Sequence[Bdd]]] = []
@@ -149,7 +151,9 @@ class Abstraction:
 
     def begin(self, known: Callable[[Iterable[int]], Bdd]) -> None:
         """Start translating. Lookups in live tables seem to fail, except for the ``known`` values of cells."""
-        self._known, self._values, self._opaque = known, {}, []
+        self._known = known
+        self._values = {}
+        self._opaque = []
 
     # Expressions
 
@@ -159,7 +163,8 @@ class Abstraction:
 
     def is_in_range(self, cell: int) -> Bdd:
         """Return that the bits of a scalar stand for one of its values."""
-        leaf, number = self.variables.system.cells[cell].leaf, self.variables.number(cell)
+        leaf = self.variables.system.cells[cell].leaf
+        number = self.variables.number(cell)
         assert isinstance(leaf, ScalarLeaf)
         at_most = self.variables.true
         for k, bit in enumerate(number.bits):
@@ -177,7 +182,8 @@ class Abstraction:
         return values[expr]
 
     def _translate(self, expr: Expr, values: dict[Expr, Any]) -> Bdd | BitVector:
-        variables, args = self.variables, expr.args
+        variables = self.variables
+        args = expr.args
         if expr.op is Op.CELL:
             return variables.of(expr.data)[0] if expr.kind is Sort.BOOL else variables.number(expr.data)
         if expr.op in (Op.EQ, Op.LT, Op.LE) and {arg.op for arg in args} == {Op.LENGTH, Op.CONST}:
@@ -198,7 +204,8 @@ class Abstraction:
         )
 
     def _entry(self, expr: Expr, key: BitVector) -> BitVector:
-        false, column = self.variables.false, expr.data
+        false = self.variables.false
+        column = expr.data
         keys_by_word = defaultdict[int, Bdd](lambda: false)
         for count, (number, states) in enumerate(self.variables.arithmetic.cases(key, self._known(cells_in([expr])))):
             if max(count, len(column.table.rows)) > MAX_ROWS:
@@ -232,7 +239,8 @@ class Abstraction:
 
     def _quantified(self, junction: Expr) -> dict[Expr, Bdd]:
         """Return values for those operands that together are ``any`` or ``all`` over the slots of a link."""
-        variables, is_any = self.variables, junction.op is Op.OR
+        variables = self.variables
+        is_any = junction.op is Op.OR
         groups: dict[tuple[Expr, Bdd], dict[int, Expr]] = {}
         for operand in junction.args:
             used, item = slot = match_slot(operand, is_any) or (operand, operand)
@@ -261,7 +269,8 @@ class Abstraction:
         fails = variables.false
         for check in checks:
             fails |= self.truth(check.path) & self.truth(check.guard) & ~self.truth(check.holds)
-        links, frozen = {}, set[int]()
+        links = {}
+        frozen = set[int]()
         for cell, update in updates.items():
             if update.kind is Sort.FIFO:
                 scrambles: list[Expr] = []
@@ -290,16 +299,20 @@ class Abstraction:
 
     def _effect(self, link: int, queue: Expr, scrambles: list[Expr]) -> LinkEffect:
         """Translate the new contents of a link. Of a scrambled one, only the appended messages are right."""
-        variables, effects = self.variables, dict[Expr, LinkEffect]()
-        true, false = variables.true, variables.false
+        variables = self.variables
+        effects = dict[Expr, LinkEffect]()
+        true = variables.true
+        false = variables.false
         for part in sorted(spine(queue), key=lambda part: part.number):  # arguments come first
             if part.op is Op.ITE:
-                condition, (then, otherwise) = self.truth(part.args[0]), (effects[arg] for arg in part.args[1:])
+                condition = self.truth(part.args[0])
+                (then, otherwise) = (effects[arg] for arg in part.args[1:])
                 slots = [
                     Slot(condition.ite(x.is_used, y.is_used), list(map(condition.ite, x.bits, y.bits)))
                     for x, y in side_by_side(then.appends, otherwise.appends, false)
                 ]
-                clears, pops = condition.ite(then.clears, otherwise.clears), condition.ite(then.pops, otherwise.pops)
+                clears = condition.ite(then.clears, otherwise.clears)
+                pops = condition.ite(then.pops, otherwise.pops)
                 effects[part] = LinkEffect(clears, pops, [slot for slot in slots if slot.is_used.satisfiable()])
             elif part.op in (Op.PUSH, Op.PREPEND):
                 message = Slot(true, self._bits(part.args[1], 0, len(variables.bits[link]), self._values))
@@ -340,13 +353,15 @@ class Abstraction:
                     is_used = variables.links[link].has_head & is_positive(network.minima, kind, values)
                     bits = self._bits(network.shifted, 0, len(variables.bits[link]), values)
                     links[link] = LinkEffect(variables.false, variables.false, [Slot(is_used, bits)])
-            scalars, succeeds = self._scalars(updates, {**amounts}), is_positive(normalizer.minima, kind, {})
+            scalars = self._scalars(updates, {**amounts})
+            succeeds = is_positive(normalizer.minima, kind, {})
             reads = cells_in([*normalizer.minima, *updates.values()]) & variables.bits.keys()
             yield AbstractStep(succeeds, variables.false, scalars, links, frozenset(reads), frozenset())
 
     def after(self, step: AbstractStep) -> dict[int, Bdd]:
         """Return what each variable is after a step. It is right for the links that the step does not scramble."""
-        variables, pairs = self.variables, list[tuple[Bdd, Bdd]]()
+        variables = self.variables
+        pairs = list[tuple[Bdd, Bdd]]()
         for cell, bits in step.scalars.items():
             pairs += zip(variables.of(cell), bits, strict=True)
         for cell, effect in step.links.items():

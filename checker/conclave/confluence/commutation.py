@@ -54,10 +54,12 @@ class AbstractSystem:
         open_links: Collection[int],
         memory: int,
     ) -> None:
-        self.system, self.instances = system, instances
+        self.system = system
+        self.instances = instances
         self.variables = variables = Variables(system, instances, memory)
         abstraction = Abstraction(variables, open_links)
-        self.invariant, self.initial = LocalInvariant(abstraction), LocalInvariant(abstraction)
+        self.invariant = LocalInvariant(abstraction)
+        self.initial = LocalInvariant(abstraction)
         calls_python = not subject_of(system.model).has_compiled_steps
         is_growing = True
         while is_growing:  # the steps of actors are known only within the invariant, so both grow in turns
@@ -116,7 +118,8 @@ class AbstractSystem:
 
     def lowering(self, shift: AbstractStep, cells: Collection[int]) -> tuple[Bdd, Preimage]:
         """Return the states in which counters can be lowered, and what that does to scalars and to these heads."""
-        states, new_bits = shift.succeeds, dict(shift.scalars)
+        states = shift.succeeds
+        new_bits = dict(shift.scalars)
         for link in shift.links.keys() & cells:
             is_possible, new_bits[link] = shift.links[link].appends[0]
             states &= self.variables.links[link].has_head.imp(is_possible)
@@ -130,7 +133,8 @@ class AbstractSystem:
         both = states & (other.succeeds & ~fails_later)
         if other.frozen & step.writes or other.frozen & other.writes & step.reads or not both.satisfiable():
             return Comparison(hides_error | both, variables.false)
-        step_first, step_last = self._sequence(step, other), self._sequence(other, step)
+        step_first = self._sequence(step, other)
+        step_last = self._sequence(other, step)
 
         def agreeing(result: _Sequence | AbstractStep, same: Bdd) -> Bdd:
             """Return where in ``same`` the ``result`` is that of ``step`` first, but for dead cells."""
@@ -155,15 +159,18 @@ class AbstractSystem:
         """Compose two steps, for the states in which each succeeds. This is the costly part, and is needed twice."""
         if (first, second) in self._sequences:
             return self._sequences.pop((first, second))
-        after, links = self.preimage(first, second), {}
+        after = self.preimage(first, second)
+        links = {}
         succeeds = after(second.succeeds)
         scalars = {cell: [*map(after, bits)] for cell, bits in second.scalars.items()}
         for cell in first.links.keys() | second.links.keys():
-            early, late = first.links.get(cell, self._no_effect), second.links.get(cell)
+            early = first.links.get(cell, self._no_effect)
+            late = second.links.get(cell)
             if late is None:
                 links[cell] = early
                 continue
-            clears, pops = after(late.clears), after(late.pops)
+            clears = after(late.clears)
+            pops = after(late.pops)
             slots = list(early.appends)
             if clears.satisfiable():
                 slots = [Slot(is_used & ~clears, [bit & ~clears for bit in bits]) for is_used, bits in slots]

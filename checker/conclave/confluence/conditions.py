@@ -47,7 +47,9 @@ from conclave.confluence.commutation import AbstractSystem
 
 def eager_condition(abstract: AbstractSystem, k: int) -> Bdd:
     """Return the condition of the k-th step. It is meaningful only where the step succeeds."""
-    variables, instance, step = abstract.variables, abstract.instances[k], abstract.steps[k]
+    variables = abstract.variables
+    instance = abstract.instances[k]
+    step = abstract.steps[k]
     variables.begin_task()
     link = abstract.system.block_of(instance.label).queue
     key = abstract.local_cells[abstract.system.process_of(instance)] | (variables.links.keys() & {link})

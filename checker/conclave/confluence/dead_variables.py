@@ -51,7 +51,8 @@ def _resettable(variables: Variables) -> Iterator[tuple[int, int]]:
     model = variables.system.model
     counters = {variable.name for variable in model.counting}
     for name, (value_type, cells) in variables.system.places.items():
-        initial, element = model.initial_values[name], value_type
+        initial = model.initial_values[name]
+        element = value_type
         while isinstance(element, MapType):
             element = element.element_type
         if (
@@ -70,7 +71,8 @@ def _dead_states(
     """Return the greatest set of local states in which the cell affects nothing but itself, and that only if dead."""
     key = {*variables.scalars[variables.owner[cell]], *variables.scalars[SHARED]} - {cell}
     hidden = variables.all_but(bit for other in key for bit in variables.of(other))
-    own_bits, dead = variables.conjunction(variables.of(cell)), variables.true
+    own_bits = variables.conjunction(variables.of(cell))
+    dead = variables.true
 
     def affected(function: Bdd, care: Bdd) -> Bdd:
         """Return the states of ``care``, which ignores the cell, in which ``function`` depends on the cell."""

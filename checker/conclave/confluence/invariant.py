@@ -37,16 +37,19 @@ class LocalInvariant:
     """Sets that hold the initial states, and grow until they are closed under some steps."""
 
     def __init__(self, abstraction: Abstraction) -> None:
-        self._abstraction, self._variables = abstraction, abstraction.variables
+        self._abstraction = abstraction
+        self._variables = abstraction.variables
         self._sets = dict(self._initial_sets())
         self._projections: dict[tuple[Bdd, tuple[int, ...]], Bdd] = {}
         self._facts = {part: self._fact(part) for part in self._sets}
 
     def close(self, steps: Sequence[AbstractStep], shifts: Sequence[AbstractStep]) -> bool:
         """Add all that the steps and the shifts of counters can reach, and return whether that was anything new."""
-        steps, before = [*steps, *(part for shift in shifts for part in self._split(shift))], dict(self._sets)
+        steps = [*steps, *(part for shift in shifts for part in self._split(shift))]
+        before = dict(self._sets)
         self._facts = {part: self._fact(part) for part in self._sets}  # the steps may have new questions about links
-        scalars, owner = self._variables.scalars, self._variables.owner
+        scalars = self._variables.scalars
+        owner = self._variables.owner
         outputs = [list(self._outputs(step)) for step in steps]
         cells = [{*step.reads, *(c for w in step.scalars for c in scalars[owner[w]])} for step in steps]
         inputs = list(map(self._parts, cells))
@@ -65,7 +68,9 @@ class LocalInvariant:
 
     def about(self, cells: Iterable[int], heads: Container[int] | None = None) -> Bdd:
         """Return the part of the invariant that concerns some cells, and of the links among them only these heads."""
-        variables, cells, facts = self._variables, set(cells), []
+        variables = self._variables
+        cells = set(cells)
+        facts = []
         for kind, number in sorted(self._parts(cells), reverse=True):
             if kind == "process":
                 unused = tuple(cell for cell in variables.scalars[number] if cell not in cells)
@@ -89,14 +94,16 @@ class LocalInvariant:
             yield replace(shift, scalars={}, links={link: effect}, reads=frozenset({link}))
 
     def _parts(self, cells: Iterable[int]) -> set[tuple[str, int]]:
-        links, owner = self._variables.links, self._variables.owner
+        links = self._variables.links
+        owner = self._variables.owner
         return {("link", cell) if cell in links else ("process", owner[cell]) for cell in cells if cell in owner}
 
     def _fact(self, part: tuple[str, int]) -> Bdd:
         return self._abstraction.link_axioms(part[1], self._sets[part]) if part[0] == "link" else self._sets[part]
 
     def _initial_sets(self) -> Iterator[tuple[tuple[str, int], Bdd]]:
-        variables, system = self._variables, self._variables.system
+        variables = self._variables
+        system = self._variables.system
         listed: dict[int, Sequence[Any]] = {}
         for name, (value_type, cells) in system.places.items():
             if (values := system.model.initial_values[name]).kind is InitialKind.LISTED:

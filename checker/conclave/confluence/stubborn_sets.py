@@ -34,7 +34,8 @@ class StubbornSet:
     """The steps of one process, and what its condition may depend on."""
 
     def __init__(self, abstract: AbstractSystem, process: int) -> None:
-        self._abstract, variables = abstract, abstract.variables
+        self._abstract = abstract
+        variables = abstract.variables
         is_own = {k: abstract.system.process_of(abstract.instances[k]) == process for k in abstract.steps}
         self._own = {k: step for k, step in abstract.steps.items() if is_own[k]}
         self._others = [step for k, step in abstract.steps.items() if not is_own[k]]
@@ -44,9 +45,12 @@ class StubbornSet:
         self._hidden = variables.all_but([*bits, *(variables.links[link].has_head for link in links)])
 
     def condition(self) -> Bdd:
-        abstract, variables, hidden = self._abstract, self._abstract.variables, self._hidden
+        abstract = self._abstract
+        variables = self._abstract.variables
+        hidden = self._hidden
         variables.begin_task()
-        possible, condition = self._known().exists(hidden), variables.false
+        possible = self._known().exists(hidden)
+        condition = variables.false
         for k, step in self._own.items():
             if abstract.is_driving(k):
                 condition |= possible & ~self._where_no_key(step)
@@ -87,7 +91,8 @@ class StubbornSet:
 
     def _conflict(self, step: AbstractStep, other: AbstractStep, condition: Bdd) -> Bdd:
         """Return the states of ``condition`` in which a step cannot be moved in front of one of another process."""
-        abstract, states = self._abstract, self._known(step, other) & condition & other.succeeds
+        abstract = self._abstract
+        states = self._known(step, other) & condition & other.succeeds
         if step.frozen or other.frozen & other.writes & step.reads or not states.satisfiable():
             return states
         preimage = abstract.preimage(other)

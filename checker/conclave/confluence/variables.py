@@ -21,7 +21,8 @@ from conclave.language.rules import RuleKind
 from conclave.transitions.expr import Expr, Op, cell_of, cells_in, subterms
 from conclave.transitions.system import HAS_HEAD, SHARED, Condition, Decision, Instance, TransitionSystem
 
-NEXT, SECOND = 1, 2
+NEXT = 1
+SECOND = 2
 """Offsets from the variable of a bit to its copy for the next state, and to the same bit of a link's second message."""
 
 NODES_PER_TASK = 3_000_000
@@ -66,10 +67,13 @@ class Variables:
     """
 
     def __init__(self, system: TransitionSystem, instances: Sequence[Instance], memory: int) -> None:
-        self.system, self.manager = system, new_manager(min(2 * NODES_PER_TASK, memory // BYTES_PER_NODE))
+        self.system = system
+        self.manager = new_manager(min(2 * NODES_PER_TASK, memory // BYTES_PER_NODE))
         self._node_limit = NODES_PER_TASK
-        self.true, self.false = self.manager.true(), self.manager.false()
-        self._cube, self._in_cube = self.true, 0
+        self.true = self.manager.true()
+        self.false = self.manager.false()
+        self._cube = self.true
+        self._in_cube = 0
         self.arithmetic = Arithmetic(self.true)
         links = links_of(system)
         scalars = [cell for cell in system.variable_cells if not isinstance(system.cells[cell].leaf, FifoLeaf)]
@@ -184,7 +188,8 @@ class Variables:
 
         @cache
         def restrict(function: Bdd, care: Bdd) -> Bdd:
-            level, care_level = function.node_level(), care.node_level()
+            level = function.node_level()
+            care_level = care.node_level()
             if level is None or care_level is None:
                 return function
             if care_level < level:
@@ -197,7 +202,8 @@ class Variables:
 
     def decisions(self, condition: Bdd) -> Condition:
         """Return a function of scalars and heads as plain data."""
-        numbers, decisions = {self.false: 0, self.true: 1}, []
+        numbers = {self.false: 0, self.true: 1}
+        decisions = []
 
         def number(node: Bdd) -> int:
             if node not in numbers:
@@ -229,7 +235,8 @@ def _owners(
     """
     receivers, writers, victims = (defaultdict[int, set[int]](set) for _ in range(3))
     for instance in instances:
-        process, queue = system.process_of(instance), system.block_of(instance.label).queue
+        process = system.process_of(instance)
+        queue = system.block_of(instance.label).queue
         if queue is not None:
             receivers[queue].add(process)
         for cell in written_cells(instance):

@@ -37,7 +37,8 @@ class FaultEvents:
     """Queries and English descriptions of the faults in one trace. Steps are identified by number."""
 
     def __init__(self, trace: Trace) -> None:
-        self.trace, self.model = trace, trace.model
+        self.trace = trace
+        self.model = trace.model
         self.arrows = arrows_of(trace)
 
     def query(self, state: State | None, view: str, *arguments: Plain) -> object:
@@ -73,7 +74,8 @@ class FaultEvents:
 
     def describe_loss(self, arrow: Arrow) -> str:
         assert arrow.end is not None
-        source, target = arrow.message.source, arrow.message.target
+        source = arrow.message.source
+        target = arrow.message.target
         state = self.trace.states[min(arrow.end, len(self.trace.states) - 1)]
         cause = ""
         if self.crashed_or_restarted(self.trace.steps[arrow.end - 1]) == target is not None:
@@ -179,7 +181,8 @@ class BlameAnalysis:
     """Finds the events of a trace without which the violation would not occur."""
 
     def __init__(self, faults: FaultEvents, counterfactual: Counterfactual) -> None:
-        self.faults, self.counterfactual = faults, counterfactual
+        self.faults = faults
+        self.counterfactual = counterfactual
         self.trace = faults.trace
         self._loop = () if self.trace.loop_start is None else self.trace.steps[self.trace.loop_start :]
 
@@ -263,7 +266,8 @@ class BlameAnalysis:
 
     def _fault_hypotheses(self, step: TraceStep) -> Iterator[_Hypothesis]:
         """Yield candidate explanations for a fault, most informative first."""
-        faults, number = self.faults, step.number
+        faults = self.faults
+        number = step.number
         without = Intervention(without=frozenset({number}))
         lost = [a for a in faults.arrows if a.outcome not in (MessageOutcome.RECEIVED, MessageOutcome.UNDERWAY)]
         if step.rule.action is RuleAction.LOSE:
@@ -299,15 +303,18 @@ class BlameAnalysis:
 
     def _is_leader_crash(self, crash: TraceStep, party: Plain) -> bool:
         """Return whether the party is leader when it crashes, or is followed by a live node in the last state."""
-        view, last = self.faults.query, self.trace.states[-1]
+        view = self.faults.query
+        last = self.trace.states[-1]
         survivors = (i for i in self.trace.nodes if i != party and view(last, "is_alive", i) is True)
         was_leader = view(crash.before, "is_leader", party) is True
         return was_leader or any(view(last, "leader_of", i) == party for i in survivors)
 
     def _lost_anyway(self, crash: int, arrow: Arrow) -> Intervention:
         """Return an intervention that removes the crash but still loses the message."""
-        name, ends = arrow.message.network, (arrow.message.source, arrow.message.target)
-        path, value_type = [list(self.trace.model.variables).index(name)], self.trace.model.variables[name]
+        name = arrow.message.network
+        ends = (arrow.message.source, arrow.message.target)
+        path = [list(self.trace.model.variables).index(name)]
+        value_type = self.trace.model.variables[name]
         for end in ends:
             assert isinstance(value_type, MapType)
             path.append(value_type.keys.index(end))
@@ -330,7 +337,8 @@ class BlameAnalysis:
 
     def _link_hypotheses(self) -> Iterator[_Hypothesis]:
         """Yield a hypothesis for each pair of nodes that is never connected but could have been."""
-        faults, trace = self.faults, self.trace
+        faults = self.faults
+        trace = self.trace
         for i, j in combinations(trace.nodes, 2):
             if not all(faults.is_unreachable(state, i, j) for state in trace.states):
                 continue

@@ -145,7 +145,8 @@ def confirm_lasso(trace: Trace, formula: Formula) -> ObservedRun:
 
 def shortest_bad_prefix(trace: Trace, formula: Formula) -> Trace:
     """Find the shortest bad prefix of a trace by binary search, or raise ``ReplayError`` if there is none."""
-    run, goal = observe_atoms(trace, formula), up_to_horizon(formula)
+    run = observe_atoms(trace, formula)
+    goal = up_to_horizon(formula)
     lengths = range(len(trace) + 1)
     length = bisect_left(lengths, True, key=lambda length: not evaluate(exit_after(run, length), goal)[0])
     if length == len(lengths):
@@ -170,7 +171,8 @@ def shrink_to_bad_prefix(trace: Trace, formula: Formula) -> Trace:
 
 def observe_atoms(trace: Trace, formula: Formula) -> list[Position]:
     """Evaluate the formula's state and step atoms at each position of the trace."""
-    observer, steps = Observer(trace.model), [*(step.step for step in trace), None]
+    observer = Observer(trace.model)
+    steps = [*(step.step for step in trace), None]
     return [observer.observe_atoms(state, step, formula) for state, step in zip(trace.states, steps, strict=True)]
 
 
@@ -197,7 +199,8 @@ def confirm_dead_end(trace: Trace, formula: Formula) -> None:
                 if observer.holds(invariant, last):
                     raise ReplayError(f"the run that is to refute {formula} ends in a state where {invariant} holds")
         return
-    seen, stack = {last}, [last]
+    seen = {last}
+    stack = [last]
     while stack and len(seen) < MAX_CONFIRMED_STATES:
         state = stack.pop()
         if observer.holds(goal, state):

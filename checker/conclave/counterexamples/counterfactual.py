@@ -82,7 +82,8 @@ class Continuations:
         return self._cache[state]
 
     def _reachable(self, start: State) -> Iterator[State]:
-        seen, stack = {start}, [start]
+        seen = {start}
+        stack = [start]
         while stack:
             state = stack.pop()
             yield state
@@ -129,12 +130,14 @@ class Continuations:
 
         excluded: a step that the extensions never take and that is exempt from fairness.
         """
-        observer, goals = Observer(self.model), _sufficient_goals(formula)
+        observer = Observer(self.model)
+        goals = _sufficient_goals(formula)
         states = [point.state for point in run]
         edges = [[(point.step, number)] for number, point in enumerate(run[1:], start=1) if point.step is not None]
         numbers = {states[-1]: len(states) - 1}
         while len(edges) < len(states):
-            state, outgoing = states[len(edges)], list[tuple[Step, int]]()
+            state = states[len(edges)]
+            outgoing = list[tuple[Step, int]]()
             if any(observer.holds(goal, state) for goal in goals):
                 edges.append(outgoing)
                 continue
@@ -213,7 +216,9 @@ class Counterfactual:
         model: the model with normalized counters, if the trace shows their actual values.
         cache: see ``Continuations``.
         """
-        self.trace, self.prop, self.model = trace, prop, model or trace.model
+        self.trace = trace
+        self.prop = prop
+        self.model = model or trace.model
         self._interpreter = Interpreter(trace.model)
         cache = {} if cache is None else cache
         self._continuations = Continuations(self.model, cache)

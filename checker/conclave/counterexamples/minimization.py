@@ -46,7 +46,8 @@ def minimize_counterexamples(exploration: Exploration, result: Run) -> Run:
 
 
 def _can_minimize(exploration: Exploration, verdict: Verdict) -> bool:
-    search, trace = exploration.search.unreduced, verdict.trace
+    search = exploration.search.unreduced
+    trace = verdict.trace
     if verdict.outcome is Outcome.MODEL_ERROR or trace is None or len(trace) < 2 or search is None:
         return False
     levels = len(trace) + 1
@@ -58,7 +59,9 @@ class _Minimizer:
 
     def __init__(self, exploration: Exploration, levels: int) -> None:
         assert exploration.search.unreduced is not None
-        self._exploration, self._levels, self._search = exploration, levels, exploration.search.unreduced
+        self._exploration = exploration
+        self._levels = levels
+        self._search = exploration.search.unreduced
         graph = build_graph(self._search, exploration.request.threads, levels=levels)
         self._labels = Labels(exploration.system, graph.labels)
         self._faults, self._actors = self._labels.actors()
@@ -67,12 +70,16 @@ class _Minimizer:
 
     def minimize(self, k: int, verdict: Verdict) -> Verdict:
         """Return the verdict of the k-th property with its simplest shortest counterexample."""
-        exploration, graph = self._exploration, self._graph
-        prop, search, unpack = exploration.properties[k], self._search, exploration.native.layout.unpack
+        exploration = self._exploration
+        graph = self._graph
+        prop = exploration.properties[k]
+        search = self._search
+        unpack = exploration.native.layout.unpack
         path = simplest_path(graph, self._violating(k, prop), self._faults, self._actors)
         if path is None or len(path.steps) != len(verdict.trace or ()):
             raise ReplayError(f"another run leads to a violation of {prop.name} in the state graph")
-        steps, number = [], path.initial
+        steps = []
+        number = path.initial
         for label, target in path.steps:
             steps.append(exploration.system.step(self._labels.original(label), unpack(search.state(number))))
             number = target
@@ -124,7 +131,9 @@ def _fewest_faults(
         edges = np.arange(sources.size) + np.repeat(starts - (np.cumsum(counts) - counts), counts)
         targets = graph.targets[edges].astype(np.int64)
         is_on_path = (depth[targets] == number + 1) & (cost[targets] < _INFINITY)
-        sources, edges, targets = sources[is_on_path], edges[is_on_path], targets[is_on_path]
+        sources = sources[is_on_path]
+        edges = edges[is_on_path]
+        targets = targets[is_on_path]
         np.minimum.at(cost, sources, cost[targets] + is_fault[graph.labels[edges]].astype(np.int32))
     return cost
 

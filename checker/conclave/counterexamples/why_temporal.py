@@ -36,7 +36,8 @@ MAX_NAMED_STEPS = 3
 
 def explain_lasso(trace: Trace, run: ObservedRun, formula: Formula, wording: ReportHints) -> str:
     """Describe what repeats forever, how that violates the formula, and the states of the loop."""
-    observer, denormalized = Observer(trace.model, loop_growth(trace)), with_absolute_counters(trace)
+    observer = Observer(trace.model, loop_growth(trace))
+    denormalized = with_absolute_counters(trace)
     has_ended = trace.loop_start == len(trace)
     behavior = _describe_end(trace, observer) if has_ended else _describe_loop(trace, observer, denormalized)
     problem = wording.otherwise or describe_failure(run, formula)
@@ -103,7 +104,8 @@ def _describe_loop(trace: Trace, observer: Observer, denormalized: Trace) -> str
     """Describe a nonempty loop. ``denormalized`` is the same trace with the actual counter values."""
     assert trace.loop_start is not None
     loop = trace.steps[trace.loop_start :]
-    first, last = loop[0].number, loop[-1].number
+    first = loop[0].number
+    last = loop[-1].number
     connective = "and" if last == first + 1 else "to"
     subject = f"step {first} repeats" if first == last else f"steps {first} {connective} {last} repeat"
     is_explained = describe_random_choices(trace, loop) or describe_zeno(trace, loop)
@@ -172,7 +174,8 @@ def _describe_ignored_message(trace: Trace) -> str:
 
 def _describe_starved_steps(denormalized: Trace, loop: Sequence[TraceStep], observer: Observer) -> str:
     """Describe the weakly fair steps that the loop enables intermittently but never takes."""
-    taken, names = {observer.fairness_group(step.step) for step in loop}, []
+    taken = {observer.fairness_group(step.step) for step in loop}
+    names = []
     for loop_step in loop:
         starved = [s for s in observer.enabled(loop_step.before) if observer.fairness_group(s) not in (-1, *taken)]
         if starved:

@@ -60,7 +60,9 @@ class _InvariantExplainer:
     """Builds the explanation of an invariant violation, mentioning each cause once."""
 
     def __init__(self, trace: Trace, causes: CausalGraph, counterfactual: Counterfactual) -> None:
-        self.trace, self.causes, self.counterfactual = trace, causes, counterfactual
+        self.trace = trace
+        self.causes = causes
+        self.counterfactual = counterfactual
         self.faults = FaultEvents(trace)
         self._mentioned: set[str] = set()
         self._blamed: set[int] = set()
@@ -91,7 +93,9 @@ class _InvariantExplainer:
         return [i for i in self.trace.nodes if self._leads(step.state, i) and not self._leads(step.before, i)]
 
     def _describe_event(self, step: TraceStep, cells: list[StatePath]) -> str:
-        party, trigger, change = self.faults.crashed_or_restarted(step), "", self._leadership_change(step, cells)
+        party = self.faults.crashed_or_restarted(step)
+        trigger = ""
+        change = self._leadership_change(step, cells)
         if party is not None and self.faults.is_down(step.state, party):
             return self.faults.describe_downtime(party, step.number)
         if party is not None:
@@ -107,7 +111,8 @@ class _InvariantExplainer:
     def _leadership_change(self, step: TraceStep, cells: list[StatePath]) -> str:
         """Describe how the step's writes to ``cells`` change who leads or follows, or return "" if they do not."""
         assert step.state is not None
-        query, name = self.faults.query, self.faults.name
+        query = self.faults.query
+        name = self.faults.name
         undone = [with_values(step.state, {cell: value_at(step.before, cell)}) for cell in cells] or [step.before]
         for before in undone:
             for node in self.trace.nodes:
@@ -129,7 +134,8 @@ class _InvariantExplainer:
         name, value_type = list(self.trace.model.variables.items())[cell[0]]
         for index in cell[1:]:
             assert isinstance(value_type, MapType)
-            name, value_type = f"{name}[{value_type.domain.show(value_type.keys[index])}]", value_type.element_type
+            name = f"{name}[{value_type.domain.show(value_type.keys[index])}]"
+            value_type = value_type.element_type
         return printable(name), value_type
 
     def _describe_value(self, step: TraceStep, cell: StatePath, verb: str = "is") -> str:
@@ -181,13 +187,16 @@ class _InvariantExplainer:
         return not any(recurs) and self.counterfactual.is_prevented_by(reason.intervention)
 
     def _candidate_causes(self, dep: Dependency, needed: frozenset[int]) -> Iterator[_CandidateCause]:
-        faults, source, dependent = self.faults, self.trace.steps[dep.source - 1], self.trace.steps[dep.dependent - 1]
+        faults = self.faults
+        source = self.trace.steps[dep.source - 1]
+        dependent = self.trace.steps[dep.dependent - 1]
         if dep.arrow is not None:
             if text := faults.describe_reordering(dep.arrow):
                 yield _CandidateCause(1, text, deliver_in_order(faults, dep.arrow))
             return
         assert source.state is not None
-        party, without = faults.crashed_or_restarted(source), Intervention(without=frozenset({source.number}))
+        party = faults.crashed_or_restarted(source)
+        without = Intervention(without=frozenset({source.number}))
         undone = with_values(source.state, {cell: value_at(source.before, cell) for cell in dep.cells})
         if dep.cells[0][0] in self.causes.links:
             ended = (arrow for arrow in faults.arrows if arrow.end == source.number)
@@ -207,7 +216,8 @@ class _InvariantExplainer:
     def _reset_causes(self, step: TraceStep, cell: StatePath, needed: frozenset[int]) -> Iterator[_CandidateCause]:
         """Yield a cause if the step expires a timer or resets a cell to its initial value."""
         assert step.state is not None
-        party, value = self.faults.crashed_or_restarted(step), value_at(step.state, cell)
+        party = self.faults.crashed_or_restarted(step)
+        value = value_at(step.state, cell)
         undo = Intervention(frozen={step.number: (cell,)})
         if step.rule.timing is Timing.TICK:
             if value == 0:

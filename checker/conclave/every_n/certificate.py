@@ -68,7 +68,8 @@ def certificate_text(
     except z3.Z3Exception:
         raise NotSmtLib("a lemma speaks of a number that formulas do not know exactly") from None
     if goal is not None:
-        names[goal], formulas = PROPERTY, {PROPERTY: rename_bound_variables(goal.closed, 0), **formulas}
+        names[goal] = PROPERTY
+        formulas = {PROPERTY: rename_bound_variables(goal.closed, 0), **formulas}
     cores = [*(lemmas for _, lemmas in results), *(lemmas for steps in proof.values() for lemmas in steps.values())]
     used = [[names[lemma] for lemma in lemmas] for lemmas in cores]
     return _build_script(rules, formulas, used, [condition for condition, _ in results]).text(header(title, origin))
@@ -88,7 +89,8 @@ def verify(
     ``goal``: the state property, or None for a temporal property, whose conditions are ``extra``.
     ``validate``: runs translation validation, given the lemmas.
     """
-    stored, stored_tokens = ProofScript.read(text), _tokenize(text)
+    stored = ProofScript.read(text)
+    stored_tokens = _tokenize(text)
     defined = (command for keyword, command in commands(text) if keyword == "define-fun")
     lemmas = [line.partition(" Bool\n")[2][:-1] for line in defined if defined_name(line).startswith("lemma ")]
     formulas = {} if goal is None else {PROPERTY: rename_bound_variables(goal.closed, 0)}
@@ -264,7 +266,8 @@ def _check_admitted(formula: Term, functions: Mapping[str, Any], enums: Collecti
             for term in (part for k in range(subterm.num_patterns()) for part in subterm.pattern(k).children()):
                 _check_admitted(term, functions, enums)
         elif z3.is_app(subterm):
-            name, operator = subterm.decl().name(), subterm.decl().kind()
+            name = subterm.decl().name()
+            operator = subterm.decl().kind()
             if operator == z3.Z3_OP_UNINTERPRETED and not (name in functions and functions[name].eq(subterm.decl())):
                 raise NotSmtLib(f"the model does not say what {name} is")
             if operator != z3.Z3_OP_UNINTERPRETED and operator not in OPERATORS:

@@ -164,7 +164,8 @@ class InvariantProver:
 
 def with_all_obstacles(first: ModelMistake, model: Model, predicates: Iterable[Callable[[Any], bool]]) -> ModelMistake:
     """Return a refusal that has ``first`` and the other obstacles in the rules and ``predicates``, in source order."""
-    vocabulary, obstacles = vocabulary_of(model), [first]
+    vocabulary = vocabulary_of(model)
+    obstacles = [first]
     vocabulary.obstacles = obstacles
     attempts: list[Callable[[], Any]] = [partial(translate_or_refuse, vocabulary, rule, {}) for rule in model.rules]
     attempts += [partial(translate_predicate, vocabulary, function) for function in predicates]

@@ -26,7 +26,8 @@ def bind(
     bound = dict(zip(names[: function.positional], arguments, strict=False))
     if len(bound) == len(names) == len(arguments) and not keywords and function.rest is None:
         return bound
-    remedy, position = "give each parameter one value", position or function.position
+    remedy = "give each parameter one value"
+    position = position or function.position
     signature = f"{function.name}({', '.join(names)})"
     for name, value in keywords.items():
         if name in bound or name not in names[function.unnamed :]:

@@ -88,7 +88,8 @@ def lower_call(function: Any, call: Call, scope: core.Function) -> Expression | 
         return builder.builtin("print", builder.tuple_of(*call.arguments, *(value for _, value in call.keywords)))
     if not (inspect.isroutine(function) or isinstance(function, type)) or function not in _LOWERINGS:
         return None
-    lowering, keywords = _LOWERINGS[function], dict(call.keywords)
+    lowering = _LOWERINGS[function]
+    keywords = dict(call.keywords)
     try:
         _signature(lowering).bind(builder, *call.arguments, **keywords)
     except TypeError as problem:
@@ -106,7 +107,9 @@ class _CallBuilder:
     """Builds core nodes for one call. A method named after a Python function has that function's signature."""
 
     def __init__(self, call: Call, scope: core.Function) -> None:
-        self.call, self.at, self.scope = call, call.at, scope
+        self.call = call
+        self.at = call.at
+        self.scope = scope
 
     def refuse(self, problem: str, remedy: str) -> Expression:
         return core.Refused(self.at, ModelMistake(problem, remedy, self.at.position))
@@ -122,7 +125,8 @@ class _CallBuilder:
         """Return a lambda with ``count`` parameters, whose body is built by ``result``."""
         names = tuple(f"%{k}" for k in range(count))
         body = (core.Return(self.at, result(*(Local(self.at, name) for name in names))),)
-        source, local = self.scope.source, frozenset(names)
+        source = self.scope.source
+        local = frozenset(names)
         function = core.Function(self.at, "<lambda>", names, count, 0, None, frozenset(), local, body, source)
         return core.Lambda(self.at, function, ())
 
@@ -187,19 +191,22 @@ class _CallBuilder:
         return self.builtin("product", self.tuple_of(*iterables), repeat or 1)
 
     def flattened(self, iterables: Expression, /) -> Expression:
-        outer, inner = Local(self.at, "%outer"), Local(self.at, "%inner")
+        outer = Local(self.at, "%outer")
+        inner = Local(self.at, "%inner")
         clauses = core.Clause(self.at, outer, iterables, ()), core.Clause(self.at, inner, outer, ())
         return Generator(self.at, clauses, inner)
 
     def map(self, function: Expression, over: Expression, /, *more_iterables: Expression) -> Expression:
-        temporary, rows = self.temporary(), self.zip(over, *more_iterables) if more_iterables else over
+        temporary = self.temporary()
+        rows = self.zip(over, *more_iterables) if more_iterables else over
         calls = self.generator(
             rows, lambda item: Call(self.at, temporary, (core.Spread(self.at, item) if more_iterables else item,), ())
         )
         return core.Let(self.at, temporary.name, function, calls)
 
     def filter(self, function: Expression, over: Expression, /) -> Expression:
-        temporary, item = self.temporary(), Local(self.at, "%each")
+        temporary = self.temporary()
+        item = Local(self.at, "%each")
         test = item if self.key(function) is None else Call(self.at, temporary, (item,), ())
         kept = Generator(self.at, (core.Clause(self.at, item, over, (as_condition(test),)),), item)
         return core.Let(self.at, temporary.name, function, kept)

@@ -122,13 +122,15 @@ class _Lowering:
     # Functions.
 
     def function(self, tree: ast.FunctionDef | ast.Lambda) -> core.Function:
-        args, is_inner = tree.args, bool(self.scopes)
+        args = tree.args
+        is_inner = bool(self.scopes)
         positional = [arg.arg for arg in (*args.posonlyargs, *args.args)]
         names = (*positional, *(arg.arg for arg in args.kwonlyargs))
         rest = args.vararg.arg if args.vararg else None
         body = tree.body if isinstance(tree, ast.FunctionDef) else [ast.copy_location(ast.Return(tree.body), tree.body)]
         local = frozenset((*names, *([rest] if rest else []), *_bound_names(body))) - _nonlocal_names(body)
-        name, optional = getattr(tree, "name", "<lambda>"), frozenset(_defaults(args))
+        name = getattr(tree, "name", "<lambda>")
+        optional = frozenset(_defaults(args))
         unnamed = len(args.posonlyargs)
         function = core.Function(
             self.at(tree), name, names, len(positional), unnamed, rest, optional, local, (), self.source
@@ -165,7 +167,8 @@ class _Lowering:
 
         The blocks of ``try`` and ``with`` are never executed, but are kept for the static checks.
         """
-        refused, at = self.unsupported(node), self.at(node)
+        refused = self.unsupported(node)
+        at = self.at(node)
         names = core.Unpack(at, tuple(Local(at, name) for name in _bound_names([node])), None)
         owners = [node, *getattr(node, "handlers", ())] if isinstance(node, ast.Try | ast.TryStar | ast.With) else []
         inner = [part for owner in owners for part in ast.iter_child_nodes(owner) if isinstance(part, ast.stmt)]
@@ -199,7 +202,8 @@ class _Lowering:
         return (core.Assign(value.at, value, Local(value.at, node.name)),)
 
     def _Assign(self, node: ast.Assign) -> Block:
-        at, value = self.at(node), self.expression(node.value)
+        at = self.at(node)
+        value = self.expression(node.value)
         if len(node.targets) == 1:
             return (core.Assign(at, value, self.target(node.targets[0])),)
         temporary = self.temporary(node.value)
@@ -229,7 +233,8 @@ class _Lowering:
         return (core.If(self.at(node), self.condition(node.test), self.block(node.body), self.block(node.orelse)),)
 
     def _For(self, node: ast.For) -> Block:
-        over, target = self.expression(node.iter), self.target(node.target)
+        over = self.expression(node.iter)
+        target = self.target(node.target)
         return (core.For(self.at(node), over, target, self.block(node.body), self.block(node.orelse)),)
 
     def _While(self, node: ast.While) -> Block:
@@ -240,7 +245,8 @@ class _Lowering:
         rest: Block = ()
         for case in reversed(node.cases):
             guards = [self.condition(case.guard)] if case.guard else []
-            matches, body = self.matches(case.pattern, subject, *guards), self.block(case.body)
+            matches = self.matches(case.pattern, subject, *guards)
+            body = self.block(case.body)
             always_matches = isinstance(matches, Constant) and matches.value
             rest = body if always_matches else (core.If(matches.at, matches, body, rest),)
         return core.Assign(self.at(node), self.expression(node.subject), subject), *rest
@@ -290,7 +296,8 @@ class _Lowering:
     def matches(self, pattern: ast.pattern, subject: Expression, *guards: Expression) -> Expression:
         """Return the condition that the subject matches and the guards then hold."""
         tests, captures = self.pattern_parts(pattern, subject)
-        parts, at = (*tests, *captures, *guards), self.at(pattern)
+        parts = (*tests, *captures, *guards)
+        at = self.at(pattern)
         if len(parts) < 2:
             return parts[0] if parts else Constant(at, True)
         return core.Junction(at, True, parts, True)
@@ -336,7 +343,8 @@ class _Lowering:
         return self.all_parts([is_sequence, fits], [(item, part(k)) for k, item in enumerate(items)])
 
     def instance_parts(self, pattern: ast.MatchClass, subject: Expression) -> _Parts:
-        at, cls = self.at(pattern), self.expression(pattern.cls)
+        at = self.at(pattern)
+        cls = self.expression(pattern.cls)
         is_instance = core.Truth(at, Builtin(at, "isinstance", (subject, cls)))
         if self.resolve(cls) in (bool, int, str) and len(pattern.patterns) == 1:
             return self.all_parts([is_instance], [(pattern.patterns[0], subject)])
@@ -370,7 +378,9 @@ class _Lowering:
         return core.Attribute(self.at(node), self.expression(node.value), node.attr)
 
     def _Subscript(self, node: ast.Subscript) -> Expression:
-        at, base, subscript = self.at(node), self.expression(node.value), node.slice
+        at = self.at(node)
+        base = self.expression(node.value)
+        subscript = node.slice
         if not isinstance(subscript, ast.Slice):
             return core.Index(at, base, self.expression(subscript))
         ends = subscript.lower, subscript.upper, subscript.step
@@ -397,7 +407,8 @@ class _Lowering:
         return core.CollectionLiteral(self.at(key), "tuple", (self.expression(key), self.expression(value)))
 
     def _JoinedStr(self, node: ast.JoinedStr) -> Expression:
-        at, values = self.at(node), list[Expression]()
+        at = self.at(node)
+        values = list[Expression]()
 
         def field(part: ast.FormattedValue) -> str:
             """Return a replacement field in the syntax of ``str.format``."""
@@ -422,18 +433,21 @@ class _Lowering:
     def _BinOp(self, node: ast.BinOp) -> Expression:
         if type(node.op) not in _OPERATORS:
             return self.matmul(node)
-        left, right = self.expression(node.left), self.expression(node.right)
+        left = self.expression(node.left)
+        right = self.expression(node.right)
         return core.Binary(self.at(node), _OPERATORS[type(node.op)], left, right)
 
     def matmul(self, node: ast.AST) -> Expression:
         return self.refuse(node, "the operator @", "write the sum of the products: sum(a * b for a, b in zip(x, y))")
 
     def _BoolOp(self, node: ast.BoolOp) -> Expression:
-        operands, is_and = tuple(map(self.expression, node.values)), isinstance(node.op, ast.And)
+        operands = tuple(map(self.expression, node.values))
+        is_and = isinstance(node.op, ast.And)
         return core.Junction(self.at(node), is_and, operands, all(map(core.is_condition, operands)))
 
     def _IfExp(self, node: ast.IfExp) -> Expression:
-        then, otherwise = self.expression(node.body), self.expression(node.orelse)
+        then = self.expression(node.body)
+        otherwise = self.expression(node.orelse)
         return core.Conditional(self.at(node), self.condition(node.test), then, otherwise)
 
     def _NamedExpr(self, node: ast.NamedExpr) -> Expression:
@@ -442,7 +456,8 @@ class _Lowering:
 
     def _Compare(self, node: ast.Compare) -> Expression:
         """In ``a < b < c``, b is evaluated once, and c only if ``a < b``."""
-        at, left = self.at(node), self.expression(node.left)
+        at = self.at(node)
+        left = self.expression(node.left)
         parts: list[Expression] = []
         for k, (op, syntax) in enumerate(zip(node.ops, node.comparators, strict=True), start=1):
             right = next_left = self.expression(syntax)
@@ -460,7 +475,8 @@ class _Lowering:
         with self.binding(frozenset(_bound_names([loop.target for loop in loops]))):
             for loop in loops:
                 over = first if loop is loops[0] else self.expression(loop.iter)
-                target, conditions = self.target(loop.target), tuple(map(self.condition, loop.ifs))
+                target = self.target(loop.target)
+                conditions = tuple(map(self.condition, loop.ifs))
                 clauses.append(core.Clause(self.at(loop), target, over, conditions))
             return core.Generator(self.at(node), tuple(clauses), element())
 

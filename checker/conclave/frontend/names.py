@@ -93,7 +93,8 @@ def _attribute_mistakes(
 
 def missing_member(model: Model, name: str, node: core.Node) -> ModelMistake:
     """Return the mistake for ``self.name``, which the model does not have."""
-    cls, remedy = type(model), f"declare it in the body of the class: {name} = Var(...) or Map(...)"
+    cls = type(model)
+    remedy = f"declare it in the body of the class: {name} = Var(...) or Map(...)"
     if any(name in own_annotations(base) for base in cls.__mro__):
         remedy = f"write {name} = Map(...), not {name}: Map(...), in the body of the class"
         return node.refuse(f"{name} is annotated, but not declared", remedy)

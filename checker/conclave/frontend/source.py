@@ -172,7 +172,8 @@ def source_of(function: Callable[..., Any]) -> FunctionSource:
         # Compiling the text again is slow, and needless for the files that come with Conclave and all models share.
         codes = [code] if is_environment_file(file) else _codes(text, file).get(code.co_firstlineno, [])
     except SyntaxError:
-        trees, codes = [], []
+        trees = []
+        codes = []
     matches = [tree for tree in trees if _is_tree_of(tree, code)]
     if len(matches) > 1:
         matches = [tree for tree in matches if _spans(tree, code)]
@@ -321,9 +322,11 @@ def body_of(cls: type) -> tuple[list[ast.stmt], str]:
     """Return the statements of a class body, and its file. Both are empty if the source cannot be found."""
     for value in own_members(cls).values():
         if isinstance(value, FunctionType) and value.__qualname__.startswith(f"{cls.__qualname__}."):
-            file, line = value.__code__.co_filename, value.__code__.co_firstlineno
+            file = value.__code__.co_filename
+            line = value.__code__.co_firstlineno
         elif isinstance(value, Domain) and value.position is not None:
-            file, line = value.position.file, value.position.line
+            file = value.position.file
+            line = value.position.line
         else:
             continue
         try:

@@ -46,7 +46,8 @@ class Addition:
     flag: str = ""
 
     def __set_name__(self, owner: type, flag: str) -> None:
-        self.owner, self.flag = owner, flag
+        self.owner = owner
+        self.flag = flag
         setattr(owner, flag, True)
         setattr(owner, _ADDITIONS, (*vars(owner).get(_ADDITIONS, ()), self))
 
@@ -222,7 +223,8 @@ def addition_warnings(cls: type) -> Iterator[ModelWarning]:
 
 def _lost_effect(cls: type, addition: Addition, name: str, clashes: Mapping[str, type]) -> str:
     """Describe the effect that a definition lacks by not being an override; empty if it cannot be meant as one."""
-    member, original = vars(clashes[name])[name], getattr(addition.owner, name)
+    member = vars(clashes[name])[name]
+    original = getattr(addition.owner, name)
     parameters = [member for member in addition.names if _is_parameter(addition, member)]
     if _is_int_parameter(member) and name in parameters and clashes.keys() == {name}:
         subclasses = addition.user_classes(cls)

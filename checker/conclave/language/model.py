@@ -68,7 +68,8 @@ class Model(Namespace):
         read_declarations(cls, Model)
 
     def __init__(self, **parameters: Any) -> None:
-        cls, sizes = type(self), parameters.pop(SIZES, {})
+        cls = type(self)
+        sizes = parameters.pop(SIZES, {})
         read_declarations(cls, Model)  # A notebook may have added rules since the class was created.
         bind(self, parameters, sizes)
         _check_environment(self)

@@ -203,7 +203,8 @@ class Network(Domain["Network[K, T]"], Generic[K, T]):
 
     def _fault(self, name: str, known: Mapping[str, Any], model: Any) -> Any:
         """Evaluate a fault argument. It defaults to the election's parameter, if the model uses that nowhere else."""
-        value, off = known.get(name), NO_FAULTS[name]
+        value = known.get(name)
+        off = NO_FAULTS[name]
         if type(value) is type(off) and value != off and not self.names_faults and _is_shared(type(model), name):
             return value
         return evaluate(getattr(self, name), known, model)

@@ -196,7 +196,8 @@ class PerNodeParameter(Parameter):
 
     def expand(self, model: Any) -> Any:
         """Return one value per element of the resolved domain; raise ``UsageError`` if their number is wrong."""
-        value, domain = model.parameters[self.name], self.domain.resolve(model.parameters, model)
+        value = model.parameters[self.name]
+        domain = self.domain.resolve(model.parameters, model)
         if not isinstance(domain, types.IntType) or domain.least != 0:
             remedy = "write per=Node, where Node = Range(n)"
             raise ModelMistake(f"{self.name} has a value for each of {domain}", remedy, self.position)

@@ -123,5 +123,6 @@ def merge_endpoint_types(ends: Sequence[Type]) -> PartyType:
             remedy = 'name each type once; declare who is no node as a party: Client = Party("client", count=3)'
             raise ModelMistake(problem, remedy)
         names.update((number, end.show(number)) for number in end)
-    low, high = min(names), max(names)
+    low = min(names)
+    high = max(names)
     return PartyType(low, high, tuple(names.get(k, str(k)) for k in range(low, high + 1)))

@@ -300,13 +300,15 @@ def temporal_in(module: Any) -> list[TemporalProperty]:
 
 def temporal_of(model: Model) -> list[TemporalProperty]:
     """Return the model's ``@temporal`` methods as properties, those of base classes first."""
-    cls, names = type(model), model.temporal_names
+    cls = type(model)
+    names = model.temporal_names
     return [TemporalProperty(name.replace("_", " "), getattr(cls, name), mark_value(cls, name)) for name in names]
 
 
 def check_depth(formula: Formula) -> Formula:
     """Return ``formula`` after raising the recursion limit for it; raise ``UsageError`` if it is too deep."""
-    level, depth = [formula], 0
+    level = [formula]
+    depth = 0
     while level := list({id(part): part for parent in level for part in parent.parts}.values()):
         depth += 1
         if depth > MAX_DEPTH:

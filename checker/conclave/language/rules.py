@@ -132,7 +132,8 @@ def rule(
 
     def decorate(function: F) -> F:
         fairness, per = parse_fairness(fair, function.__name__)
-        domains, timing = _parameter_domains(parameters), _timing(prompt, fair, function.__name__)
+        domains = _parameter_domains(parameters)
+        timing = _timing(prompt, fair, function.__name__)
         mark = RuleMark(RuleKind.RULE, fairness, domains, per=per, by=by, timing=timing, may_hang=may_hang)
         return put_mark(function, RULE_MARK, mark)
 
@@ -183,7 +184,8 @@ def receive(
 
     def decorate(function: F) -> F:
         fairness, per = parse_fairness(fair, function.__name__)
-        domains, receivers = _parameter_domains(parameters), None if at is None else as_domain(at)
+        domains = _parameter_domains(parameters)
+        receivers = None if at is None else as_domain(at)
         timing = _timing(prompt, fair, function.__name__)
         mark = RuleMark(
             RuleKind.RECEIVE, fairness, domains, network, per=per, at=receivers, timing=timing, may_hang=may_hang

@@ -83,7 +83,9 @@ class _Guards(ast.NodeTransformer):
     """
 
     def __init__(self, model: str, names: Mapping[str, int | None], class_name: str) -> None:
-        self._model, self._names, self._class_name = model, names, class_name
+        self._model = model
+        self._names = names
+        self._class_name = class_name
 
     def visit(self, node: ast.AST) -> Any:
         match node:

@@ -83,7 +83,8 @@ class LimitRecorder:
     error: ModelFault | None = None
 
     def __enter__(self) -> LimitRecorder:
-        self._outer, _thread.step = _thread.step, self
+        self._outer = _thread.step
+        _thread.step = self
         return self
 
     def __exit__(self, *_: object) -> None:

@@ -33,14 +33,19 @@ class Table:
     def __init__(
         self, function: Callable[[int], Sequence[int]], widths: Sequence[int], failure: str = "", is_total: bool = False
     ) -> None:
-        self.function, self.widths, self.failure, self.is_total = function, widths, failure, is_total
+        self.function = function
+        self.widths = widths
+        self.failure = failure
+        self.is_total = is_total
         self.rows: dict[int, Sequence[int] | BaseException] = {}
         self.field_offsets: list[tuple[Column, int]] = []
         """For each field, its column and its bit offset in that column."""
-        column, offset = Column(self), 1
+        column = Column(self)
+        offset = 1
         for width in widths:
             if offset + width > WORD_BITS:
-                column, offset = Column(self), 1
+                column = Column(self)
+                offset = 1
             self.field_offsets.append((column, offset))
             offset += width
 

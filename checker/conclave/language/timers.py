@@ -116,7 +116,8 @@ def count_down(model: Model, *clock: Plain) -> None:
     """Decrement every running timer, optionally only those on the given clock."""
     for timer in model._timers:
         if (not clock or timer.clock == clock[0]) and _remaining(model, timer) > 0:
-            typ, state = model.variables[timer.variable], model._state
+            typ = model.variables[timer.variable]
+            state = model._state
             leaves = list(typ.split(state[timer.variable]))
             leaves[timer.leaf] -= 1
             state[timer.variable] = typ.join(leaves)

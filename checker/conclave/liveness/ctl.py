@@ -93,7 +93,8 @@ def exists_until(graph: Graph, goal: BoolArray, through: BoolArray | None = None
     """Return the states that satisfy ``E[through U goal]``, or ``EF goal`` if ``through`` is None."""
     if not goal.any():
         return goal
-    marked, through = goal.copy(), np.ones(graph.states, np.bool_) if through is None else through
+    marked = goal.copy()
+    through = np.ones(graph.states, np.bool_) if through is None else through
     for _ in range(MAX_SWEEPS):
         if not call(sweep_backward, graph.offsets, graph.targets, graph.states, through, marked):
             return marked
@@ -103,6 +104,8 @@ def exists_until(graph: Graph, goal: BoolArray, through: BoolArray | None = None
 
 def exists_globally(graph: Graph, inside: BoolArray) -> BoolArray:
     """Return the states that satisfy ``EG inside``, by repeatedly removing those that have no successor left."""
-    kept, out_degree, queue = inside.copy(), np.zeros(graph.states, np.int32), np.empty(graph.states, np.int32)
+    kept = inside.copy()
+    out_degree = np.zeros(graph.states, np.int32)
+    queue = np.empty(graph.states, np.int32)
     call(remove_dead_ends, graph.offsets, graph.targets, graph.states, *graph.transposed, kept, out_degree, queue)
     return kept

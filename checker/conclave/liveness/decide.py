@@ -80,7 +80,8 @@ def check(
     fairness = fairness or FairnessGroups.none(graph.label_count)
     checker = TemporalChecker(graph, Valuation(atoms or {}, steps or {}), fairness, free_memory)
     original = as_formula(formula)
-    uses_ctl, rewritten = is_ctl(original), rewrite(original)
+    uses_ctl = is_ctl(original)
+    rewritten = rewrite(original)
     checker.valuation.validate(graph, rewritten)
     checker.fairness.validate(graph)
     path = checker.ctl.counterexample(rewritten) if uses_ctl else None
@@ -174,7 +175,8 @@ class TemporalChecker:
         """Return the fair SCCs in which runs of ``shape`` can stay and the paths to them, or None."""
         graph = self.graph
         region = region_of(self.states_satisfying(shape.hold))
-        acceptance, required = EMPTY, (1 << len(shape.recur)) - 1
+        acceptance = EMPTY
+        required = (1 << len(shape.recur)) - 1
         for k, recurring in enumerate(shape.recur):
             bits = self.states_satisfying(recurring).astype(np.int32) << k
             acceptance = acceptance | bits if k else bits

@@ -45,7 +45,8 @@ PREDICATES_PER_PASS = 62
 _CYCLE_PROBE_STATES = 20_000
 """Number of states, from the start, in which to look for a cycle before searching the whole graph."""
 
-BYTES_PER_STATE, BYTES_PER_TRANSITION = 96, 8
+BYTES_PER_STATE = 96
+BYTES_PER_TRANSITION = 8
 """Memory for the graph, including the SCC search on it."""
 
 
@@ -67,7 +68,8 @@ class RunGraph:
     def __init__(self, exploration: Exploration) -> None:
         from conclave.search.memory.state_graph import build_graph
 
-        search, request = exploration.search.all_in_memory, exploration.request
+        search = exploration.search.all_in_memory
+        request = exploration.request
         memory = request.memory
         self.free_memory = memory_after_graph(search.states, search.transitions, search.memory, memory)
         """Bytes left for products and other temporary graphs."""
@@ -80,7 +82,8 @@ class RunGraph:
         """Computed only for a reduced search, and with counters, where it saves the analysis of growth and of heads."""
         messages = None  # the code of the FIFO message that each transition delivers, if fairness depends on it
         if heads and (self._beyond.steps or not self.is_acyclic):
-            system, zero = exploration.system, Terms().int(0)
+            system = exploration.system
+            zero = Terms().int(0)
             codes = [heads.get(system.block_of(instance.label).queue, zero) for instance in system.instances]
             messages = weigh_transitions(exploration, codes, raw.offsets)
         self.labels = Labels(exploration.system, raw.labels, messages, self._beyond.steps)
@@ -105,10 +108,12 @@ class RunGraph:
         """For each type of unbounded counter, the mask of the transitions that raise its minimum."""
         from conclave.search.memory.state_graph import weigh
 
-        exploration, kinds = self.exploration, counter_types(self.exploration.model)
+        exploration = self.exploration
+        kinds = counter_types(self.exploration.model)
         if not kinds or self.is_acyclic:
             return {}
-        search, max_mask = exploration.search.all_in_memory, (1 << len(kinds)) - 1
+        search = exploration.search.all_in_memory
+        max_mask = (1 << len(kinds)) - 1
         masks = weigh(search, exploration.native.advances, self.graph.offsets, max_mask, exploration.request.threads)
         return {kind: np.asarray(masks >> k & 1, np.bool_) for k, kind in enumerate(kinds)}
 
@@ -132,7 +137,12 @@ class RunGraph:
 
     def graph_for(self, formula: Formula) -> StutteringGraph:
         """Return the variant of the graph on which ``formula`` is decided."""
-        kind = "ltl" if not is_ctl(formula) else "reachability" if is_reachability_only(formula) else "ctl"
+        if not is_ctl(formula):
+            kind = "ltl"
+        elif is_reachability_only(formula):
+            kind = "reachability"
+        else:
+            kind = "ctl"
         if kind == "ltl" and self.sink is None:
             return self.ltl_graph
         if kind not in self._variants:
@@ -145,7 +155,10 @@ class RunGraph:
 
     def extend_valuation(self, formula: Formula, valuation: Valuation) -> Valuation:
         """Extend ``valuation`` to the additional states and labels of ``graph_for(formula)``."""
-        variant, sink, atoms, steps = self.graph_for(formula), self.sink, valuation.atoms, valuation.steps
+        variant = self.graph_for(formula)
+        sink = self.sink
+        atoms = valuation.atoms
+        steps = valuation.steps
         if sink is not None:
             atoms = {name: np.append(values, False) for name, values in atoms.items()}
             atoms[IN_SINK.name] = np.arange(sink.graph.states) == sink.graph.states - 1
@@ -206,7 +219,9 @@ class RunGraph:
     def decide(self, formula: Formula, valuation: Valuation) -> TemporalResult:
         """Decide ``formula``, given a valuation from ``extend_valuation``."""
         view = self.graph_for(formula)
-        atoms, steps, memory = valuation.atoms, valuation.steps, self.free_memory
+        atoms = valuation.atoms
+        steps = valuation.steps
+        memory = self.free_memory
         return check(view.graph, formula, atoms, steps, view.fairness, free_memory=memory, rewrite=self.weaken)
 
     @cached_property
@@ -215,7 +230,8 @@ class RunGraph:
         if self.sink is None:
             return False
         leaves = Eventually(TO_SINK)
-        variant, valuation = self.graph_for(leaves), self.extend_valuation(leaves, Valuation({}, {}))
+        variant = self.graph_for(leaves)
+        valuation = self.extend_valuation(leaves, Valuation({}, {}))
         return TemporalChecker(variant.graph, valuation, variant.fairness, self.free_memory).holds(self.weaken(leaves))
 
     def extend_to_sink(self, values: BoolArray) -> BoolArray:
@@ -232,8 +248,10 @@ class RunGraph:
 
     def decode_path(self, initial: int, steps: Steps) -> tuple[State, list[Step]]:
         """Return the initial state and the model's steps for a path, omitting stuttering and cut-off steps."""
-        variant, number = self._variants.get("ltl") or self.ltl_graph, initial
-        sources, labels = [], []
+        variant = self._variants.get("ltl") or self.ltl_graph
+        number = initial
+        sources = []
+        labels = []
         for label, target in steps:
             if label != STUTTER and label < self.labels.steps:
                 sources.append(number)
@@ -254,9 +272,11 @@ class RunGraph:
 
 def _is_acyclic(graph: Graph | StateGraph, first_horizon: int) -> bool:
     """Return whether the graph is acyclic, ignoring the edges of horizon pseudo-rules."""
-    offsets, targets = graph.offsets, graph.targets
+    offsets = graph.offsets
+    targets = graph.targets
     if (horizon_edges := np.flatnonzero(graph.labels >= first_horizon)).size:
-        offsets, targets = offsets - np.searchsorted(horizon_edges, offsets), np.delete(targets, horizon_edges)
+        offsets = offsets - np.searchsorted(horizon_edges, offsets)
+        targets = np.delete(targets, horizon_edges)
     region = np.zeros(offsets.size - 1, np.int32)
     if region.size > 8 * _CYCLE_PROBE_STATES:  # most cyclic graphs have an early cycle
         early = np.where(np.arange(region.size) < _CYCLE_PROBE_STATES, region, -1)
@@ -278,7 +298,9 @@ def memory_after_graph(states: int, transitions: int, used: int, memory: int) ->
 
 def _reporter(exploration: Exploration) -> Callable[[int, int], None]:
     """Return a callback that reports the progress of graph construction, and raises ``GaveUp`` at the deadline."""
-    search, request, started = exploration.search.all_in_memory, exploration.request, time.perf_counter()
+    search = exploration.search.all_in_memory
+    request = exploration.request
+    started = time.perf_counter()
 
     def report(states: int, transitions: int) -> None:
         seconds = time.perf_counter() - started
@@ -297,7 +319,9 @@ def _reporter(exploration: Exploration) -> Callable[[int, int], None]:
 
 def _fifo_heads(exploration: Exploration) -> dict[int | None, Expr]:
     """Map the cell of each FIFO link on which fairness distinguishes messages to the expression for its head."""
-    system, model, terms = exploration.system, exploration.model, Terms()
+    system = exploration.system
+    model = exploration.model
+    terms = Terms()
     replaced = queues_with_unstable_head(system)
     heads: dict[int | None, Expr] = {}
     for block in (*system.blocks, *(step.block for step in system.cut_off)):
@@ -331,10 +355,12 @@ def check_growing(
     messages take its place. A label can thus look permanently enabled although no single message stays in transit, so
     such runs need weaker fairness. Each label is split by the set of counter types whose minimum the transition raises.
     """
-    graph, labels = variant.graph, variant.label + 1
+    graph = variant.graph
+    labels = variant.label + 1
     offsets = (runs.graph if runs.sink is None else runs.sink.graph).offsets
     for fair, raising in runs.growth_cases():
-        growth, growth_of_label = np.zeros(graph.transitions, np.uint32), np.arange(labels << len(raising)) // labels
+        growth = np.zeros(graph.transitions, np.uint32)
+        growth_of_label = np.arange(labels << len(raising)) // labels
         steps = {name: np.tile(values, 1 << len(raising)) for name, values in valuation.steps.items()}
         goal = runs.weaken(formula)
         for k, grows in enumerate(raising):

@@ -11,7 +11,8 @@ from conclave.transitions.expr import Expr, Sort
 
 def changed_words(translator: NativeTranslator, updates: Mapping[int, Expr]) -> dict[int, str]:
     """Return the new value of each word that holds an updated cell, by word index."""
-    function, layout = translator.function, translator.layout
+    function = translator.function
+    layout = translator.layout
     parts: dict[int, list[str]] = {}
     keep_masks = dict.fromkeys(range(layout.words), (1 << WORD) - 1)
     for number, update in updates.items():

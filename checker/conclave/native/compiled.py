@@ -108,7 +108,8 @@ class NativeSystem:
 
     def switch_to(self, code: SubprocessJitModule) -> None:
         """Switch to finished optimized code. Successors keep their order, and old addresses stay valid."""
-        self._code, self.is_optimized = code, True
+        self._code = code
+        self.is_optimized = True
 
     @property
     def optimization_seconds(self) -> float:

@@ -165,7 +165,8 @@ def add_reduced_step(
 def _add_stubborn_step(module: ModuleBuilder, system: TransitionSystem, layout: StateLayout) -> None:
     """Emit ``stubborn_step``, and ``stubborn_process(state, unused)``, which is its process plus 1, or 0 for all."""
     assert system.reduction is not None
-    stubborn, size = system.reduction.stubborn, layout.words
+    stubborn = system.reduction.stubborn
+    size = layout.words
     links = sorted({cell for condition in stubborn.values() for cell, bit, *_ in condition if bit == HAS_HEAD})
     function = FunctionBuilder(module, "i64 @stubborn_process(ptr %state, i64 %unused)")
     extended = function.emit(f"alloca [{size + len(links)} x i64]")  # a word for each link says if it has a head
@@ -202,11 +203,15 @@ class _SettleEmitter:
         self, module: ModuleBuilder, system: TransitionSystem, layout: StateLayout, chunks: Mapping[int, str]
     ) -> None:
         assert system.reduction is not None
-        self._system, self._layout, self._chunks, self._reduction = system, layout, chunks, system.reduction
+        self._system = system
+        self._layout = layout
+        self._chunks = chunks
+        self._reduction = system.reduction
         self._function = FunctionBuilder(module, "i64 @settle(ptr %parent, ptr %first, ptr %labels, ptr %kinds)")
         reads = [{*values, *(decision.cell for decision in condition)} for condition, values in self._reduction.resets]
         for index in chunks:
-            step, condition = system.instances[index], self._reduction.eager[index]
+            step = system.instances[index]
+            condition = self._reduction.eager[index]
             reads.append({*cells_in([step.guard, step.error]), *(decision.cell for decision in condition)})
         self._tasks_per_bit = len(reads) // WORD + 1
         self._readers = defaultdict[int, int](int)
@@ -222,7 +227,9 @@ class _SettleEmitter:
         return reduce(or_, (self._readers[cell] for cell in cells), 0)
 
     def write(self) -> None:
-        function, words, resets = self._function, self._layout.words, self._reduction.resets
+        function = self._function
+        words = self._layout.words
+        resets = self._reduction.resets
         steps = dict(enumerate(self._chunks, len(resets)))
         self._define_helpers()
         initially = self._mask(task for task, index in steps.items() if index in self._reduction.initially_eager)
@@ -242,7 +249,8 @@ class _SettleEmitter:
         function.module.add(function)
 
     def _define_helpers(self) -> None:
-        module, words = self._function.module, self._layout.words
+        module = self._function.module
+        words = self._layout.words
         fields = [0] * (2 * WORD * words)  # for each bit of a state: its readers, and the bits of the other fields
         for cell, place in self._layout.places.items():
             for field in place.fields:
@@ -265,7 +273,9 @@ class _SettleEmitter:
         function.emit_void(f"store i64 {pending}, ptr %pending")
 
     def _emit_reset(self, condition: Condition, values: Mapping[int, int], following: str) -> None:
-        function, translator, terms = self._function, NativeTranslator(self._function, self._layout), Terms()
+        function = self._function
+        translator = NativeTranslator(self._function, self._layout)
+        terms = Terms()
         new_words = changed_words(translator, {cell: terms.int(int(value)) for cell, value in values.items()})
         changes = "false"
         for word, value in new_words.items():
@@ -279,7 +289,8 @@ class _SettleEmitter:
         function.jump(following)
 
     def _emit_step(self, index: int, following: str, untried: int) -> None:
-        function, system = self._function, self._system
+        function = self._function
+        system = self._system
         link = system.block_of(system.instances[index].label).queue
         if link is not None and isinstance(system.cells[link].leaf, FifoLeaf):
             self._require(_has_head(function, self._layout, link), following)
@@ -298,7 +309,8 @@ class _SettleEmitter:
 
 
 def _has_head(function: FunctionBuilder, layout: StateLayout, link: int) -> str:
-    terms, leaf = Terms(), layout.system.cells[link].leaf
+    terms = Terms()
+    leaf = layout.system.cells[link].leaf
     assert isinstance(leaf, FifoLeaf)
     length = terms.length(terms.fifo_cell(link, leaf.bits, leaf.capacity))
     return NativeTranslator(function, layout).scalar(terms.lt(terms.int(0), length))

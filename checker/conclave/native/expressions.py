@@ -105,7 +105,8 @@ class NativeTranslator:
 
     def _operands(self, expr: Expr) -> Iterable[Expr]:
         """Return the subexpressions that must be translated before ``expr``."""
-        op, args = expr.op, expr.args
+        op = expr.op
+        args = expr.args
         if op is Op.EQ or op is Op.LT or op is Op.LE:
             length = _compared_length(expr)
             if length is not None:
@@ -179,11 +180,13 @@ class NativeTranslator:
         return split
 
     def _emit_query(self, query: MembershipQuery, indices: Sequence[int]) -> str:
-        code, queue = self._queue_emitter(query.queue), self.translate(query.queue)
+        code = self._queue_emitter(query.queue)
+        queue = self.translate(query.queue)
         field = (query.shift, query.width)
         field_max = (1 << query.width) - 1
         wanted = query.value
-        low, high = wanted.low - query.offset, wanted.high - query.offset
+        low = wanted.low - query.offset
+        high = wanted.high - query.offset
         if wanted.is_const:
             if 0 <= low <= field_max:
                 return code.any_element(queue, indices, field, str(low), query.equal)
@@ -222,7 +225,8 @@ class NativeTranslator:
 
     def _compare_length(self, expr: Expr, length: Expr) -> str:
         left, right = expr.args
-        code, parts = self._queue_emitter(length.args[0]), self.translate(length.args[0])
+        code = self._queue_emitter(length.args[0])
+        parts = self.translate(length.args[0])
         if expr.op is Op.EQ:
             return code.length_is(parts, (right if left is length else left).data)
         if left is length:
@@ -250,7 +254,8 @@ class NativeTranslator:
         return tuple(emit_select(self.function, condition, llvm_type, if_true, if_false) for if_true, if_false in pairs)
 
     def _pick(self, expr: Expr) -> Value:
-        index, items = self.scalar(expr.args[0]), expr.args[1:]
+        index = self.scalar(expr.args[0])
+        items = expr.args[1:]
         if all(item.is_const for item in items):
             return (emit_table_lookup(self.function, index, expr.kind, tuple(item.data for item in items)),)
         return (emit_mux(self.function, index, _LLVM_TYPES[expr.kind], [self.scalar(item) for item in items]),)

@@ -56,7 +56,8 @@ def _leaf_columns(values: InitialValues) -> list[Column]:
     """Return one column per leaf of the variable, with one row per initial value."""
     if values.kind is InitialKind.PERMUTATIONS:
         assert isinstance(values.type, types.MapType)
-        element_type, length = values.type.element_type, len(values.type.keys)
+        element_type = values.type.element_type
+        length = len(values.type.keys)
         rows = [element_type.split(value) for value in element_type.values()]
         order = permutation_table(len(rows), length)
         columns = _columns(rows)
@@ -106,6 +107,7 @@ def _product(factors: Sequence[list[Column]]) -> list[Column]:
     sizes = [len(columns[0]) for columns in factors]
     product = []
     for k, columns in enumerate(factors):
-        before, after = math.prod(sizes[:k]), math.prod(sizes[k + 1 :])
+        before = math.prod(sizes[:k])
+        after = math.prod(sizes[k + 1 :])
         product += [np.tile(np.repeat(column, after), before) for column in columns]
     return product

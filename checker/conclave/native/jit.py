@@ -16,7 +16,8 @@ from conclave.base.deadline import check_deadlines
 from conclave.base.subprocess_worker import command_for
 from conclave.native.kernels.processor import host_processor
 
-UNOPTIMIZED, OPTIMIZED = 0, 1
+UNOPTIMIZED = 0
+OPTIMIZED = 1
 """Code generation levels. Level 1 takes about six times as long and doubles the speed of the code."""
 
 _POLL_SECONDS = 0.1

@@ -52,7 +52,8 @@ def _match(disjunct: Expr) -> tuple[MembershipQuery, int] | None:
         return None
     for exists, test in (disjunct.args, disjunct.args[::-1]):
         if exists.op is Op.LT and exists.args[0].is_const and exists.args[1].op is Op.LENGTH:
-            queue, index = exists.args[1].args[0], exists.args[0].data
+            queue = exists.args[1].args[0]
+            index = exists.args[0].data
             equal = test.op is not Op.NOT
             comparison = test if equal else test.args[0]
             if comparison.op is Op.EQ and comparison.args[0].kind is Sort.INT:
@@ -71,7 +72,8 @@ def _query_for(field: Expr, value: Expr, equal: bool, queue: Expr, position: int
             offset += field.args[1].data
         field = field.args[0]
     bits, capacity = Terms.shape(queue)
-    shift, width = 0, bits
+    shift = 0
+    width = bits
     if field.op is Op.EXTRACT:
         shift, width = field.data
         field = field.args[0]

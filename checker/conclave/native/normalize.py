@@ -53,7 +53,8 @@ def add_normalize(module: ModuleBuilder, normalization: Normalizer, layout: Stat
 
 
 def _update_minimums(translator: NativeTranslator, links: LinkNormalizer, minimums: Sequence[str]) -> Sequence[str]:
-    function, updated = translator.function, []
+    function = translator.function
+    updated = []
     for candidate, minimum in zip(map(translator.scalar, links.minima), minimums, strict=True):
         is_less = function.emit(f"icmp slt i64 {candidate}, {minimum}")
         updated.append(function.emit(f"select i1 {is_less}, i64 {candidate}, i64 {minimum}"))
@@ -82,13 +83,16 @@ def _fold_queue(
 
     ends_at_zero: exit early once all accumulators are 0.
     """
-    function, cache, emitter = translator.function, translator.cache, _queue_emitter(translator, queue)
+    function = translator.function
+    cache = translator.cache
+    emitter = _queue_emitter(translator, queue)
     inputs = (*initial, *translator.translate(queue))
     preheader, header, body, end = function.block, *(function.new_block(stem) for stem in ("head", "turn", "end"))
     function.jump(header)
     function.start_block(header)
     phis = [function.emit(f"phi i64 [ {v}, %{preheader} ], [ %{body}.{k}, %{body} ]") for k, v in enumerate(inputs)]
-    accumulators, rest = phis[: len(initial)], tuple(phis[len(initial) :])
+    accumulators = phis[: len(initial)]
+    rest = tuple(phis[len(initial) :])
     continues = emitter.has_at_least(rest, 1)
     if ends_at_zero:
         bits = reduce(lambda a, b: function.emit(f"or i64 {a}, {b}"), accumulators)

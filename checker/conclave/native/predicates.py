@@ -39,7 +39,8 @@ def add_check(
 
 
 def _emit_part(code: NativeTranslator, predicates: Sequence[Predicate], polarity: bool, probes: Probes | None) -> None:
-    function, result = code.function, "0"
+    function = code.function
+    result = "0"
 
     def set_bit_if(condition: str, bit: int) -> None:
         nonlocal result

@@ -80,7 +80,9 @@ class Probes:
     """The probes of one module. Call ``finish`` after emitting the last one."""
 
     def __init__(self, module: ModuleBuilder, layout: StateLayout, branches: BranchFinder) -> None:
-        self._module, self._layout, self._branches = module, layout, branches
+        self._module = module
+        self._layout = layout
+        self._branches = branches
         self._groups: list[BranchGroup] = []
         self._probes: list[tuple[BranchGroup, Sequence[Subject]]] = []
         self._groups_of_rule: defaultdict[int, list[int]] = defaultdict(list)
@@ -115,7 +117,8 @@ class Probes:
         """Emit a probe that records the state if ``mask`` contains a pending branch of the group."""
         pending = function.emit(f"load i64, ptr {_pending(group)}, align 8")
         new = function.emit(f"and i64 {pending}, {mask}")
-        record, done = function.new_block("record"), function.new_block("done")
+        record = function.new_block("record")
+        done = function.new_block("done")
         is_known = function.emit(f"icmp eq i64 {new}, 0")
         function.emit_void(f"br i1 {is_known}, label %{done}, label %{record}, !prof {_RARE}")
         function.start_block(record)
@@ -130,7 +133,8 @@ class Probes:
         width = 2 + self._layout.words
         self._module.declare("void @llvm.memcpy.p0.p0.i64(ptr, ptr, i64, i1)")
         masks = ", ".join(f"i64 {const_i64(mask)}" for mask in pending)
-        size, state_bytes = 1 + width * sum(mask.bit_count() for mask in pending), 8 * self._layout.words
+        size = 1 + width * sum(mask.bit_count() for mask in pending)
+        state_bytes = 8 * self._layout.words
         record = _RECORD.format(groups=len(pending), pending=masks, size=size, width=width, bytes=state_bytes)
         self._module.define(record)
 
@@ -138,14 +142,16 @@ class Probes:
         import numpy as np
 
         for record in np.frombuffer(records, np.uint64).reshape(-1, 2 + self._layout.words):
-            (group, subjects), mask = self._probes[int(record[0])], int(record[1])
+            (group, subjects) = self._probes[int(record[0])]
+            mask = int(record[1])
             taken = [branch for bit, branches in enumerate(group.branches) if mask >> bit & 1 for branch in branches]
             yield Sample(record[2:], subjects, taken)
 
     @contextmanager
     def suspended(self, awaited: int) -> Iterator[None]:
         """Disable recording temporarily. ``awaited`` is the address of the generated function of that name."""
-        address, size = ctypes.CFUNCTYPE(ctypes.c_void_p)(awaited)(), 8 * len(self._groups)
+        address = ctypes.CFUNCTYPE(ctypes.c_void_p)(awaited)()
+        size = 8 * len(self._groups)
         pending = ctypes.string_at(address, size)
         ctypes.memset(address, 0, size)
         try:
@@ -159,8 +165,12 @@ class Probes:
 
     def _while_pending(self, translator: NativeTranslator, group: BranchGroup, subjects: Sequence[Subject]) -> None:
         """Emit probes that are skipped once all branches of their group have been taken."""
-        function, number, indexes = translator.function, self._add_group(group), list(group.trees)
-        probes, done, mark = function.new_block("probes"), function.new_block("done"), translator.cache.mark()
+        function = translator.function
+        number = self._add_group(group)
+        indexes = list(group.trees)
+        probes = function.new_block("probes")
+        done = function.new_block("done")
+        mark = translator.cache.mark()
         pending = function.emit(f"load i64, ptr {_pending(number)}, align 8")
         function.branch(function.emit(f"icmp eq i64 {pending}, 0"), done, probes)
         function.start_block(probes)
@@ -188,7 +198,8 @@ def _mask(translator: NativeTranslator, tree: DecisionTree, inherited: int) -> s
     """Emit the value of a tree, ORed with ``inherited``. Constants sink to the leaves, so each decision is one
     select.
     """
-    function, bits = translator.function, inherited | tree.bits
+    function = translator.function
+    bits = inherited | tree.bits
     mask = None
     for condition in dict.fromkeys(condition for condition, _ in tree.subtrees):
         sides = [tree.subtrees.get((condition, value)) for value in (True, False)]
@@ -196,5 +207,6 @@ def _mask(translator: NativeTranslator, tree: DecisionTree, inherited: int) -> s
         chosen = then
         if then != otherwise:
             chosen = function.emit(f"select i1 {translator.scalar(condition)}, i64 {then}, i64 {otherwise}")
-        mask, bits = chosen if mask is None else function.emit(f"or i64 {mask}, {chosen}"), 0
+        mask = chosen if mask is None else function.emit(f"or i64 {mask}, {chosen}")
+        bits = 0
     return const_i64(bits) if mask is None else mask

@@ -27,7 +27,8 @@ def emit_branch(
     translator: NativeTranslator, condition: Expr, if_true: str, if_false: str, depth: int = MAX_BRANCH_DEPTH
 ) -> None:
     """Terminate the current basic block with a branch on ``condition``. The value cache is left unchanged."""
-    function, mark = translator.function, translator.cache.mark()
+    function = translator.function
+    mark = translator.cache.mark()
     if not depth or not _is_large(condition):
         function.branch(translator.scalar(condition), if_true, if_false)
     else:

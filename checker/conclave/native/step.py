@@ -118,14 +118,17 @@ class _ChunkEmitter:
     def __init__(
         self, module: ModuleBuilder, layout: StateLayout, number: int, has_counters: bool, probes: Probes | None
     ) -> None:
-        self.layout, self.has_counters, self.probes = layout, has_counters, probes
+        self.layout = layout
+        self.has_counters = has_counters
+        self.probes = probes
         self.function = FunctionBuilder(
             module,
             f"internal fastcc {_COUNTS} @chunk{number}(ptr noalias readonly %state, ptr noalias %out, "
             "ptr noalias %labels, i64 %skip, ptr noalias readonly %kinds, i64 %steps, i64 %skipped) noinline nounwind",
         )
         self.translator = NativeTranslator(self.function, layout)
-        self.step_count, self.skip_count = "%steps", "%skipped"
+        self.step_count = "%steps"
+        self.skip_count = "%skipped"
         self.can_fail = False
         self.branches: dict[int, str] = {}
         """For each group, the mask of the branches that the current rule's instances have taken so far."""
@@ -148,7 +151,8 @@ class _ChunkEmitter:
         function.module.add(function)
 
     def _emit_instance(self, index: int, instance: Instance) -> None:
-        function, cache = self.function, self.translator.cache
+        function = self.function
+        cache = self.translator.cache
         done = function.new_block("done")
         parts = split_guard(instance)
         exits: list[str] = []
@@ -208,7 +212,8 @@ class _ChunkEmitter:
         return function.emit(f"and i64 {function.emit(f'lshr i64 %skip, {group}')}, 1")
 
     def _emit_successor(self, instance: Instance) -> None:
-        function, words = self.function, self.layout.words
+        function = self.function
+        words = self.layout.words
         unnormalized = instance.raw_updates if is_normalized_separately(instance, self.layout) else None
         changed = changed_words(self.translator, instance.updates if unnormalized is None else unnormalized)
         written = function.emit(f"sub i64 {self.step_count}, {self.skip_count}")

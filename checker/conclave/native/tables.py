@@ -10,7 +10,8 @@ from collections.abc import Callable
 from conclave.language.tables import ROW_LOCK, Column
 from conclave.native.assembly import FunctionBuilder
 
-_MULTIPLIER, _SHIFT = 0x1E3779B97F4A7C15, 34
+_MULTIPLIER = 0x1E3779B97F4A7C15
+_SHIFT = 34
 _OFFSET = 2
 """Added to keys, which start at -1, because 0 marks an empty slot."""
 
@@ -68,7 +69,8 @@ class HashedColumn:
     def miss(self, key: int, address: int) -> None:
         """Insert a key's entry. ``address`` points to ``publish``. Native code retries afterward, even after Ctrl-C."""
         with ROW_LOCK:
-            publish, array = _Publish(address), self._arrays[-1]
+            publish = _Publish(address)
+            array = self._arrays[-1]
             self._words[key] = self._column.word(key)
             self._put(array, key, publish)
             if 16 * len(self._words) > len(array):

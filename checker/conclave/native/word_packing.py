@@ -95,7 +95,8 @@ def _merge_similar(groups: Sequence[_Group]) -> list[_Group]:
 
 
 def _push_pair(heap: list[tuple[float, int, int]], alive: dict[int, _Group], a: int, b: int) -> None:
-    first, second = alive[a], alive[b]
+    first = alive[a]
+    second = alive[b]
     if first.width + second.width > WORD:
         return
     common = (first.writers & second.writers).bit_count()

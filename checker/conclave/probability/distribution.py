@@ -27,11 +27,13 @@ from conclave.runs.probabilistic_results import QUANTILE_LEVEL, Distribution
 
 SCALE = 1 << 40
 """Probability 1 in fixed-point arithmetic."""
-BRANCH_BUDGET, SWEEP_OVERHEAD = 1 << 30, 1 << 16
+BRANCH_BUDGET = 1 << 30
+SWEEP_OVERHEAD = 1 << 16
 """Approximate limit on the branches that the kernel visits, and the fixed cost of a sweep, in branches."""
 MAX_LISTED_COST = 4096
 """Up to this cost, every value of the distribution is listed."""
-MAX_EXACT_SIZE, EXACT_BUDGET = 1_500, 300_000
+MAX_EXACT_SIZE = 1_500
+EXACT_BUDGET = 300_000
 """Limits for rational arithmetic: on the distinct branches of the MDP, and on the branches visited in total."""
 MAX_PERIOD = 24
 """The tail may be periodic, if runs can end only at multiples of some cost."""
@@ -69,7 +71,8 @@ def _reaches_quantile(probability: Fraction) -> bool:
 def _fixed_point_cdf(
     mdp: QuotientMdp, weights: UInt32Array, initial: Int64Array
 ) -> tuple[tuple[Fraction, ...], tuple[Fraction, ...]]:
-    span, states = int(weights.max(initial=0)), mdp.states
+    span = int(weights.max(initial=0))
+    states = mdp.states
     # For each scheduler, a sliding window of the values for the last costs; the current one is last.
     rows = np.zeros((2, span + 1, states), np.int64)
     arrays = *mdp.arrays, weights, states
@@ -183,7 +186,8 @@ class _SurvivalSolver:
         values = [ZERO] * len(self.choices)
 
         def row_of(choice: Mapping[tuple[int, int], Rational], scc: list[int]) -> tuple[Rational, dict[int, Rational]]:
-            constant, factors = ZERO, {}
+            constant = ZERO
+            factors = {}
             for (target, weight), p in choice.items():
                 if weight:
                     constant += p if weight > len(layers) else p * layers[-weight][target]

@@ -19,7 +19,8 @@ from conclave.liveness.graph.scc import find_sccs
 from conclave.probability.kernels_mdp import prune_leaving_states
 from conclave.probability.mdp import Mdp, ModelMdp
 
-GOAL, TRAP = 0, 1
+GOAL = 0
+TRAP = 1
 """The two absorbing states."""
 
 
@@ -68,9 +69,12 @@ def find_traps(
 
     needed: sets of choices, each of which the run must take infinitely often.
     """
-    groups, strong = mdp.groups(fairness), fairness.is_strong
-    sources, is_fair = mdp.sources, np.zeros(mdp.states, np.bool_)
-    of_state, stays = components.of_state, components.stays
+    groups = mdp.groups(fairness)
+    strong = fairness.is_strong
+    sources = mdp.sources
+    is_fair = np.zeros(mdp.states, np.bool_)
+    of_state = components.of_state
+    stays = components.stays
     while (of_state >= 0).any():
         sizes = np.bincount(of_state[of_state >= 0])
         fair_choices = np.flatnonzero((of_state[sources] >= 0) & (groups >= 0))
@@ -98,7 +102,8 @@ def find_traps(
         undecided = member & ~is_removed
         undecided[member] &= (shrinks & ~is_unfair)[of_state[member]]
         refined = maximal_end_components(mdp, undecided)
-        of_state, stays = refined.of_state, refined.stays
+        of_state = refined.of_state
+        stays = refined.stays
     return np.isin(components.of_state, np.unique(components.of_state[is_fair])) if is_fair.any() else is_fair
 
 

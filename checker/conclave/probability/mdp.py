@@ -108,14 +108,19 @@ def build_mdp(runs: RunGraph) -> ModelMdp:
     stuttering = np.union1d(idle, np.flatnonzero(graph.terminal))
     label = choice_of_label.size
     extended = graph.with_edges(stuttering, stuttering, label, graph.states)
-    offsets, targets, labels = extended.offsets, extended.targets, extended.labels
+    offsets = extended.offsets
+    targets = extended.targets
+    labels = extended.labels
     transitions = np.insert(np.arange(graph.transitions), graph.offsets[stuttering + 1], -1)
     chosen = np.append(choice_of_label, np.int32(len(rules)))[labels]
     starts_choice = np.zeros(targets.size, np.bool_)
     starts_choice[offsets[:-1]] = True
     if (~starts_choice[1:] & (chosen[1:] < chosen[:-1])).any():  # a random parameter is not the rule's last
         order = np.lexsort((chosen, np.repeat(np.arange(graph.states), np.diff(offsets))))
-        targets, labels, transitions, chosen = targets[order], labels[order], transitions[order], chosen[order]
+        targets = targets[order]
+        labels = labels[order]
+        transitions = transitions[order]
+        chosen = chosen[order]
     starts_choice[1:] |= chosen[1:] != chosen[:-1]
     first = np.flatnonzero(starts_choice)
     branches = np.append(first, targets.size)
@@ -128,7 +133,8 @@ def build_mdp(runs: RunGraph) -> ModelMdp:
 
 def _odds(runs: RunGraph, labels: UInt32Array, stutter_label: int) -> NDArray[Any]:
     """Return the odds of the random outcome that each label stands for."""
-    system, (used, index_of) = runs.exploration.system, np.unique(labels, return_inverse=True)
+    system = runs.exploration.system
+    (used, index_of) = np.unique(labels, return_inverse=True)
     odds = [1] * used.size
     for k, label in enumerate(used[used != stutter_label].tolist()):
         block = system.block_of(runs.labels.original(label))

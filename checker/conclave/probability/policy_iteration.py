@@ -26,7 +26,8 @@ Rational = Any
 Row = tuple[Rational, dict[int, Rational]]
 """The value of a choice as a linear form: a constant, and a coefficient for each state."""
 
-MAX_FILL_IN, MAX_DENSE_STATES = 150, 250
+MAX_FILL_IN = 150
+MAX_DENSE_STATES = 250
 """A dense solver takes over if one elimination exceeds this fill-in and at most this many states remain."""
 
 ZERO = fmpq(0)
@@ -47,9 +48,11 @@ def merged_choices(mdp: Mdp, weights: UInt32Array, state: int) -> list[dict[tupl
 
 def mdp_sccs(mdp: Mdp, kept: Any = None) -> Iterator[list[int]]:
     """Return the SCCs in reverse topological order, using only the branches in the mask ``kept``, if given."""
-    offsets, targets = mdp.branches[mdp.choices], mdp.targets
+    offsets = mdp.branches[mdp.choices]
+    targets = mdp.targets
     if kept is not None:
-        offsets, targets = np.concatenate([[0], np.cumsum(kept)])[offsets], targets[kept]
+        offsets = np.concatenate([[0], np.cumsum(kept)])[offsets]
+        targets = targets[kept]
     roots = np.arange(mdp.states)
     _, order, bounds = find_sccs(offsets, targets, np.zeros(mdp.states, np.int32), roots)
     return (order[first:end].tolist() for first, end in pairwise(bounds.tolist()))
@@ -65,7 +68,8 @@ def exact_values(
         inside = set(component)
 
         def row_of(choice: Mapping[tuple[int, int], Rational], inside: set[int] = inside) -> Row:
-            constant, factors = ZERO, dict[int, Rational]()
+            constant = ZERO
+            factors = dict[int, Rational]()
             for (target, weight), p in choice.items():
                 constant += p * (weight if target in inside else weight + values[target])
                 if target in inside:
@@ -96,20 +100,23 @@ def solve_scc(rows: Mapping[int, Sequence[Row]], maximize: bool, poll: Callable[
         return {state: best(constant / p_exit for constant, p_exit in loops if p_exit)}
     policy = _proper_policy(rows)
     while True:
-        values, is_optimal = _eliminate(policy, poll), True
+        values = _eliminate(policy, poll)
+        is_optimal = True
         for state, choices in rows.items():
             poll()
             if len(choices) > 1:
                 q_values = [base + sum(p * values[target] for target, p in terms.items()) for base, terms in choices]
                 if best(q_values) != values[state]:
-                    policy[state], is_optimal = choices[q_values.index(best(q_values))], False
+                    policy[state] = choices[q_values.index(best(q_values))]
+                    is_optimal = False
         if is_optimal:
             return values
 
 
 def _proper_policy(rows: Mapping[int, Sequence[Row]]) -> dict[int, Row]:
     """Return a policy that leaves the SCC with probability 1."""
-    policy, predecessors = {}, defaultdict(list)
+    policy = {}
+    predecessors = defaultdict(list)
     for state, choices in rows.items():
         for row in choices:
             if sum(row[1].values()) < 1:
@@ -147,7 +154,8 @@ def _eliminate(rows: Mapping[int, Row], poll: Callable[[], None]) -> dict[int, R
         terms = factors.pop(state)
         if state in terms:
             p_exit = 1 - terms.pop(state)
-            terms, constants[state] = {target: p / p_exit for target, p in terms.items()}, constants[state] / p_exit
+            terms = {target: p / p_exit for target, p in terms.items()}
+            constants[state] = constants[state] / p_exit
         for target in terms:
             readers[target].discard(state)
         for reader in readers.pop(state) - {state}:

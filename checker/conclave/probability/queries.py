@@ -44,7 +44,9 @@ class ReachabilityQuery:
         solver: MdpSolver | None = None,
     ) -> None:
         """``growing`` lists the fairness constraints of runs that take certain transitions infinitely often."""
-        self.mdp, self.initial, self.goal = mdp, initial, goal
+        self.mdp = mdp
+        self.initial = initial
+        self.goal = goal
         self.solver = solver or MdpSolver(lambda message: None)
         tree = breadth_first(mdp.branches[mdp.choices], mdp.targets, region_of(~goal), initial[~goal[initial]])
         self.before_goal: BoolArray = tree.depth >= 0
@@ -87,7 +89,8 @@ class ReachabilityQuery:
         high, worst = self.solver.value(quotient, weights, True, self.initial, minimum=best)
         if low == high:
             return Average(counter, low, high), None
-        weights, threshold = self.mdp.weights(costs), ceil(high.low)
+        weights = self.mdp.weights(costs)
+        threshold = ceil(high.low)
         return Average(counter, low, high), witness_run(self.mdp, worst, self.initial, self.goal, weights, threshold)
 
     @cached_property
@@ -193,7 +196,8 @@ def witness_run(
     """
     if weights is not None and threshold > MAX_WITNESS_STEPS * int(weights.max(initial=0)):
         return witness_run(mdp, solution, initial, until)
-    quotient, chosen = solution.mdp, solution.scheduler()
+    quotient = solution.mdp
+    chosen = solution.scheduler()
     start = initial[quotient.state_map[initial] == solution.best_initial(quotient.state_map[initial])][:1]
     taken = np.repeat(quotient.stays, np.diff(mdp.branches))
     taken[quotient.origin[select_branches(quotient, chosen[chosen >= 0])[1]]] = True
@@ -201,7 +205,8 @@ def witness_run(
     kept = np.flatnonzero(taken & ~np.repeat(until, np.diff(state_offsets)))
     first = np.searchsorted(kept, state_offsets)
     if weights is None or kept.size * (threshold + 1) > MAX_WITNESS_BRANCHES:
-        weights, threshold = np.zeros(mdp.targets.size, np.uint32), 0
+        weights = np.zeros(mdp.targets.size, np.uint32)
+        threshold = 0
     # Search the product of the states with the cost so far, capped at the threshold.
     span = threshold + 1
     sizes = np.repeat(np.diff(first), span)

@@ -18,7 +18,8 @@ from numpy.typing import NDArray
 from conclave.liveness.graph.csr import BoolArray, Int64Array
 from conclave.probability.mdp import ModelMdp
 
-_DOUBLE, _BOOL = {"type": "double", "size": 64}, {"type": "bool", "size": 1}
+_DOUBLE = {"type": "double", "size": 64}
+_BOOL = {"type": "bool", "size": 1}
 _KEYWORDS = {"true", "false", "min", "max", "multi", "quantile"}
 """Reserved words of Storm's property language."""
 
@@ -31,7 +32,8 @@ def umb_archive(mdp: ModelMdp, initial: Int64Array, goal: BoolArray, weights: Ma
     # Merge the branches of a choice that share a target.
     choice = np.repeat(np.arange(mdp.labels.size), np.diff(mdp.branches))
     order = np.lexsort((mdp.targets, choice))
-    targets, choice = mdp.targets[order], choice[order]
+    targets = mdp.targets[order]
+    choice = choice[order]
     first = np.flatnonzero(np.append(True, (choice[1:] != choice[:-1]) | (targets[1:] != targets[:-1])))
     sizes = np.diff(mdp.branches)
     odds = np.ones(targets.size, np.int64) if mdp.odds is None else mdp.odds

@@ -103,7 +103,8 @@ class MdpSolver:
         trap_value: the value of the ``TRAP`` state.
         minimum: the minimizing solution, if known. It is tried first, since it often is the maximum, too.
         """
-        starts, self.lower_bound = mdp.state_map[initial], Fraction(0)
+        starts = mdp.state_map[initial]
+        self.lower_bound = Fraction(0)
         result: Solution | None
 
         def initial_value(solution: Solution) -> Fraction:
@@ -145,7 +146,8 @@ def _iterate(
         previous = last = values
         for sweep in range(1, MAX_SWEEPS + 1):
             check_deadlines()
-            previous, last = last, values.copy()
+            previous = last
+            last = values.copy()
             on_sweep(last, scale)
             grown = call(bellman_sweep, *arrays, scale, 0, 0, headroom, values) if headroom > 0 else TOO_LARGE
             if grown == TOO_LARGE:
@@ -161,7 +163,8 @@ def _iterate(
 
 def _extrapolate(first: Int64Array, second: Int64Array, third: Int64Array) -> NDArray[np.float64]:
     """Estimate the limit of a geometric sequence by Aitken's delta-squared method (A. C. Aitken, 1926)."""
-    old, new = (second - first).astype(np.float64), (third - second).astype(np.float64)
+    old = (second - first).astype(np.float64)
+    new = (third - second).astype(np.float64)
     shrinks = old > new
     return np.asarray(third + np.divide(new * new, old - new, out=np.zeros_like(new), where=shrinks), np.float64)
 
@@ -222,7 +225,8 @@ def common_denominator(numbers: NDArray[np.float64], uncertainty: float) -> int 
         worst = int(np.argmax(distance))
         if distance[worst] <= uncertainty * common:
             return common
-        middle, radius = Fraction(scaled[worst]), Fraction(uncertainty * common)
+        middle = Fraction(scaled[worst])
+        radius = Fraction(uncertainty * common)
         common *= simplest_fraction(middle - radius, middle + radius).denominator
     return None
 

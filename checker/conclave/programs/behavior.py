@@ -59,7 +59,9 @@ class ProgramBehavior(Behavior):
         raise_all(mistake for cls in programs for mistake in _mistakes(cls))
         self.world = config.world
         self._modules = modules or Modules(_search_path(programs), [name for cls in programs for name in cls.harmless])
-        self._version, self._replays, self._collections = self.world.version, 0, gc.get_stats()
+        self._version = self.world.version
+        self._replays = 0
+        self._collections = gc.get_stats()
         self._spares: dict[LocalState, ProgramProcess] = {}
         self._shown: dict[int, tuple[LocalState, Any]] = {}
         self._schedules: set[Hashable] = set()
@@ -67,7 +69,8 @@ class ProgramBehavior(Behavior):
         self._remains: dict[LocalState, Remains] = {}
         self._crashed: dict[tuple[int, Remains], LocalState] = {}
         super().__init__(config, may_crash)
-        self.tracer.is_complete, self.last_tick = False, math.inf
+        self.tracer.is_complete = False
+        self.last_tick = math.inf
         warnings.filterwarnings("ignore", "coroutine .* was never awaited")  # as those of each discarded process
         self.monitor.how_to_wait = "time passes only in a wait, such as time.sleep(0.1)"
         self.no_message = InternedMessage(Reset())
@@ -142,9 +145,11 @@ class ProgramBehavior(Behavior):
             self._drop_spares()
             gc.collect()
         if self._collections != (collections := gc.get_stats()):  # it has changed what the spare processes hold
-            self._collections, self._modules.was_observed = collections, True
+            self._collections = collections
+            self._modules.was_observed = True
             self._drop_spares()
-        self._schedules, self._cuts = set(), {}
+        self._schedules = set()
+        self._cuts = {}
         step = super()._execute(local, event, output)
         self.dropped_coroutines.clear()
         distinct: dict[Hashable, MoveOutcome] = {}
@@ -188,7 +193,8 @@ class ProgramBehavior(Behavior):
 
     def _beginning(self, local: LocalState) -> tuple[CheckedProcess, Sequence[ActorMove]]:
         """Begin at the last crash, of which only the files matter."""
-        (process, moves), crashed = super()._beginning(local), local
+        (process, moves) = super()._beginning(local)
+        crashed = local
         while crashed.is_running and crashed.parent is not None:
             crashed = crashed.parent
         if not isinstance(process, ProgramProcess) or crashed.parent is None:
@@ -303,7 +309,8 @@ def _search_path(programs: Sequence[type[Program]]) -> list[str]:
 
 
 def _mistakes(cls: type[Program]) -> Iterator[ModelMistake]:
-    place, file = class_position(cls), getattr(sys.modules.get(cls.__module__), "__file__", None)
+    place = class_position(cls)
+    file = getattr(sys.modules.get(cls.__module__), "__file__", None)
     if file is None or "<locals>" in cls.__qualname__:
         yield ModelMistake(f"no process can import {cls.__name__}", "define it at the top level of a file", place)
     elif (cls.script is None) == (cls.main is Program.main):

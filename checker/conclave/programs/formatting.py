@@ -26,7 +26,12 @@ def format_packet(message: object) -> str:
         return format_bytes(message.data)
     if isinstance(message, Segment):
         data = format_bytes(message.data) if message.data else ""
-        end = "[close]" if message.closes else "[end of data]" if message.ends else ""
+        if message.closes:
+            end = "[close]"
+        elif message.ends:
+            end = "[end of data]"
+        else:
+            end = ""
         return " ".join(filter(None, [f"[connect to {message.opens}]" * bool(message.opens), data, end]))
     if isinstance(message, Reset):
         return "[connection reset]"

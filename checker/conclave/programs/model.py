@@ -83,7 +83,8 @@ class ProgramSystem(ActorSystem):
         """Drop what is on its way from ``i`` to ``j``. Both learn that their connections are broken."""
         self.disconnect(j, i)
         for source, target in ((i, j), (j, i)):
-            is_broken, is_cut = self.broken[source][target], self.cut_for_good[source][target]
+            is_broken = self.broken[source][target]
+            is_cut = self.cut_for_good[source][target]
             self.broken[source][target] = False
             self.cut_for_good[source][target] = False
             self._reset(source, target)

@@ -98,7 +98,8 @@ class ServerProcess(VirtualProcess):
         super().take(move)
         server = self.actor
         if server is None:
-            self._connections, self._span = set(), 0
+            self._connections = set()
+            self._span = 0
             return
         deadlines = [self.world.duration(left) for left in server.deadlines()]
         self._span = max(deadlines, default=0) // self.world.tick
@@ -143,7 +144,8 @@ class ServerProcess(VirtualProcess):
 class ProgramProcess(VirtualProcess):
     def __init__(self, config: ProgramConfig, me: int, modules: Modules) -> None:
         super().__init__(config, me)
-        self.modules, self._file = modules, inspect.getfile(config.classes[me])
+        self.modules = modules
+        self._file = inspect.getfile(config.classes[me])
         self.files = FileSystem(os.path.dirname(self._file))
         self._rounds: dict[Hashable, int] = {}
         """For each place that draws random values, the number of the last step that did, modulo ``fresh_values``."""
@@ -189,9 +191,13 @@ class ProgramProcess(VirtualProcess):
 
     def take(self, move: ActorMove, records_disk: bool = False) -> None:
         self._reset(move, records_disk)
-        self._draws, self.cuts, self._switches = {}, [], 0
+        self._draws = {}
+        self.cuts = []
+        self._switches = 0
         self._explored_from = self._fingerprint = self.view = None
-        event, machine, version = move.event, self.machine, self.world.version
+        event = move.event
+        machine = self.machine
+        version = self.world.version
         machine.now = event.now * self.world.tick + (0 if self.world.is_absolute else machine.now)
         machine.is_early = event.kind is EventKind.MESSAGE and any(t.deadline == machine.now for t in machine.threads)
         if event.kind is not EventKind.CRASH:
@@ -221,8 +227,12 @@ class ProgramProcess(VirtualProcess):
         self.close()
         self._power_on()
         self.files.thaw(remains[0])
-        self._rounds, self.disk = dict(remains[1]), self.files.contents()
-        self.actor, self.timers, self.ticks, self.has_started = None, {}, {}, True
+        self._rounds = dict(remains[1])
+        self.disk = self.files.contents()
+        self.actor = None
+        self.timers = {}
+        self.ticks = {}
+        self.has_started = True
 
     def _handle(self, kind: EventKind, sender: int, packet: Any) -> None:
         if kind is EventKind.START:
@@ -266,14 +276,16 @@ class ProgramProcess(VirtualProcess):
         cls: Any = module
         for part in declared.__qualname__.split("."):
             cls = getattr(cls, part)
-        self.globals, self.actor = vars(module), cls.__new__(cls)
+        self.globals = vars(module)
+        self.actor = cls.__new__(cls)
         object.__setattr__(self.actor, "_runtime", self)
         cls.__init__(self.actor)
         return self.actor
 
     def _run_script(self, file: str, arguments: list[str]) -> None:
         module = self.modules.loaded["__main__"] = self.modules.new_module("__main__", file)
-        self.modules.sys.argv, self.globals = [file, *arguments], vars(module)
+        self.modules.sys.argv = [file, *arguments]
+        self.globals = vars(module)
         self.modules.sys.path.insert(0, os.path.dirname(file))
         self.modules.execute(module)
 
@@ -346,10 +358,12 @@ class ProgramProcess(VirtualProcess):
     # The state
 
     def _walk(self, ignored: Sequence[str]) -> tuple[bytes, Fingerprint]:
-        machine, network = self.machine, self.network
+        machine = self.machine
+        network = self.network
         with as_guest(machine):
             self.modules.switch(self, is_looking=True)
-            was_quiet, machine.is_quiet = machine.is_quiet, True
+            was_quiet = machine.is_quiet
+            machine.is_quiet = True
             walk = Fingerprint(self.modules.journal.shared, self.modules.journal.readers, machine, ignored)
             kernel = machine.descriptors, sorted(network.bound.items()), sorted(network.connections.items())
             lasting = self.files.entries, sorted(self._rounds.items()), self.has_started
@@ -374,7 +388,8 @@ class ProgramProcess(VirtualProcess):
 
     def machine_view(self) -> MachineView:
         assert self._fingerprint is not None
-        machine, world = self.machine, self.world
+        machine = self.machine
+        world = self.world
         span = world.horizon if world.is_absolute else self._fingerprint[1]
         listens = any(endpoint.is_listening for endpoint in self.network.bound.values())
         peers = sum({1 << peer for peer, _, _ in self.network.connections})

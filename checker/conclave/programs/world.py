@@ -17,7 +17,8 @@ class World:
     """Knowledge that only grows. All durations are milliseconds."""
 
     def __init__(self, values: Mapping[str, Any]) -> None:
-        self._last_tick, self._given_tick = values["last_tick"], values["tick_ms"]
+        self._last_tick = values["last_tick"]
+        self._given_tick = values["tick_ms"]
         self._divisor: int = self._given_tick
         self._longest = 0
         self.memory = 0
@@ -60,8 +61,10 @@ class World:
         """Return a duration as a multiple of the tick, which becomes finer unless it is given."""
         if self._given_tick:
             milliseconds += -milliseconds % self.tick
-        divisor, horizon = self._divisor, self.horizon
-        self._divisor, self._longest = math.gcd(divisor, milliseconds), max(self._longest, milliseconds)
+        divisor = self._divisor
+        horizon = self.horizon
+        self._divisor = math.gcd(divisor, milliseconds)
+        self._longest = max(self._longest, milliseconds)
         if divisor != self._divisor or (self.is_absolute and horizon != self.horizon):
             self._retune()
         return milliseconds
@@ -74,7 +77,8 @@ class World:
         self._retune()
 
     def make_absolute(self, position: Position | None) -> NoReturn:
-        self.is_absolute, self.absolute_at = True, position
+        self.is_absolute = True
+        self.absolute_at = position
         self._retune()
 
     def use(self, feature: str) -> None:

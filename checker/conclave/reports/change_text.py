@@ -33,7 +33,8 @@ def not_compared_text(skipped: NotCompared) -> str:
 def change_markdown(changes: Sequence[VersionChange], skipped: Sequence[NotCompared] = ()) -> str:
     """Return a Markdown report of the changed configurations, with diagrams, and of the skipped models."""
     changed = [change for change in changes if not change.is_none]
-    unchanged, unknown = len(changes) - len(changed), sum(change.is_unknown for change in changes)
+    unchanged = len(changes) - len(changed)
+    unknown = sum(change.is_unknown for change in changes)
     if changed:
         verb = agreeing(len(changes), "has", "have")
         title = f"{len(changed) - unknown} of {plural(len(changes), 'configuration')} {verb} changed"

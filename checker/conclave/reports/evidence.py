@@ -19,7 +19,9 @@ from conclave.runs.verdict import Outcome, Verdict
 _MIN_FOLDED_STEPS = 2
 _AUTO_FOLD_STEPS = 16
 """Longer traces start out folded if they have irrelevant steps."""
-WIDTH, HEIGHT, MARGIN = 480, 140, 36
+WIDTH = 480
+HEIGHT = 140
+MARGIN = 36
 MAX_BARS = 60
 PALE_BARS_NOTE = "; pale: with the best scheduler"
 
@@ -149,7 +151,8 @@ def probability_section(result: Chances) -> Markup:
 
 def distribution_svg(distribution: Distribution) -> Markup:
     """Plot the fraction of runs that have ended by each round, under the worst-case and best-case schedulers."""
-    worst, best = distribution.worst, distribution.best
+    worst = distribution.worst
+    best = distribution.best
     stride = -(-len(worst) // MAX_BARS)
     samples = [(k, worst[k], best[k]) for k in range(stride, len(worst), stride)]
     if (distribution.quantile or 0) >= len(worst):
@@ -158,7 +161,8 @@ def distribution_svg(distribution: Distribution) -> Markup:
     bars: list[Markup] = []
     for i, (k, lower, upper) in enumerate(samples):
         left = MARGIN + i * width
-        low, high = f"{format_percent(lower)}%", f"{format_percent(upper)}%"
+        low = f"{format_percent(lower)}%"
+        high = f"{format_percent(upper)}%"
         text = low if low == high else f"{low} to {high}"
         title = element("title", f"at most {in_units(k, distribution.what)}: {text}")
         pale = _bar(left, width, float(upper), "var(--accent-soft)")

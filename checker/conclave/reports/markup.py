@@ -97,7 +97,9 @@ def without_absolute_paths(text: str) -> str:
 
     Pages are shared, and should not reveal the names of users, projects or machines.
     """
-    parts, consumed, shorten = [], 0, cache(_shorten)
+    parts = []
+    consumed = 0
+    shorten = cache(_shorten)
     for suffix in _FILE_SUFFIX.finditer(text):
         delimiters = (text.rfind(delimiter, consumed, suffix.start()) for delimiter in '"<\n')
         first = max(consumed, suffix.start() - _MAX_PATH_LENGTH, *delimiters)

@@ -39,7 +39,8 @@ def _verdict_row(verdicts: Sequence[Verdict], reason: str) -> Markup:
 
 
 def _verdict_markup(verdict: Verdict) -> Markup:
-    trace, name = verdict.trace, element("strong", verdict.property)
+    trace = verdict.trace
+    name = element("strong", verdict.property)
     return join(
         [
             element("p", outcome_badge(verdict), " ", name, " ", verdict.doc.replace("``", "")),

@@ -29,7 +29,8 @@ def html_page(
     prelude: a script that runs first and may also run as a worker.
     frame_scripts: the scripts of embedded pages that open in a frame.
     """
-    title, body = without_absolute_paths(title), Markup(without_absolute_paths(body))
+    title = without_absolute_paths(title)
+    body = Markup(without_absolute_paths(body))
     scripts = [without_absolute_paths(code) for code in (prelude, script) if code]
     frame_scripts = [without_absolute_paths(code) for code in frame_scripts]
     allowed = " ".join(

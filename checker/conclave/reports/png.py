@@ -36,7 +36,8 @@ def svg_to_png(svg: str, folder: Path) -> bytes:
     assert size is not None
     width, height = (int(float(length) + 0.99) for length in size.groups())
     with tempfile.TemporaryDirectory(prefix="conclave-", dir=folder, ignore_cleanup_errors=True) as name:
-        svg_path, png_path = Path(name).resolve() / "picture.svg", Path(name).resolve() / "picture.png"
+        svg_path = Path(name).resolve() / "picture.svg"
+        png_path = Path(name).resolve() / "picture.png"
         svg_path.write_text(svg, encoding="utf-8")
         command = [
             browser,

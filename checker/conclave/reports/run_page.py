@@ -27,7 +27,8 @@ _TITLE = "What is claimed, and what was found"
 
 
 def run_report(run: Run) -> str:
-    section_ids, explorer = evidence_ids(run), embedded_explorer(run)
+    section_ids = evidence_ids(run)
+    explorer = embedded_explorer(run)
     rows = map(_verdict_row, run.verdicts, section_ids)
     body = element(
         "main",
@@ -127,7 +128,8 @@ def statistics_section(run: Run, is_open: bool = False) -> Markup:
     """Return the state space and per-rule statistics, collapsed unless ``is_open``."""
     if run.figures is None and not run.rules:
         return EMPTY
-    title, stats = "What the rules did", run.figures
+    title = "What the rules did"
+    stats = run.figures
     if stats is not None:
         complete = "explored completely" if stats.complete else "explored in part"
         title = f"{plural(stats.states, 'state')}, {plural(stats.transitions, 'step')}, {complete}"

@@ -134,7 +134,9 @@ def _attribute_rows(parent: TableCell, columns: tuple[str, ...], run: Sequence[S
     typ = parent.value_type
     if not (run and isinstance(typ, MapType) and isinstance(typ.element_type, NumberedType)):
         return
-    actors, numbered, parts = list(_elements(parent)), typ.element_type, typ.element_type.parts
+    actors = list(_elements(parent))
+    numbered = typ.element_type
+    parts = typ.element_type.parts
     assert parts is not None
 
     def attribute(actor: TableCell, name: str) -> TableCell:

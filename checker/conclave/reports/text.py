@@ -136,14 +136,16 @@ def probability_rows(probabilities: Chances) -> list[tuple[str, str]]:
 
 
 def _describe_probability(probabilities: Chances) -> str:
-    minimum, maximum = probabilities.least, probabilities.most
+    minimum = probabilities.least
+    maximum = probabilities.most
     if minimum == maximum:
         return f"with probability {_format_value(minimum)} under every fair scheduler"
     return f"with probability {_format_value(minimum)} to {_format_value(maximum)}, depending on the fair scheduler"
 
 
 def _describe_expectation(average: Average) -> str:
-    minimum, maximum = average.least, average.most
+    minimum = average.least
+    maximum = average.most
     if maximum is None:
         return f"{_format_value(minimum)} expected at least; no maximum: {average.why_no_most}"
     if str(minimum) == str(maximum):

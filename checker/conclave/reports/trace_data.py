@@ -118,7 +118,8 @@ def trace_data(flow: MessageFlow, is_whole: bool = False) -> dict[str, Any]:
     trace = flow.trace
     model = trace.model
     methods: dict[MethodSource, int] = {}
-    steps, tracer = [], LineTracer(model)
+    steps = []
+    tracer = LineTracer(model)
     for step in trace:
         executed = tracer.executed_lines(step).items()
         source = [[methods.setdefault(method, len(methods)), sorted(lines)] for method, lines in executed]

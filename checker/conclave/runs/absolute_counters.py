@@ -27,8 +27,10 @@ def with_absolute_counters(trace: Trace) -> Trace:
     if not model.counting:
         return trace
     absolute = vars(model).get(_ABSOLUTE_MODEL) or vars(model).setdefault(_ABSOLUTE_MODEL, absolute_model(model))
-    interpreter, rules = Interpreter(absolute), {rule.name: rule for rule in absolute.rules}
-    state, steps = trace.initial, list[TraceStep]()
+    interpreter = Interpreter(absolute)
+    rules = {rule.name: rule for rule in absolute.rules}
+    state = trace.initial
+    steps = list[TraceStep]()
     for step in trace:
         model.load(state)
         minima = counter_minima(model)
@@ -52,7 +54,9 @@ def normalized_step_names(model: Model, trace: Trace) -> list[str]:
     """Return the step names that a run with absolute counters has in the normalizing ``model``."""
     if not model.counting:
         return trace.names
-    interpreter, state, names = Interpreter(model), trace.initial, list[str]()
+    interpreter = Interpreter(model)
+    state = trace.initial
+    names = list[str]()
     for step in trace:
         model.load(step.before)
         minima = counter_minima(model)

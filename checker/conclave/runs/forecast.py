@@ -17,7 +17,8 @@ _WINDOW = math.log(30)
 _MAX_STATES = 1e30
 _TAIL_FACTOR = 2
 """The states that are still to come are about this many times the estimate."""
-_GRAPH_FACTOR, _GRAPH_SECONDS_PER_STATE = 2, 1.5e-6
+_GRAPH_FACTOR = 2
+_GRAPH_SECONDS_PER_STATE = 1.5e-6
 """Temporal properties take about this many times as long as the search, but no longer for a model with slow steps."""
 _MAX_STATE_BYTES = 25
 """Memory per forecast state. A state takes 10 to 16 bytes, and the forecast is too low by at least half."""
@@ -50,12 +51,14 @@ class Forecast:
 
     def __init__(self, started: float = 0.0, needs_graph: bool = False) -> None:
         self._samples: list[tuple[float, float]] = []
-        self._started, self._needs_graph = started, needs_graph
+        self._started = started
+        self._needs_graph = needs_graph
 
     def added_to(self, progress: Progress, search_seconds: float) -> Progress:
         """Record a report, and return it with the forecast. ``search_seconds`` is the time spent on searching."""
         self.record(progress)
-        found, estimate = max(1, progress.states), self.states
+        found = max(1, progress.states)
+        estimate = self.states
         growth = 1 + _TAIL_FACTOR * max(0.0, estimate / found - 1) if estimate else _TAIL_FACTOR
         graph_seconds = min(_GRAPH_FACTOR * search_seconds, _GRAPH_SECONDS_PER_STATE * found) * self._needs_graph
         seconds = self._started + (search_seconds + graph_seconds) * growth

@@ -101,7 +101,8 @@ def _is_covered(function: FunctionType, model: type[Model]) -> bool:
 def _instrumentation(model: type[Model], extra: FunctionType | None) -> Instrumentation:
     if extra is None and str(getattr(sys.modules.get(model.__module__), "__file__", "")).startswith(SHIPPED_DIRS):
         return Instrumentation({})
-    codes, may_log = {}, False
+    codes = {}
+    may_log = False
     for function, is_method in user_functions(model, extra).items():
         file = function.__code__.co_filename
         if not file.startswith(SHIPPED_DIRS) and not is_environment_file(file):  # Skipping these saves start-up time.
@@ -193,7 +194,8 @@ def _may_fail(node: ast.Assert) -> bool:
 
 @lru_cache(maxsize=1024)
 def _recompile(function: FunctionType, is_method: bool, keeps_assertions: bool) -> CodeType:
-    source, original = source_of(function), function.__code__
+    source = source_of(function)
+    original = function.__code__
     is_builtin_print = "print" not in (*source.local_names, *original.co_freevars, *function.__globals__)
     tree = _Instrumenter(_mutated_names(source, is_method), is_builtin_print, keeps_assertions).visit(
         copy.deepcopy(source.tree)
@@ -221,7 +223,9 @@ def _hook(name: str) -> ast.expr:
 
 class _Instrumenter(ast.NodeTransformer):
     def __init__(self, changed: frozenset[str], silences_print: bool, keeps_assertions: bool) -> None:
-        self.changed, self.silences_print, self.keeps_assertions = changed, silences_print, keeps_assertions
+        self.changed = changed
+        self.silences_print = silences_print
+        self.keeps_assertions = keeps_assertions
 
     def visit_Name(self, node: ast.Name) -> ast.expr:
         if isinstance(node.ctx, ast.Load) and node.id in self.changed:

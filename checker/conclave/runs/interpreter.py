@@ -37,7 +37,8 @@ class Interpreter:
 
     def __init__(self, model: Model, keeps_frames: bool = False) -> None:
         """With ``keeps_frames``, the exception of a disabled step keeps its traceback, which is slower."""
-        self.model, self._keeps_frames = model, keeps_frames
+        self.model = model
+        self._keeps_frames = keeps_frames
         self._code = instrumentation(type(model))
         self._rules = {rule.name: rule for rule in model.rules}
         self._choices: dict[str, list[Step]] = {}

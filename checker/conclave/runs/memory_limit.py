@@ -16,7 +16,8 @@ _MAX_BYTES = 1 << 46
 _MIN_BYTES = 64 << 20
 _DEFAULT_SHARE = 0.8
 """Fraction of the free memory that a search uses by default."""
-SEARCH_FACTOR, _ENGINE_FACTOR = 16, 4
+SEARCH_FACTOR = 16
+_ENGINE_FACTOR = 4
 """Bytes of address space per byte of the memory limit: for a search, which reserves its arrays, and for other work."""
 
 

@@ -30,7 +30,8 @@ def format_rounded(number: Fraction | int, digits: int = 4, rounding: str = ROUN
     """Format a number as ``2.667`` or ``1.0e-08``, with extra digits if it would otherwise round to 1."""
     approx = Context(digits, rounding).divide(Decimal(number.numerator), Decimal(number.denominator)).normalize()
     if approx == 1 and number != 1:
-        sign, gap = "-+"[number > 1], abs(1 - Fraction(number))
+        sign = "-+"[number > 1]
+        gap = abs(1 - Fraction(number))
         return (
             format_rounded(number, digits + 1, rounding)
             if gap >= Fraction(1, 10**12)

@@ -53,7 +53,8 @@ def select_properties(model: Model, names: Sequence[str] = ()) -> PropertySelect
     Raise ``UsageError`` for an unknown name, and ``ModelMistake`` for an invalid formula or an unknown name in
     ``claims``.
     """
-    states, temporal = state_properties(model), temporal_properties(model)
+    states = state_properties(model)
+    temporal = temporal_properties(model)
     states += step_and_reachability_properties(model)
     if names:
         states += _disambiguate(model, lemmas_of(model))
@@ -67,7 +68,8 @@ def select_properties(model: Model, names: Sequence[str] = ()) -> PropertySelect
     skipped = {
         name: reason for name, reason in inapplicable_properties(type(model)).items() if name in (*selected, *left_out)
     }
-    selected, left_out = [name for name in selected if name not in skipped], left_out | skipped
+    selected = [name for name in selected if name not in skipped]
+    left_out = left_out | skipped
     formulas = []
     for prop, formula in map_all(lambda p: (p, p.formula(model)), [p for p in temporal if p.name in selected]):
         if isinstance(formula, LeftOut):

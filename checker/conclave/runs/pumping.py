@@ -90,13 +90,15 @@ def find_pump(trace: Trace, overflow: Overflow) -> PumpingResult:
 
 class _PumpSearch:
     def __init__(self, model: Model) -> None:
-        self._model, self._interpreter = model, Interpreter(model)
+        self._model = model
+        self._interpreter = Interpreter(model)
         self._rules = {rule.name: rule for rule in model.rules}
         self._steps_left = _STEP_BUDGET
         self._result = PumpingResult()
 
     def search(self, trace: Trace, name: str) -> PumpingResult:
-        steps, states = [entry.step for entry in trace], list(trace.states)
+        steps = [entry.step for entry in trace]
+        states = list(trace.states)
         if len(states) == len(steps):
             last = self._interpreter.perform(states[-1], steps[-1])
             states += [] if last is None or last.state is None else [last.state]
@@ -174,7 +176,8 @@ class _PumpSearch:
         int_size = open_sizes(self._model).get(Size(INT_SIZE))
         if int_size is None:
             return True
-        used, now = self._usage(before), self._usage(state)
+        used = self._usage(before)
+        now = self._usage(state)
         rates = [number - used.get(key, 0) for key, number in now.items() if not key[0].keyword]
         times = int_size // 2 // max([1, *rates])
         parts = zip(self._model.variables.values(), before, state, strict=True)
@@ -260,7 +263,8 @@ def _extrapolate(typ: Type, old: Plain, new: Plain, times: int) -> Plain:
     """Apply the change from ``old`` to ``new`` another ``times`` times to each number of open size."""
     if _is_open(typ) and isinstance(typ, types.IntType):
         return new + times * (new - old)
-    before, after = parts_of(typ, old), parts_of(typ, new)
+    before = parts_of(typ, old)
+    after = parts_of(typ, new)
     if not after or len(before) != len(after) or isinstance(typ, types.SetType):
         return new
     parts = tuple(_extrapolate(part, x, y, times) for (part, x, _), (_, y, _) in zip(before, after, strict=True))
@@ -298,7 +302,8 @@ class OperandTracer:
 
     def increases(self) -> tuple[Increase, ...]:
         """Return, in execution order, the operands whose magnitude grew from the middle iteration to the last."""
-        middle, increases = self._iterations[len(self._iterations) // 2], []
+        middle = self._iterations[len(self._iterations) // 2]
+        increases = []
         for key, values in self._iterations[-1].items():
             last = max(values, key=abs)
             if key in middle and abs(last) > max(map(abs, middle[key])):

@@ -20,10 +20,8 @@ def confirm_violation(builder: VerdictBuilder, prop: Property, trace: Trace) -> 
     try:
         if isinstance(prop.function, EveryStep):
             trace = prop.function.counterexample(trace)
-            reason, pos = (
-                prop.function.describe_violation(trace, builder.finds_shortest),
-                trace[-1].position if len(trace) else None,
-            )
+            reason = prop.function.describe_violation(trace, builder.finds_shortest)
+            pos = trace[-1].position if len(trace) else None
             return builder.build(prop, Outcome.VIOLATED, reason, trace=trace, position=pos)
         holds = holds_at_end(prop, trace)
     except ModelFault as error:

@@ -71,7 +71,8 @@ def rule_signature(model: Model, rule: Rule) -> list[tuple[str, Type]]:
 
 def trace_step(model: Model, rule: Rule, number: int, before: State, outcome: StepOutcome) -> TraceStep:
     changes = () if outcome.state is None else changes_between(model, before, outcome.state)
-    received, actor = None, None if rule.actor is None else outcome.step.arguments[rule.actor].value
+    received = None
+    actor = None if rule.actor is None else outcome.step.arguments[rule.actor].value
     if rule.network is not None:
         target, source, content = (argument.value for argument in outcome.step.arguments[:3])
         received = Message(rule.network, source, target, content)

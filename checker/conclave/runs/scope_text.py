@@ -86,7 +86,8 @@ def describe_faults(model: Model) -> str:
 
 def _effective_faults(model: Model) -> list[str]:
     """Return the parameters in ``_FAULTS`` that have their usual meaning: their fault exists and obeys them."""
-    cls, rules = type(model), {rule.name: rule for rule in model.rules if rule.function is not None}
+    cls = type(model)
+    rules = {rule.name: rule for rule in model.rules if rule.function is not None}
     lost = {override.name: override for override in suppressed_steps(cls)}
     names = []
     for name in filter(model.parameters.__contains__, _FAULTS):
@@ -129,7 +130,8 @@ def belongs_to_environment(rule: Rule) -> bool:
 def describe_scope(model: Model, extent: Extent | None = None) -> str:
     """Return text such as "all interleavings, n=4, at most 1 crash, 1 204 331 states, exhaustive"."""
     extent = extent or Extent(Method.NONE)
-    is_random, is_every_n = extent.method is Method.RANDOM_RUNS, extent.method is Method.EVERY_N
+    is_random = extent.method is Method.RANDOM_RUNS
+    is_every_n = extent.method is Method.EVERY_N
     parts = [f"random runs of up to {plural(extent.steps or 0, 'step')}" if is_random else "all interleavings"]
     suppressed = {
         budget_parameter(override.name, model.declared_parameters) for override in suppressed_steps(type(model))

@@ -95,7 +95,8 @@ class Refinement(EveryStep):
             open_size(model, self._concrete_size(size).name, value, size.keyword)
 
     def _bind_abstract(self, model: Model, abstraction: Abstraction) -> Model:
-        cls, pos = abstraction.model, position_of(self.method)
+        cls = abstraction.model
+        pos = position_of(self.method)
         if "within" in reachable_names(cls, cls.rule_names):
             problem = f"{self.name} has a bound, beyond which its steps are not known"
             raise ModelMistake(problem, f"take within(...) out of {self.name}: only this model is explored", pos)
@@ -134,7 +135,8 @@ class Refinement(EveryStep):
 
         Raise ``ModelMistake`` for a name that the abstract model lacks, and for a variable that gets no value.
         """
-        variables, pos = self.abstract.variables, position_of(self.method)
+        variables = self.abstract.variables
+        pos = position_of(self.method)
         for name in mapped.keys() - variables.keys():
             problem = f"{self.name} has no variable {name}{did_you_mean(str(name), variables)}"
             raise ModelMistake(problem, f"its variables: {', '.join(variables)}", pos)
@@ -161,7 +163,8 @@ class Refinement(EveryStep):
             raise as_model_error(error) from None
         if not isinstance(mapped, Mapping):
             raise self.not_a_dict_mistake()
-        concrete, values = dict(zip(model.variables, state, strict=True)), dict(mapped)
+        concrete = dict(zip(model.variables, state, strict=True))
+        values = dict(mapped)
         sources = self.implicit_sources(model, mapped)
         values |= {name: to_view(model.variables[name], concrete[name]) for name, source in sources.items() if source}
         with self._abstract_errors():
@@ -174,7 +177,8 @@ class Refinement(EveryStep):
         return not model.is_initial(state) or self.abstract.is_initial(self.image(model, state))
 
     def allows(self, model: Model, before: State, after: State) -> bool:
-        start, end = self.image(model, before), self.image(model, after)
+        start = self.image(model, before)
+        end = self.image(model, after)
         outcomes = [] if start == end else self._interpreter.outcomes(start)
         if start == end or any(outcome.state == end for outcome in outcomes):
             return True

@@ -216,7 +216,8 @@ def describe_loop(trace: Trace) -> str:
         if not Interpreter(trace.model).enabled_steps(trace.states[-1]):
             return "the run ends here: no step is enabled"
         return "the run may end here: all enabled steps are optional"
-    first, last = trace.loop_start + 1, len(trace)
+    first = trace.loop_start + 1
+    last = len(trace)
     steps = f"step {first} repeats" if first == last else f"steps {first} to {last} repeat"
     return f"end of the loop: {steps} forever"
 

@@ -183,7 +183,8 @@ class VerdictBuilder:
         self, prop: Property | TemporalProperty, error: ModelFault, trace: Trace, prefix: str = ""
     ) -> Verdict:
         """Return the verdict for a run that ends in ``error``. ``prefix`` precedes the error message."""
-        overflow, reason = error if isinstance(error, Overflow) else None, f"{prefix}{error.problem}"
+        overflow = error if isinstance(error, Overflow) else None
+        reason = f"{prefix}{error.problem}"
         if overflow is not None and not overflow.size.is_open:
             reason += f"; leave {overflow.size.keyword}= out, and Conclave finds the room that is needed"
         return self.build(prop, Outcome.MODEL_ERROR, reason, trace=trace, position=error.position, overflow=overflow)

@@ -24,7 +24,9 @@ class BackgroundCompile:
     """Starts the optimizing compiler in a subprocess and switches the search to its code."""
 
     def __init__(self, native: NativeSystem, search: SearchDriver, budget: Budget, shares_cores: bool = False) -> None:
-        self._native, self._search, self._budget = native, search, budget
+        self._native = native
+        self._search = search
+        self._budget = budget
         self._delay = (_DELAY_IF_SHARING if shares_cores else _DELAY_IF_ALONE) * native.optimization_seconds
         self._compilation: SubprocessJitModule | None = None
 

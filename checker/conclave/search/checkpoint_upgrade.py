@@ -70,7 +70,8 @@ def open_checkpoint(
 def _upgrade(
     checkpoint: Checkpoint, content: dict[str, Any], current: Identity, problem: SearchProblem, source: SourceInfo
 ) -> None:
-    stored, is_on_disk = content["identity"], content["kind"] == "disk"
+    stored = content["identity"]
+    is_on_disk = content["kind"] == "disk"
     if all(stored[key] == current[key] for key in ("problem", "rules")):
         return
     saved = content["search"] if is_on_disk else content
@@ -104,7 +105,8 @@ def _is_unchanged(checkpoint: Checkpoint, stored: Identity, current: Identity, s
 
 def _renumber(progress: dict[str, Any], stored: Identity, current: Identity) -> dict[str, Any] | None:
     """Translate saved progress to the current rule and property numbers; None if it used a rule that is missing."""
-    counts, rules = dict(progress["counts"]), stored["rules"]
+    counts = dict(progress["counts"])
+    rules = stored["rules"]
     if "source" not in stored:  # "fault crash, none fairness", and no names for the horizon
         rules = [rule.partition(" ")[2].rpartition(",")[0] for rule in rules]
         extra = len(counts["taken"]) - 1 - len(rules)
@@ -130,7 +132,8 @@ def _passes_spot_check(levels: Sequence[RowFile], are_scrambled: bool, problem: 
         return False
     if not _contains(levels[0], are_scrambled, initial).all():
         return False
-    kinds, states = LabelKinds(problem.rule_start), initial
+    kinds = LabelKinds(problem.rule_start)
+    states = initial
     revisited = [initial[:0]]
     for before, level in pairwise(levels):
         is_whole = len(states) == before.rows <= _SAMPLES_PER_LEVEL

@@ -19,7 +19,9 @@ if TYPE_CHECKING:
     from conclave.native.successors import Words
     from conclave.search.memory.memory_search import MemorySearch
 
-_MIN_STATES, _SAMPLE, _MIN_SAVING_SHARE = 20_000, 40, 0.2
+_MIN_STATES = 20_000
+_SAMPLE = 40
+_MIN_SAVING_SHARE = 0.2
 
 
 def with_eager_steps(
@@ -28,7 +30,9 @@ def with_eager_steps(
     """Return the steps that a path of stored states stands for: the state before each, and the labels."""
     import numpy as np
 
-    system, sources, taken = native.system, list[CellState](), list[int]()
+    system = native.system
+    sources = list[CellState]()
+    taken = list[int]()
 
     def take(state: CellState, label: int) -> CellState:
         sources.append(state)
@@ -48,7 +52,8 @@ def eager_labels(native: NativeSystem, stored: Words, successor: Words) -> list[
     from conclave.native.eager import MAX_EAGER_RUN
 
     settle = ctypes.CFUNCTYPE(ctypes.c_int64, *[ctypes.c_void_p] * 4)(native.address("settle"))
-    labels, kinds = np.empty(MAX_EAGER_RUN, np.uint32), np.zeros(native.system.labels + 1, np.uint32)
+    labels = np.empty(MAX_EAGER_RUN, np.uint32)
+    kinds = np.zeros(native.system.labels + 1, np.uint32)
     arrays = stored.copy(), successor.copy(), labels, kinds
     return list(map(int, labels[: settle(*(array.ctypes.data for array in arrays))]))
 
@@ -68,7 +73,8 @@ def reduction_pays_off(native: NativeSystem, search: MemorySearch) -> bool | Non
         full = successors(native.address("step"), state, native.fanout, kinds.ctypes.data)
         reduced = successors(native.step, state, native.fanout, kinds.ctypes.data)
         if full and reduced:
-            edges, taken = zip(*full, strict=True), reduced[1]
+            edges = zip(*full, strict=True)
+            taken = reduced[1]
             is_saving += [label not in taken or bool(eager_labels(native, state, target)) for target, label in edges]
     return sum(is_saving) >= _MIN_SAVING_SHARE * len(is_saving)
 

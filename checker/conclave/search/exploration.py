@@ -44,7 +44,8 @@ _SLICE = 0.1
 """Seconds between progress reports."""
 
 _QUIET_COMPILE_SECONDS = 1.0
-_SAMPLE_BYTES, _SAMPLE_TRANSITIONS = 32 << 20, 200_000
+_SAMPLE_BYTES = 32 << 20
+_SAMPLE_TRANSITIONS = 200_000
 
 _MIN_TRANSITIONS = 1_000_000
 """A smaller search continues after all properties are violated, since exact counts then cost little."""
@@ -168,7 +169,9 @@ def explore(
     """
     from conclave.native.compiled import compile_native
 
-    model, deadline, has_company = request.model, request.deadline, request.has_company
+    model = request.model
+    deadline = request.deadline
+    has_company = request.has_company
     require_enumerable_initial(model)
     with interruptible(deadline):
         # The labels in a checkpoint must not depend on what the compiler can prune.
@@ -229,15 +232,18 @@ def explore(
     violated: list[str] = []
     pays_off: bool | None = None
     witnesses = {prop.name for prop in properties if prop.is_witness}
-    forecast, search_seconds = Forecast(deadline.elapsed, for_graph), 0.0
+    forecast = Forecast(deadline.elapsed, for_graph)
+    search_seconds = 0.0
     try:
-        last, rate = started, RateMeter(started)
+        last = started
+        rate = RateMeter(started)
         first_slice = threshold(_FIRST_SLICE, low=1e-4)
         while driver.advance(min(first_slice + (last - started), _SLICE)) is SearchStatus.RUNNING:
             now = time.perf_counter()
             search_seconds += min(now - last, 2 * _SLICE)  # a longer slice was spent on detecting symmetry
             if driver.current is not exploration.search:
-                forecast, search_seconds = Forecast(deadline.elapsed, for_graph), 0.0
+                forecast = Forecast(deadline.elapsed, for_graph)
+                search_seconds = 0.0
             search = exploration.search = driver.current
             first_violation = search.first_violation
             for k, prop in enumerate(properties):
@@ -246,7 +252,8 @@ def explore(
                     if on_violation is not None:
                         on_violation(exploration, k)
             counts = search.states, search.transitions, search.depth, search.frontier, search.memory, request.memory
-            speed, refuted = rate.update(now, search.transitions), tuple(n for n in violated if n not in witnesses)
+            speed = rate.update(now, search.transitions)
+            refuted = tuple(n for n in violated if n not in witnesses)
             progress = Progress(request.title, *counts, speed, deadline.elapsed, search.is_resizing, refuted)
             progress = request.budget.explorer = forecast.added_to(progress, search_seconds)
             if system.reduction and pays_off is None and not search.is_resizing:
@@ -262,5 +269,6 @@ def explore(
         exploration.interrupted = not exploration.is_out_of_time
     finally:
         optimizer.stop()
-    exploration.search, exploration.seconds = driver.current, time.perf_counter() - started
+    exploration.search = driver.current
+    exploration.seconds = time.perf_counter() - started
     return exploration

@@ -44,9 +44,12 @@ def restore_levels(search: MemorySearch, levels: Sequence[RowFile], progress: Le
             counters[:] = 0
         shard.violations.clear()
         if k == 0:
-            shard.taken[:], shard.enabled[:], shard.fresh[:] = counts.taken, counts.enabled, counts.fresh
+            shard.taken[:] = counts.taken
+            shard.enabled[:] = counts.enabled
+            shard.fresh[:] = counts.fresh
             shard.fields.transitions = counts.transitions
-            shard.fields.terminal, shard.fields.quiescent = counts.terminal, counts.quiescent
+            shard.fields.terminal = counts.terminal
+            shard.fields.quiescent = counts.quiescent
             shard.snapshot[:3] = counts.transitions, counts.terminal, counts.quiescent
             shard.snapshot[3:] = np.concatenate((counts.taken, counts.enabled, counts.fresh))
     for prop, recorded in progress.violations.items():

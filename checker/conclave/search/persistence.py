@@ -63,7 +63,8 @@ class Persistence:
         from conclave.search.checkpoint_upgrade import open_checkpoint
         from conclave.search.resumable import ResumableSearch
 
-        memory, threads = request.memory, request.threads
+        memory = request.memory
+        threads = request.threads
         if self.checkpoint is None:
             return ResumableSearch(
                 problem, memory, self.disk, threads=threads, footprints=footprints, decided_after=decided_after

@@ -141,10 +141,13 @@ class Walker:
         from conclave.search.memory.checks import FirstViolations, PropertyChecks, situations
         from conclave.search.memory.sleep_sets import LabelKinds
 
-        rules, masks = native.system.rules, dict.fromkeys(Scope, 0)
+        rules = native.system.rules
+        masks = dict.fromkeys(Scope, 0)
         for k, prop in enumerate(properties):
             masks[prop.scope] |= 1 << k
-        self._native, self._steps, self._pause = native, steps, pause
+        self._native = native
+        self._steps = steps
+        self._pause = pause
         self._checks = PropertyChecks(native.check, masks[Scope.ALWAYS], masks[Scope.QUIESCENT], masks[Scope.STUCK])
         self.violations = FirstViolations(self._checks.parts)
         self._arrays: dict[str, NDArray[Any]] = {

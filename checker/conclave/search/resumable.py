@@ -38,8 +38,13 @@ class ResumableSearch:
         footprints: Callable[[], Sequence[Footprint]] | None = None,
         decided_after: int | None = None,
     ) -> None:
-        self._problem, self._memory, self._threads, self._footprints = problem, memory, threads, footprints
-        self._checkpoint, self._every, self._decided_after = checkpoint, every, decided_after
+        self._problem = problem
+        self._memory = memory
+        self._threads = threads
+        self._footprints = footprints
+        self._checkpoint = checkpoint
+        self._every = every
+        self._decided_after = decided_after
         self.directory = disk if checkpoint is None else checkpoint.directory
         self._temporary = _temporary_directory(disk) if disk is not None else None
         if self._temporary is not None:
@@ -92,7 +97,8 @@ class ResumableSearch:
                 if self._on_disk is not None:
                     self.disk_error = str(error)
                     return SearchStatus.OUT_OF_DISK
-                self.save_error, self._saved_at = str(error), time.perf_counter()
+                self.save_error = str(error)
+                self._saved_at = time.perf_counter()
         return status
 
     def replace_code(self, step: int, check: int) -> None:
@@ -126,7 +132,8 @@ class ResumableSearch:
         on_disk = self._disk_search(_reserved_bytes(self._memory))
         on_disk.take_over(complete_levels(search), level_start_of(search))
         self._drop_saved_levels()
-        self._on_disk, self._in_memory = on_disk, None
+        self._on_disk = on_disk
+        self._in_memory = None
         on_disk.set_memory_limit(self._memory)
 
     def _drop_saved_levels(self) -> None:

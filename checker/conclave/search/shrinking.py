@@ -29,9 +29,11 @@ def shrink(native: NativeSystem, properties: Sequence[Property], prop: Property,
     import numpy as np
 
     walker = Walker(native, properties, len(path))
-    budget, size = _SHRINK_STEPS + _SHRINK_FACTOR * len(path), len(path) // 2
+    budget = _SHRINK_STEPS + _SHRINK_FACTOR * len(path)
+    size = len(path) // 2
     while size and budget > 0:
-        old_length, first = len(path), 0
+        old_length = len(path)
+        first = 0
         while first < len(path) and budget > 0:
             budget -= len(path)
             try:
@@ -52,7 +54,9 @@ def shrink(native: NativeSystem, properties: Sequence[Property], prop: Property,
 
 def replay_labels(system: TransitionSystem, start: State, path: Labels, fails: bool) -> Trace:
     """Replay ``path`` in the interpreter. If ``fails`` is set, append a step that causes a model error."""
-    interpreter, state, steps = Interpreter(system.model), start, list[Step]()
+    interpreter = Interpreter(system.model)
+    state = start
+    steps = list[Step]()
     for label in path.tolist():
         steps.append(system.step(label, system.encode(state)))
         outcome = interpreter.perform(state, steps[-1])

@@ -30,7 +30,8 @@ class BitBlaster:
 
     def bits(self, term: Term) -> Bits:
         """Return the bits of ``term``. A Boolean has one bit."""
-        cache, stack = self._cache, [term]
+        cache = self._cache
+        stack = [term]
         while stack:
             top = stack[-1]
             term_id = top.get_id()
@@ -48,7 +49,8 @@ class BitBlaster:
         return cache[term.get_id()][1]
 
     def _blast(self, term: Term, args: list[Bits]) -> Bits:
-        kind, circuit = term.decl().kind(), self._circuit
+        kind = term.decl().kind()
+        circuit = self._circuit
         if kind == z3.Z3_OP_UNINTERPRETED:
             return list(self._names[term.decl().name()])
         if kind == z3.Z3_OP_BNUM:

@@ -84,13 +84,15 @@ class BoundedSearch:
 
     def _check_last_round(self) -> SymbolicResult | None:
         """Look for a violation or a model error in the state after the last round."""
-        rounds, goal = self._rounds, self._goal
+        rounds = self._rounds
+        goal = self._goal
         failures = rounds.at_end(rounds.system.cone(goal.violated, goal.undefined, goal.error))
         bad = rounds.circuit.any_of(failures)
         fresh = rounds.last_round_used if self._safe_rounds == len(rounds) - 1 else []
         if not rounds.clauses.is_sat(bad, *fresh):
             rounds.clauses.add_clause(bad ^ 1, *[used ^ 1 for used in fresh])
-            self._safe_rounds, self._safe_depth = len(rounds), max(self._safe_depth, len(rounds))
+            self._safe_rounds = len(rounds)
+            self._safe_depth = max(self._safe_depth, len(rounds))
             return None
         for literal in failures:  # in order of priority
             if rounds.clauses.is_sat(literal):

@@ -49,7 +49,8 @@ def certificate(goal: SafetyGoal, lemmas: Sequence[Term], origin: CertificateSub
 def invariant_script(goal: SafetyGoal, lemmas: Sequence[Term]) -> ProofScript:
     """Build the script that shows that the goal and the lemmas together are an inductive invariant."""
     encoding = goal.encoding
-    now, after = encoding.now, encoding.vector("'")
+    now = encoding.now
+    after = encoding.vector("'")
     steps = [instance_name(goal, instance) for instance in encoding.instances]
     return ProofScript([*_preamble(goal, lemmas, now, after)], script_obligations(steps, symbols(now), symbols(after)))
 
@@ -76,7 +77,8 @@ def _preamble(goal: SafetyGoal, lemmas: Sequence[Term], now: StateVector, after:
 
 def script_obligations(steps: Sequence[str], now: Sequence[str], after: Sequence[str]) -> list[Obligation]:
     """Return initiation, consecution and safety, given the step names and the symbols of two states."""
-    before, broken = application("invariant", now), f"(not {application('invariant', after)})"
+    before = application("invariant", now)
+    broken = f"(not {application('invariant', after)})"
     return [
         Obligation("initiation", (application("initial", now), f"(not {before})")),
         *(Obligation(f"consecution of {name}", (before, application(name, [*now, *after]), broken)) for name in steps),
@@ -143,7 +145,8 @@ def full_invariant(goal: SafetyGoal, lemmas: Sequence[Term]) -> Term:
 
 def obligations(goal: SafetyGoal, invariant: Term) -> list[tuple[str, Term]]:
     """Return the name and the formula of each obligation of an invariant over ``now``, in a fixed order."""
-    encoding, after = goal.encoding, goal.encoding.vector("'")
+    encoding = goal.encoding
+    after = goal.encoding.vector("'")
     primed = encoding.at(invariant, after)
     result = [("initiation", z3.And(encoding.initial, z3.Not(invariant)))]
     for instance in encoding.instances:

@@ -48,7 +48,9 @@ class _ModelComparison:
     """A stored certificate, translated to the model's state variables. A mismatch raises ``Refused``."""
 
     def __init__(self, stored: StoredCertificate, goal: SafetyGoal, limits: Limits) -> None:
-        self._stored, self._goal, self._limits = stored, goal, limits
+        self._stored = stored
+        self._goal = goal
+        self._limits = limits
         encoding = goal.encoding
         self.after = encoding.vector("'")
         unmatched = {symbol(str(term)): term for term in encoding.now.terms}
@@ -77,7 +79,8 @@ class _ModelComparison:
 
     def check_definitions(self) -> None:
         """Compare the certificate's definitions with the model's."""
-        encoding, stored = self._goal.encoding, self._stored
+        encoding = self._goal.encoding
+        stored = self._stored
         self._require_equivalent("initial", self._translate(stored.initial), encoding.initial, self._typed)
         steps: defaultdict[str, tuple[list[Term], list[Term]]] = defaultdict(lambda: ([], []))
         for name, step in stored.steps.items():
@@ -145,7 +148,8 @@ def _constants(system: TransitionSystem) -> dict[str, Term]:
     vector = state_vector(replace(system, constants={}))
     values: dict[str, Term] = {}
     for number, constant in system.constants.items():
-        cell, names = system.cells[number], [symbol(str(term)) for term in vector.cell_terms[number]]
+        cell = system.cells[number]
+        names = [symbol(str(term)) for term in vector.cell_terms[number]]
         values.update(zip(names, flatten(cell, literal(cell, constant)), strict=True))
     return values
 
@@ -182,7 +186,8 @@ def read_certificate(text: str) -> StoredCertificate:
     defined = {defined_name(part): part for name, part in script if name == "define-fun"}
     if len(declared) % 2 or [*defined][:1] + [*defined][-2:] != ["initial", "good", "invariant"]:
         raise NotSmtLib("it does not declare two states and define initial, good and invariant")
-    size, steps = len(declared) // 2, [*defined][1:-2]
+    size = len(declared) // 2
+    steps = [*defined][1:-2]
     names = [tokenize(part)[2] for part in declared]
     queries = commands(ProofScript((), script_obligations(steps, names[:size], names[size:])).text())
     expected = ["(set-logic QF_BV)", *declared, *defined.values(), *(part for _, part in queries)]

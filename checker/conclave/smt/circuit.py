@@ -92,7 +92,8 @@ class Cone:
 
 
 def cone_of(circuit: Circuit, outputs: Sequence[Literal]) -> Cone:
-    seen, inputs = {0}, []
+    seen = {0}
+    inputs = []
     gates: list[tuple[int, Literal, Literal]] = []
     stack = [literal >> 1 for literal in outputs]
     while stack:

@@ -2,7 +2,9 @@
 
 from dataclasses import dataclass
 
-BOUNDED, INDUCTION, REACHABILITY = "bmc", "induction", "pdr"
+BOUNDED = "bmc"
+INDUCTION = "induction"
+REACHABILITY = "pdr"
 METHODS = (BOUNDED, INDUCTION, REACHABILITY)
 """The engine names. Only ``bmc`` also searches for violations of temporal properties."""
 

@@ -49,7 +49,9 @@ class Encoding:
         self.now: StateVector = state_vector(system)
         self.translator = Translator(self.now.values)
         self.well_typed: Term = z3.And(well_typed(self.now))
-        initial, start, truth = initial_conditions(self.now), system.start, self.translator.truth
+        initial = initial_conditions(self.now)
+        start = system.start
+        truth = self.translator.truth
         if start is not None:  # states in which the model's condition is an error are kept, for replay to report
             initial.append(z3.simplify(z3.Or(truth(start.value), truth(start.error))))
         self.initial: Term = z3.And(*initial)

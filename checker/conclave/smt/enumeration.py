@@ -94,7 +94,8 @@ class StateEnumerator:
     def _successors(self, rows: Rows, enabled: list[NDArray[np.bool_]], first: int) -> tuple[Words, Indices, Indices]:
         """Return the distinct new successors of ``rows``, each with its parent and the instance taken."""
         words = [self._words[:0]]
-        parents, taken = [np.zeros(0, np.int64)], [np.zeros(0, np.int64)]
+        parents = [np.zeros(0, np.int64)]
+        taken = [np.zeros(0, np.int64)]
         for k, instance in enumerate(self._goal.encoding.system.instances):
             sources = np.nonzero(enabled[k])[0]
             if len(sources):
@@ -134,7 +135,8 @@ class StateEnumerator:
         return np.sort(first)
 
     def _failing_run(self, failing: dict[str, int]) -> FailingRun:
-        states, instances = [], []
+        states = []
+        instances = []
         kind = next(name for name in FAILURE_KINDS if name in failing)
         state = failing[kind]
         while state >= 0:
@@ -159,11 +161,13 @@ class StatePacker:
 
     def __init__(self, batches: BatchEvaluator) -> None:
         self._fields: list[tuple[int, int, int, int]] = []  # word, shift, least value, mask
-        self.words, shift = 1, 0
+        self.words = 1
+        shift = 0
         for low, high in _bounds(batches):
             width = (high - low).bit_length()
             if shift + width > 64:
-                self.words, shift = self.words + 1, 0
+                self.words = self.words + 1
+                shift = 0
             self._fields.append((self.words - 1, shift, low, (1 << width) - 1))
             shift += width
 

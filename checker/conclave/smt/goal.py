@@ -71,7 +71,9 @@ class SafetyGoal:
 
     def evaluate(self, batches: BatchEvaluator, rows: Rows) -> tuple[dict[str, Mask], list[Mask]]:
         """Return the states that fail, for each key of ``FAILURE_KINDS``, and those that enable each instance."""
-        has_error, is_blocked, enabled = np.zeros(len(rows), bool), np.ones(len(rows), bool), []
+        has_error = np.zeros(len(rows), bool)
+        is_blocked = np.ones(len(rows), bool)
+        enabled = []
         for encoded in self.encoding.instances:
             guard, error = batches.masks([encoded.instance.guard, encoded.instance.error], rows)
             enabled.append(guard & ~error)

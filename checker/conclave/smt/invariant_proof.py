@@ -77,9 +77,11 @@ def build_mdd(table: NDArray[np.int64]) -> Mdd:
         starts_group = np.ones(len(rows), bool)
         starts_group[1:] = (rows[1:, :column] != rows[:-1, :column]).any(axis=1)
         starts = np.flatnonzero(starts_group)
-        edges, numbers = list(zip(rows[:, column].tolist(), children, strict=True)), dict[MddNode, int]()
+        edges = list(zip(rows[:, column].tolist(), children, strict=True))
+        numbers = dict[MddNode, int]()
         nodes = (tuple(edges[start:end]) for start, end in pairwise([*starts.tolist(), len(edges)]))
-        rows, children = rows[starts], [numbers.setdefault(node, len(numbers)) for node in nodes]
+        rows = rows[starts]
+        children = [numbers.setdefault(node, len(numbers)) for node in nodes]
         levels.append(list(numbers))
     return levels
 

@@ -27,7 +27,8 @@ class KInduction:
     """Incremental k-induction for one property. ``candidates`` are unproved lemmas that may strengthen it."""
 
     def __init__(self, goal: SafetyGoal, limits: Limits, candidates: Sequence[Predicate] = ()) -> None:
-        self._goal, self._limits = goal, limits
+        self._goal = goal
+        self._limits = limits
         self._unrolling = Unrolling(goal.encoding, limits)
         self._initial = self._unrolling.assumption(goal.encoding.initial, "initial", 0)
         goals = (SafetyGoal(goal.encoding, lemma, Scope.ALWAYS) for lemma in candidates)
@@ -47,7 +48,9 @@ class KInduction:
 
     def _base_case(self) -> SymbolicResult | None:
         """Look for a violation after k - 1 steps. If there is none, assume so and unroll one more step."""
-        unrolling, goal, last = self._unrolling, self._goal, self._k - 1
+        unrolling = self._unrolling
+        goal = self._goal
+        last = self._k - 1
         if unrolling.length > last:
             return None
         for condition, name in ((goal.violated, "violated"), (goal.bad, "bad")):  # in order of priority
@@ -68,7 +71,8 @@ class KInduction:
             self._prove_lemmas()
             if self._has_cti():
                 return None
-        k, count = self._k, len(self._lemmas)
+        k = self._k
+        count = len(self._lemmas)
         with_lemmas = f" and {plural(count, 'lemma')} of the model" if count else ""
         reason = "every step preserves the property" if k == 1 else f"any {k} good states are followed by a good one"
         result = SymbolicResult(Outcome.HOLDS, reason, k - 1, invariant=tuple(self._lemmas) if k == 1 else None)
@@ -110,7 +114,8 @@ class KInduction:
             for k in [*kept]:
                 if self._limits.is_sat(unrolling.solver, after[k], *(before[j] for j in kept)):
                     del kept[k]
-        self._candidates, self._lemmas = [], [*kept.values()]
+        self._candidates = []
+        self._lemmas = [*kept.values()]
         for lemma in self._lemmas:
             unrolling.assert_at(lemma, 0)
             unrolling.assert_at(lemma, 1)

@@ -151,7 +151,8 @@ class UnrolledPositions:
 
     def _matching_messages(self, text: str, rule: str, instance: Instance) -> bool | list[int]:
         """Return whether a name matches ``instance``, or, if that depends on the message, the matching codes."""
-        arguments, block = instance.arguments, self.unrolling.encoding.system.block_of(instance.label)
+        arguments = instance.arguments
+        block = self.unrolling.encoding.system.block_of(instance.label)
         is_match = self._matches(text, rule, arguments)
         if is_match or instance.message_code is None or block.message is None:
             return is_match
@@ -269,7 +270,8 @@ class _LassoConstraints:
     # The loop.
 
     def _close_loop(self) -> None:
-        unrolling, closings = self._unrolling, [*self.back_to, self.stutters]
+        unrolling = self._unrolling
+        closings = [*self.back_to, self.stutters]
         self._imply(self.flag, *closings)
         for a, b in combinations(closings, 2):
             self._imply(a, z3.Not(b))
@@ -300,7 +302,8 @@ class _LassoConstraints:
     def _taken_in_loop(self, group: FairInstances, a: int, frame: int) -> list[Term]:
         """Return the ways in which the loop can take the step that member ``a`` has in ``frame``."""
         check_deadlines()
-        selectors, same_message = self._unrolling.selectors, self._positions.same_message
+        selectors = self._unrolling.selectors
+        same_message = self._positions.same_message
         return [
             z3.And(self._in_loop[k], selectors[k][index], same_message(group, a, frame, b, k))
             for k in range(self._last)
@@ -310,7 +313,8 @@ class _LassoConstraints:
     def _disabled_at(self, group: FairInstances, a: int, k: int) -> Term:
         """Return the condition that the step that member ``a`` has in the last state is disabled at position ``k``."""
         check_deadlines()
-        enabled, same_message = self._positions.enabled, self._positions.same_message
+        enabled = self._positions.enabled
+        same_message = self._positions.same_message
         cases = (z3.And(enabled(i, k), same_message(group, a, self._last, b, k)) for b, i in enumerate(group.members))
         return z3.And([z3.Not(case) for case in cases])
 

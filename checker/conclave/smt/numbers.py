@@ -197,7 +197,8 @@ def floor_divmod(dividend: Term, divisor: Term) -> tuple[Term, Term]:
 
     The width must be enough to negate each operand.
     """
-    minus, minus_divisor = dividend < 0, divisor < 0
+    minus = dividend < 0
+    minus_divisor = divisor < 0
     quotient, rest = unsigned_divmod(z3.If(minus, -dividend, dividend), z3.If(minus_divisor, -divisor, divisor))
     signed = z3.If(minus, -rest, rest)
     exact = rest == 0

@@ -26,11 +26,13 @@ from conclave.smt.spacer import Spacer
 from conclave.transitions.system import Predicate
 
 ANY_DEPTH = 10**9
-FIRST_K, CONFLICTS = 3, 5_000
+FIRST_K = 3
+CONFLICTS = 5_000
 """The initial depth of k-induction, and its initial conflict limit per query."""
 FIRST_RLIMIT = 1_000_000
 """Spacer's initial resource limit, about a quarter of a second."""
-FIRST_STATES, FIRST_LEVELS = 20_000, 200
+FIRST_STATES = 20_000
+FIRST_LEVELS = 200
 """The initial limits of enumeration."""
 FIRST_ROUNDS = 5
 GROWTH = 4
@@ -53,8 +55,11 @@ class Portfolio:
         rounds: Callable[[Limits], RoundUnrolling],
         lemmas: Callable[[], Sequence[Predicate]],
     ) -> None:
-        self._goal, self._effort, self._limits = goal, effort, limits
-        self._rounds, self._lemmas = rounds, lemmas
+        self._goal = goal
+        self._effort = effort
+        self._limits = limits
+        self._rounds = rounds
+        self._lemmas = lemmas
         self._spacer = Spacer(goal, limits)
         self._safe_depth: int | None = None
 
@@ -131,7 +136,8 @@ class Portfolio:
             self._record_depth(enumerator.safe_depth)
 
     def _try_bmc(self, scale: int) -> Attempts:
-        effort, conflicts = replace(self._effort, rounds_only=True), min(sat.HARD_CONFLICTS * scale, NO_LIMIT)
+        effort = replace(self._effort, rounds_only=True)
+        conflicts = min(sat.HARD_CONFLICTS * scale, NO_LIMIT)
         search = BoundedSearch(self._goal, self._rounds(self._limits), self._limits, effort, max_conflicts=conflicts)
         result = search.search(FIRST_ROUNDS * scale)
         self._record_depth(result.depth)

@@ -32,7 +32,8 @@ def push(queue: SlotQueue, element: Number) -> SlotQueue:
     """Append an element. A full queue is unchanged."""
     if not queue.used:
         return queue
-    used, new = queue.used, rebase(element, 0, queue.bits) if queue.bits else None
+    used = queue.used
+    new = rebase(element, 0, queue.bits) if queue.bits else None
     items = (z3.If(used[k], item, z3.If(used[k - 1], new, item) if k else new) for k, item in enumerate(queue.items))
     return SlotQueue(queue.bits, (z3.BoolVal(True), *used[:-1]), tuple(items))
 

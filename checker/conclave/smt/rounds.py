@@ -113,7 +113,8 @@ class RoundUnrolling:
                 since = [(previous.taken if k >= j else taken)[k] for k in self._dependent[j]]
                 is_late = circuit.and_(previous.enabled[j], circuit.any_of(since) ^ 1)
                 fires = circuit.and_(fires, is_late ^ 1)
-            enabled[j], taken[j] = is_enabled, fires
+            enabled[j] = is_enabled
+            taken[j] = fires
             if fires != FALSE:
                 for bit, value in zip(step.writes, after, strict=True):
                     state[bit] = circuit.ite(fires, value, state[bit])
@@ -130,8 +131,11 @@ class RoundUnrolling:
 
     def _with_constants(self, state: Sequence[Literal]) -> list[Literal]:
         """Replace each bit of ``state`` that no run has changed so far by its initial value."""
-        solver, circuit, unchanged = self.clauses.solver, self.circuit, self._unchanged
-        saved_limit, solver.max_conflicts = solver.max_conflicts, min(solver.max_conflicts, HARD_CONFLICTS)
+        solver = self.clauses.solver
+        circuit = self.circuit
+        unchanged = self._unchanged
+        saved_limit = solver.max_conflicts
+        solver.max_conflicts = min(solver.max_conflicts, HARD_CONFLICTS)
         try:
             while True:
                 changed = circuit.any_of(state[bit] ^ value for bit, value in unchanged.items())
@@ -173,7 +177,8 @@ def dependent_steps(system: SystemCircuit) -> list[list[int]]:
     """Return, for each step, the indices of the steps that depend on it, including itself."""
     pairs = list(_conflicting_pairs(system.steps))
     if len(pairs) <= MAX_QUERIES:
-        encoding, solver = system.encoding, z3.SolverFor("QF_BV")
+        encoding = system.encoding
+        solver = z3.SolverFor("QF_BV")
         solver.set(random_seed=SEED, rlimit=MAX_RLIMIT)
         solver.add(encoding.well_typed)
         instances = [encoding.instances[step.instance] for step in system.steps]
@@ -196,7 +201,8 @@ def _conflicting_pairs(steps: Sequence[CircuitStep]) -> Iterator[tuple[int, int]
 
 def _commute(solver: Any, encoding: Encoding, a: EncodedInstance, b: EncodedInstance) -> bool:
     """Return whether, in all well-typed states that enable both steps, both orders exist and end in one state."""
-    now, diamond = encoding.now.terms, [encoding.after(b.enabled, a), encoding.after(a.enabled, b)]
+    now = encoding.now.terms
+    diamond = [encoding.after(b.enabled, a), encoding.after(a.enabled, b)]
     for index in a.updates.keys() | b.updates.keys():
         a_then_b = encoding.after(b.updates.get(index, now[index]), a)
         b_then_a = encoding.after(a.updates.get(index, now[index]), b)

@@ -65,8 +65,10 @@ class Z3Solver(SatSolver):
         if ast is None:
             number = abs(literal)
             term = z3.Bool(f"v{number}")
-            self._terms[number], self._terms[-number] = term, z3.Not(term)
-            self._literals[number], self._literals[-number] = term.as_ast(), self._terms[-number].as_ast()
+            self._terms[number] = term
+            self._terms[-number] = z3.Not(term)
+            self._literals[number] = term.as_ast()
+            self._literals[-number] = self._terms[-number].as_ast()
             ast = self._literals[literal]
         return ast
 
@@ -91,7 +93,8 @@ class Z3Solver(SatSolver):
 
 CONFLICTS_PER_CALL = 10_000
 """CaDiCaL returns after this many conflicts, and is then resumed."""
-QUICK_CONFLICTS, QUICK_CLAUSES = 3_000, 200_000
+QUICK_CONFLICTS = 3_000
+QUICK_CLAUSES = 200_000
 """Within these limits, CaDiCaL returns in half a second."""
 
 
@@ -130,8 +133,10 @@ class CadicalSolver(SatSolver):
         if (is_local and is_slow and self.may_use_child) or not self._solver.close.alive:
             self.close()
             memory = self.limits.memory
-            self._solver, self._added = SubprocessWorker(Cadical, None if memory is None else memory << 20), 0
-        solver, new = self._solver, self._clauses[self._added :]
+            self._solver = SubprocessWorker(Cadical, None if memory is None else memory << 20)
+            self._added = 0
+        solver = self._solver
+        new = self._clauses[self._added :]
         if isinstance(solver, SubprocessWorker):
             result: tuple[bool | None, list[int]] = solver.call("solve", new, assumptions, conflicts)
         else:
@@ -181,7 +186,10 @@ class TseitinEncoder:
 
     def _encode(self, literal: Literal) -> int:
         """Encode the cone of ``literal``, and return its DIMACS literal."""
-        stack, encoded, gates, add = [literal >> 1], self._encoded, self.circuit.gates, self.solver.add
+        stack = [literal >> 1]
+        encoded = self._encoded
+        gates = self.circuit.gates
+        add = self.solver.add
         while stack:
             number = stack.pop()
             if number in encoded:
@@ -189,7 +197,9 @@ class TseitinEncoder:
             encoded.add(number)
             if number in gates:
                 a, b = gates[number]
-                out, x, y = number + 1, _dimacs(a), _dimacs(b)
+                out = number + 1
+                x = _dimacs(a)
+                y = _dimacs(b)
                 add([-out, x])
                 add([-out, y])
                 add([out, -x, -y])

@@ -58,7 +58,10 @@ class ProofScript:
     @staticmethod
     def read(text: str) -> ProofScript:
         """Parse a script. Raise ``NotSmtLib`` if an assertion has no ``check-sat``."""
-        preamble, obligations, parts, name = list[str](), list[Obligation](), list[str](), ""
+        preamble = list[str]()
+        obligations = list[Obligation]()
+        parts = list[str]()
+        name = ""
         for keyword, command in commands(text):
             if keyword.startswith(("set-logic", "declare-", "define-")):
                 preamble.append(command)
@@ -68,7 +71,8 @@ class ProofScript:
                 parts.append(command.partition(keyword)[2][:-1].removeprefix(" "))
             elif keyword == "check-sat":
                 obligations.append(Obligation(name, tuple(parts)))
-                parts, name = [], ""
+                parts = []
+                name = ""
             elif parts:
                 raise NotSmtLib(f"{keyword} stands between an assertion and its check-sat")
         if parts:

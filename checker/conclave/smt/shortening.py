@@ -30,7 +30,8 @@ def shrink_run(goal: SafetyGoal, start: CellState, run: Sequence[int]) -> Failin
             while k + size <= len(best):
                 rest, rest_states = _replay(goal, states[k], best[k + size :])
                 if _fails_as(goal, rest_states[-1], kind):
-                    best, states = best[:k] + rest, states[:k] + rest_states
+                    best = best[:k] + rest
+                    states = states[:k] + rest_states
                 else:
                     k += 1
     if kind == "fault":
@@ -41,10 +42,12 @@ def shrink_run(goal: SafetyGoal, start: CellState, run: Sequence[int]) -> Failin
 
 def _replay(goal: SafetyGoal, start: CellState, run: Sequence[int]) -> tuple[list[int], list[CellState]]:
     """Execute ``run``, skipping disabled steps. Return the steps taken and the states visited."""
-    states, taken = [start], list[int]()
+    states = [start]
+    taken = list[int]()
     for index in run:
         check_deadlines()
-        instance, cells = goal.encoding.system.instances[index], states[-1]
+        instance = goal.encoding.system.instances[index]
+        cells = states[-1]
         guard, error, *values = evaluate([instance.guard, instance.error, *instance.updates.values()], cells)
         if guard and not error:
             after = list(cells)
@@ -84,8 +87,10 @@ def minimize_run(
 
     ``safe_depth`` is the depth known to be free of failures. May raise ``Interrupted``.
     """
-    at_least, counted = [FALSE] * (len(best.cells) - 1), 0  # a unary counter of the steps in the counted rounds
-    saved_limit, rounds.clauses.solver.max_conflicts = rounds.clauses.solver.max_conflicts, MAX_CONFLICTS
+    at_least = [FALSE] * (len(best.cells) - 1)
+    counted = 0  # a unary counter of the steps in the counted rounds
+    saved_limit = rounds.clauses.solver.max_conflicts
+    rounds.clauses.solver.max_conflicts = MAX_CONFLICTS
     try:
         while len(best.cells) - 1 > safe_depth + 1:
             steps = len(best.cells) - 1

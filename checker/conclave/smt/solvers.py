@@ -79,7 +79,8 @@ def _allow_concurrent_free(context: Any) -> Any:
 def memory_limit(megabytes: int | None) -> Iterator[None]:
     """Open a session in which Z3's total memory is limited to ``megabytes`` (None for no limit)."""
     with session():
-        previous, contexts = z3.get_param("memory_max_size"), list[Any]()
+        previous = z3.get_param("memory_max_size")
+        contexts = list[Any]()
         token = _pinned_contexts.set(contexts if megabytes else None)
         z3.set_param("memory_max_size", megabytes or 0)
         try:

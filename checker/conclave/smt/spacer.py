@@ -28,7 +28,8 @@ class Spacer:
     """PDR for one property. ``is_refuted`` is set once Spacer finds that a bad state is reachable."""
 
     def __init__(self, goal: SafetyGoal, limits: Limits) -> None:
-        self._goal, self._limits = goal, limits
+        self._goal = goal
+        self._limits = limits
         self.is_refuted = False
 
     @cached_property
@@ -50,10 +51,16 @@ class Spacer:
         self.is_refuted = result == z3.sat
         if result != z3.unsat:
             return None
-        goal, encoding = self._goal, self._goal.encoding
+        goal = self._goal
+        encoding = self._goal.encoding
         cover = engine.get_cover_delta(-1, reachable).translate(z3.main_ctx())
         invariant = _to_standard_ops(z3.simplify(z3.substitute_vars(cover, *encoding.now.terms)), {})
-        parts = [] if z3.is_true(invariant) else invariant.children() if z3.is_and(invariant) else [invariant]
+        if z3.is_true(invariant):
+            parts = []
+        elif z3.is_and(invariant):
+            parts = invariant.children()
+        else:
+            parts = [invariant]
         if first_unmet(goal, full_invariant(goal, parts), self._limits) is not None:
             return None
         learned = f" and {plural(len(parts), 'learned clause')}" if parts else ""
@@ -62,7 +69,8 @@ class Spacer:
 
     def _horn_clauses(self, context: Any) -> tuple[Any, Any, Term]:
         """Return the fixedpoint engine, the reachability relation and the query."""
-        encoding, after = self._goal.encoding, self._goal.encoding.vector("'")
+        encoding = self._goal.encoding
+        after = self._goal.encoding.vector("'")
         now, primed = ([term.translate(context) for term in state.terms] for state in (encoding.now, after))
         typed, initial, bad = (t.translate(context) for t in (encoding.well_typed, encoding.initial, self._goal.bad))
         engine = z3.Fixedpoint(ctx=context)

@@ -27,7 +27,8 @@ from conclave.smt.variables import StateVector
 
 def well_typed(state: StateVector) -> list[Term]:
     """Return the conjuncts of the type invariant."""
-    cells, variables = state.all_values, state.system.places.values()
+    cells = state.all_values
+    variables = state.system.places.values()
     parts = [part for type_, indices in variables for part in type_constraints(type_, [cells[n] for n in indices])]
     return [term for term in map(z3.simplify, parts) if not z3.is_true(term)]
 
@@ -103,7 +104,8 @@ def _typed_queue(value_type: types.FifoType, queue: SlotQueue) -> list[Term]:
 
 def _typed_element(value_type: Type, packed: Number) -> list[Term]:
     """Return the conditions under which ``packed`` encodes a value of ``value_type``."""
-    scalars, shift = [], 0
+    scalars = []
+    shift = 0
     for bounds in value_type.scalar_leaves:  # widen the bounds to all that the bits can hold
         bits = numbers.extract(packed, shift, bounds.bits) if bounds.bits else numbers.constant(0)
         scalars.append(Number(bits.term, bounds.low, bounds.low + bits.high))

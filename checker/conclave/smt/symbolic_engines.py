@@ -60,7 +60,8 @@ class SymbolicEngines:
 
     def lemmas(self, property_name: str) -> list[Predicate]:
         """Compile the model's lemmas for a property, skipping those that need history, such as ``ever``."""
-        model, lemmas = self.system.model, []
+        model = self.system.model
+        lemmas = []
         for name in lemmas_for(model, property_name):
             with suppress(ModelMistake):
                 lemmas.append(self.system.compile_predicate(name, getattr(type(model), name)))
@@ -68,7 +69,8 @@ class SymbolicEngines:
 
     def release(self) -> None:
         """Free the solver and its learned clauses, so that the next result does not depend on this one."""
-        rounds, self._rounds = self._rounds, None
+        rounds = self._rounds
+        self._rounds = None
         if rounds is not None:
             rounds.clauses.solver.close()
 

@@ -70,7 +70,9 @@ class Translator:
         return [self.value(expr) for expr in exprs]
 
     def _translate(self, expr: Expr, args: list[Any]) -> Translated:
-        is_bool, low, high = expr.kind is Sort.BOOL, expr.low, expr.high
+        is_bool = expr.kind is Sort.BOOL
+        low = expr.low
+        high = expr.high
         match expr.op:
             case Op.CONST:
                 return z3.BoolVal(bool(expr.data)) if is_bool else numbers.constant(expr.data)
@@ -85,7 +87,8 @@ class Translator:
             case Op.CONCAT:
                 return numbers.concatenate(list(zip(args, expr.data, strict=True)))
             case Op.PICK:
-                index, picked = args[0], args[1] if is_bool else numbers.rebound(args[1], low, high)
+                index = args[0]
+                picked = args[1] if is_bool else numbers.rebound(args[1], low, high)
                 for k, item in enumerate(args[2:], start=1):
                     if is_bool or index.low <= k <= index.high:
                         hit = numbers.equal(index, numbers.constant(k))
@@ -103,12 +106,14 @@ class Translator:
             return args[0] == args[1]
         # Comparing a queue's length with a constant needs only the flags of its slots.
         if a.op is Op.LENGTH and b.is_const:
-            queue, k = self._cache[a.args[0]], b.data
+            queue = self._cache[a.args[0]]
+            k = b.data
             if expr.op is Op.EQ:
                 return z3.And(queue_slots.at_least(queue, k), z3.Not(queue_slots.at_least(queue, k + 1)))
             return z3.Not(queue_slots.at_least(queue, k if expr.op is Op.LT else k + 1))
         if b.op is Op.LENGTH and a.is_const:
-            queue, k = self._cache[b.args[0]], a.data
+            queue = self._cache[b.args[0]]
+            k = a.data
             if expr.op is not Op.EQ:
                 return queue_slots.at_least(queue, k + 1 if expr.op is Op.LT else k)
         return _COMPARISONS[expr.op](args[0], args[1])

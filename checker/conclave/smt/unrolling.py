@@ -43,8 +43,11 @@ class Unrolling:
 
     def extend(self) -> None:
         """Add one step: exactly the selected instance leads to a new frame, and nothing else changes."""
-        encoding, solver, k = self.encoding, self.solver, self.length
-        before, after = self.frames[-1], encoding.vector(f"@{k + 1}")
+        encoding = self.encoding
+        solver = self.solver
+        k = self.length
+        before = self.frames[-1]
+        after = encoding.vector(f"@{k + 1}")
         self.frames.append(after)
         selectors = [z3.Bool(f"step {j}@{k}") for j in range(len(encoding.instances))]
         exactly_one(solver, selectors, f"number@{k}")

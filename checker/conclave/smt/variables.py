@@ -54,7 +54,8 @@ class StateVector:
     @cached_property
     def all_values(self) -> dict[int, Translated]:
         """The values of all cells, constants included."""
-        cells, constants = self.system.cells, self.system.constants
+        cells = self.system.cells
+        constants = self.system.constants
         return {**self.values, **{number: literal(cells[number], value) for number, value in constants.items()}}
 
     def read(self, model: Any) -> CellState:

@@ -137,7 +137,8 @@ def _require_known(
 ) -> None:
     unknown = set(named) - set(existing)
     if unknown:
-        place, names = f"{configuration.suite}: {configuration.name}", ", ".join(sorted(unknown))
+        place = f"{configuration.suite}: {configuration.name}"
+        names = ", ".join(sorted(unknown))
         reasons = "".join(f"; {name} is not checked: {left_out[name]}" for name in sorted(unknown & {*left_out}))
         raise UsageError(f"{place}: there is no {kind} {names}; there are {', '.join(existing)}{reasons}")
 
@@ -165,7 +166,8 @@ def _search_mismatches(configuration: Configuration, result: Run) -> Iterator[Mi
     for size, actual in sizes_entry(result).items():
         if configuration.sizes.get(size, actual) != actual:
             yield Mismatch(size, str(configuration.sizes[size]), str(actual))
-    dead, expected = set(dead_rules(result)), set(configuration.never)
+    dead = set(dead_rules(result))
+    expected = set(configuration.never)
     yield from (Mismatch(f"rule {name}", "to be enabled", "never enabled") for name in sorted(dead - expected))
     yield from (Mismatch(f"rule {name}", "never enabled", "enabled") for name in sorted(expected - dead))
 
@@ -175,7 +177,8 @@ def dead_rules(result: Run) -> list[str]:
 
 
 def _cost_mismatches(configuration: Configuration, result: Run) -> Iterator[Mismatch]:
-    bounds, chances = bounds_entry(result), chances_entry(configuration, result)
+    bounds = bounds_entry(result)
+    chances = chances_entry(configuration, result)
     for key, ends in (configuration.bounds or {}).items():
         if bounds.get(key) != ends:
             yield Mismatch(key, _range(ends), _range(bounds[key]) if key in bounds else "nothing counted")

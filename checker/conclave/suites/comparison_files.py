@@ -69,7 +69,11 @@ class ComparisonResult:
         left, right = (math.inf if value == "unbounded" else value for value in (self.left, self.right))
         if not isinstance(left, int | float) or not isinstance(right, int | float):
             return "unknown"
-        return "equal" if left == right else "less" if left < right else "more"
+        if left == right:
+            return "equal"
+        if left < right:
+            return "less"
+        return "more"
 
     @property
     def as_expected(self) -> bool:
@@ -92,7 +96,8 @@ def read_comparisons(path: Path) -> list[Comparison]:
 
 
 def _parse_comparison(path: Path, place: str, entry: dict[str, Any]) -> Comparison:
-    missing, unknown = _KEYS - entry.keys(), entry.keys() - _KEYS
+    missing = _KEYS - entry.keys()
+    unknown = entry.keys() - _KEYS
     if missing or unknown:
         problems = [f"it lacks {', '.join(sorted(missing))}"] if missing else []
         problems += [f"{', '.join(sorted(unknown))} means nothing here"] if unknown else []
@@ -100,8 +105,10 @@ def _parse_comparison(path: Path, place: str, entry: dict[str, Any]) -> Comparis
     for key, allowed in (("what", COST_KINDS), ("of", EXTREMES), ("expect", RELATIONS)):
         if entry[key] not in allowed:
             raise UsageError(f"{place}: {key} = {entry[key]!r}; it is one of {', '.join(allowed)}")
-    left, right = _parse_side(entry["left"], place), _parse_side(entry["right"], place)
-    name, because = str(entry["name"]), str(entry["because"])
+    left = _parse_side(entry["left"], place)
+    right = _parse_side(entry["right"], place)
+    name = str(entry["name"])
+    because = str(entry["because"])
     return Comparison(path, name, left, right, entry["what"], entry["of"], entry["expect"], because)
 
 

@@ -208,7 +208,8 @@ def _complete_result(checked: SuiteResult) -> Run | None:
 def _changes(checked: SuiteResult) -> Iterator[_Change]:
     result = _complete_result(checked)
     if result is not None:
-        old, new = _entries(checked.configuration), _entries(_with_results(checked.configuration, result))
+        old = _entries(checked.configuration)
+        new = _entries(_with_results(checked.configuration, result))
         for path in {**new, **old}:
             if old.get(path) != new.get(path):
                 yield _Change(path, old.get(path), new.get(path))

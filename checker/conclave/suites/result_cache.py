@@ -43,7 +43,8 @@ def check_changed(
     cached = [_lookup(path, config, options) for path, config in zip(paths, configurations, strict=True)]
     misses = [config for config, hit in zip(configurations, cached, strict=True) if hit is None]
     fresh = check_all(misses, options, processes)
-    unsaved, saved_at = dict[Path, SuiteResult](), -math.inf
+    unsaved = dict[Path, SuiteResult]()
+    saved_at = -math.inf
     try:
         for path, hit in zip(paths, cached, strict=True):
             checked = hit or next(fresh)
@@ -51,7 +52,8 @@ def check_changed(
                 unsaved[path] = checked
             if unsaved and time.monotonic() - saved_at > _FLUSH_SECONDS:
                 _store(unsaved)
-                unsaved, saved_at = {}, time.monotonic()
+                unsaved = {}
+                saved_at = time.monotonic()
             yield checked
     finally:
         _store(unsaved)

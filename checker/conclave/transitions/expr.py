@@ -160,7 +160,8 @@ class Terms:
             expr = self.lt(a.args[1], a.args[0])
         else:
             expr = self._make(Op.NOT, Sort.BOOL, (a,), None, 0, 1)
-        a.opposite, expr.opposite = expr, a
+        a.opposite = expr
+        expr.opposite = a
         return expr
 
     def and_(self, *parts: Expr) -> Expr:
@@ -260,7 +261,8 @@ class Terms:
         if expr.opposite is None:
             negation = self._interned.get((Op.LE if op is Op.LT else Op.LT, Sort.BOOL, None, 0, 1, (b, a)))
             if negation is not None:
-                expr.opposite, negation.opposite = negation, expr
+                expr.opposite = negation
+                negation.opposite = expr
         return expr
 
     # Integers.
@@ -336,7 +338,8 @@ class Terms:
                 return self.or_(self.not_(condition), a) if b.data else self.and_(condition, a)
         if b.op is Op.ITE and b.args[1] is a:
             return self.ite(self.or_(condition, b.args[0]), a, b.args[2])
-        low, high = min(a.low, b.low), max(a.high, b.high)
+        low = min(a.low, b.low)
+        high = max(a.high, b.high)
         return self._make(Op.ITE, a.kind, (condition, a, b), None, low, high)
 
     def pick(self, index: Expr, items: Sequence[Expr]) -> Expr:
@@ -355,7 +358,8 @@ class Terms:
             item.is_const and item.data == first.data + k for k, item in enumerate(items)
         ):
             return self.narrow(self.add(index, items[0]), items[0].data, items[-1].data)
-        low, high = min(item.low for item in items), max(item.high for item in items)
+        low = min(item.low for item in items)
+        high = max(item.high for item in items)
         return self._make(Op.PICK, items[0].kind, (index, *items), None, low, high)
 
     def narrow(self, a: Expr, low: builtins.int, high: builtins.int) -> Expr:
@@ -364,7 +368,8 @@ class Terms:
             return a
         if a.high < low or a.low > high:  # the check always fails, so any value in range will do
             return self.int(low)
-        low, high = max(low, a.low), min(high, a.high)
+        low = max(low, a.low)
+        high = min(high, a.high)
         return self._make(Op.NARROW, Sort.INT, (a,), None, low, high)
 
     def number(self, a: Expr) -> Expr:

@@ -10,7 +10,8 @@ class StateFormulas:
     """Compiles state formulas, and collects the ``predicates`` that they use."""
 
     def __init__(self, system: TransitionSystem) -> None:
-        self.system, self.terms = system, Terms()
+        self.system = system
+        self.terms = Terms()
         self.predicates: dict[Atom, Predicate] = {}
 
     def value(self, formula: Nnf) -> Expr:

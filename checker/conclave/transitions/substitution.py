@@ -35,7 +35,8 @@ def substitute_each(terms: Terms, root: Expr, cell: int, values: Iterable[Expr])
 
 
 def with_args(terms: Terms, expr: Expr, args: list[Expr]) -> Expr:
-    op, data = expr.op, expr.data
+    op = expr.op
+    data = expr.data
     if op is Op.CONST:
         return terms.bool(bool(data)) if expr.kind is Sort.BOOL else terms.int(data)
     if op is Op.PICK:

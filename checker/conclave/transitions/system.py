@@ -292,7 +292,8 @@ class TransitionSystem:
         return argument.type.index(argument.value)
 
     def block_of(self, label: int) -> LabelBlock:
-        low, high = 0, len(self.blocks) - 1
+        low = 0
+        high = len(self.blocks) - 1
         while low < high:
             middle = (low + high + 1) // 2
             if self.blocks[middle].first <= label:

@@ -41,7 +41,8 @@ _LEADER_SAMPLES = 30
 
 def warn_if_trivial(exploration: Exploration) -> None:
     """Warn if the model has only one state, or if no node ever leads."""
-    model, search = exploration.model, exploration.search
+    model = exploration.model
+    search = exploration.search
     if not exploration.is_complete or type(model).__module__.startswith("conclave."):
         return
     if search.states == 1:
@@ -65,7 +66,8 @@ def _nobody_leads(exploration: Exploration) -> bool:
     from conclave.search.memory.state_graph import evaluate
     from conclave.specs.election import elected
 
-    search, interpreter = exploration.search, Interpreter(exploration.model)
+    search = exploration.search
+    interpreter = Interpreter(exploration.model)
     if not exploration.has_random_access or type(exploration.model).is_leader is Election.is_leader:  # type: ignore[attr-defined]
         return False
     last = (search.representatives or search.states) - 1
@@ -85,7 +87,8 @@ def _nobody_leads(exploration: Exploration) -> bool:
 
 def violation_hints(result: Run) -> Iterator[str]:
     """Yield hints for violations that may stem from a missing ``term_of``, or from a bound written as a guard."""
-    model, violated = result.model, result.violated
+    model = result.model
+    violated = result.violated
     if not isinstance(model, Election) or type(model).__module__.startswith("conclave."):
         return
     uniqueness = violated.get("uniqueness")
@@ -209,7 +212,8 @@ def out_of_range_hint(trace: Trace) -> str:
     changes = {after > before for values in series for before, after in pairwise(values) if after != before}
     if changes != {True} or error.number < error.type.least or len(names) > 1:
         return f"{problem}. If that value is intended, declare it with at least {wider}"
-    field, value = numbers[0].names[-1], statement.value
+    field = numbers[0].names[-1]
+    value = statement.value
     if isinstance(statement, ast.AugAssign):
         value = ast.BinOp(target, statement.op, value)
     assigned = value if field in written else fields.get(field, ast.Name(f"new_{field}"))

@@ -65,7 +65,8 @@ def _stuttering_rules(rules: Sequence[Rule], exploration: Exploration) -> list[s
     if not fair or not exploration.has_random_access:
         return []
     search = exploration.search
-    interpreter, last = Interpreter(exploration.model), search.representatives or search.states
+    interpreter = Interpreter(exploration.model)
+    last = search.representatives or search.states
     names: dict[str, None] = {}
     for number in sorted({*range(min(_EDGE_SAMPLES, last)), *range(max(last - _EDGE_SAMPLES, 0), last)}):
         state = exploration.state(number)
@@ -143,10 +144,12 @@ def _lacks_actor(rule: Rule, model_class: type[Model]) -> bool:
 
 def _steps_of_crashed_nodes(rules: Sequence[Rule], exploration: Exploration) -> Iterator[str]:
     """Describe those of ``rules`` that change the variables of a crashed node or send messages in its name."""
-    model, search = exploration.model, exploration.search
+    model = exploration.model
+    search = exploration.search
     if not rules or not isinstance(model, Crashes) or model.crashes == 0 or not exploration.has_random_access:
         return
-    interpreter, last = Interpreter(model), search.representatives or search.states
+    interpreter = Interpreter(model)
+    last = search.representatives or search.states
     maps = [(k, name, typ) for k, (name, typ) in enumerate(model.variables.items()) if isinstance(typ, MapType)]
     local = [(k, name) for k, name, typ in maps if typ.keys == tuple(model.Node) and name not in model.networks]
     reported = set()
@@ -186,7 +189,8 @@ def _with_actor(name: str, model: Model) -> str:
 
 def _missing_followers(exploration: Exploration) -> Iterator[str]:
     """Warn if ``leader_of`` never names another node although the model says that leaders announce themselves."""
-    model, chosen = exploration.model, exploration.request.selection
+    model = exploration.model
+    chosen = exploration.request.selection
     checked = {prop.name for prop in chosen.states} | {prop.name for prop, _ in chosen.temporal}
     is_asked = bool(checked & _FOLLOWER_PROPERTIES)
     if not (is_asked and isinstance(model, Election) and len(model.Node) > 1 and model.announces()):
@@ -210,7 +214,8 @@ def _alternatives(returned: ast.expr | None) -> Iterator[ast.expr]:
 
 def vacuous_invariants(exploration: Exploration) -> Iterator[str]:
     """Yield a message for each of the user's invariants whose premise is false in all reachable states."""
-    states, model = exploration.search.states, exploration.model
+    states = exploration.search.states
+    model = exploration.model
     has_all_states = exploration.is_complete and exploration.has_random_access and not exploration.is_reduced
     if states > _MAX_VACUITY_STATES or not has_all_states:
         return

@@ -65,8 +65,10 @@ def dependencies_of(model: type[Model]) -> Dependencies:
     if start is None or not _has_source(start):
         return Dependencies((), False)
     folder = Path(str(start.__file__)).parent
-    visited, stack = {start.__name__}, [start]
-    files, is_complete = [], True
+    visited = {start.__name__}
+    stack = [start]
+    files = []
+    is_complete = True
     while stack:
         module = stack.pop()
         files.append(Path(str(module.__file__)))

@@ -82,7 +82,8 @@ def find_model(name: str) -> type[Model]:
         raise UsageError(f"{name} is a suite, not a model: conclave check {name} checks it")
     file, _, class_name = name.rpartition(":")
     if "/" in class_name or class_name.endswith(".py"):
-        file, class_name = name, ""
+        file = name
+        class_name = ""
     if file:
         return _select_model(Path(file), class_name)
     module = f"conclave.models.{name.replace('-', '_')}"

@@ -30,7 +30,8 @@ _siblings: dict[Path, dict[str, ModuleType]] = {}
 
 def package_of(file: Path) -> tuple[str, Path]:
     """Return the package of a file ("" if none) and the folder that contains the top-level package."""
-    home, package = file.parent, ""
+    home = file.parent
+    package = ""
     while (home / "__init__.py").is_file() and home.name.isidentifier():
         package = f"{home.name}.{package}".rstrip(".")
         home = home.parent

@@ -46,7 +46,8 @@ def compute_costs(runs: RunGraph) -> tuple[Cost, ...]:
 
 def _cost_until_goal(runs: RunGraph, unit: str, goal: Atom, weights: NDArray[Any]) -> Cost:
     is_goal = goal_states(runs, goal)
-    graph, reached = runs.ltl_graph.graph, runs.ltl_graph.extend_states(is_goal)
+    graph = runs.ltl_graph.graph
+    reached = runs.ltl_graph.extend_states(is_goal)
     bounds = engine.cost_bounds(graph, reached, edge_weights=weights, fairness=runs.ltl_graph.fairness)
     # among maximal runs, prefer one that reaches the goal
     reaches = bounds.most_to_goal.value is not None and bounds.most_to_goal.value == bounds.most.value

@@ -48,8 +48,10 @@ def compute_chances(runs: RunGraph, until: str = "", umb: Path | None = None) ->
     Raise ``UsageError`` for an invalid query, ``ModelMistake`` if a guard depends on a random choice, ``MemoryError``
     if memory runs out, and ``Unfinished`` at the deadline or on Ctrl-C.
     """
-    request, rewards = runs.exploration.request, reward_structures(runs)
-    solver, partial_results = MdpSolver(_progress_reporter(request)), list[tuple[str, str]]()
+    request = runs.exploration.request
+    rewards = reward_structures(runs)
+    solver = MdpSolver(_progress_reporter(request))
+    partial_results = list[tuple[str, str]]()
     query, event = _reachability_problem(runs, until, solver)
     if umb is not None:
         replace_file(umb, umb_archive(query.mdp, query.initial, query.goal, {c.name: c.weights for c in rewards}))
@@ -58,7 +60,8 @@ def compute_chances(runs: RunGraph, until: str = "", umb: Path | None = None) ->
         with interruptible(request.deadline):
             p_min, p_max = query.probability()
             partial_results += Chances(event, p_min, p_max).summary.items()
-            certain, averages = query if p_min.low == 1 else query.almost_sure, []
+            certain = query if p_min.low == 1 else query.almost_sure
+            averages = []
             for reward in rewards:
                 if certain is None:
                     break
@@ -173,7 +176,8 @@ def reward_structures(runs: RunGraph) -> list[RewardStructure]:
 
 
 def _parse_reward(runs: RunGraph, key: Any, steps: Any) -> RewardStructure:
-    model, names = runs.exploration.model, [steps] if isinstance(steps, str) else steps
+    model = runs.exploration.model
+    names = [steps] if isinstance(steps, str) else steps
     is_listed = isinstance(names, tuple | list | set | frozenset) and all(isinstance(name, str) for name in names)
     if not isinstance(key, str) or not is_listed or not names:
         raise ModelMistake(f"counted of {type(model).__name__} has {key!r}: {steps!r}, which names no steps", _EXAMPLE)

@@ -36,7 +36,8 @@ _USE_COUNTER_FOR = (
     "Or, if the number is only compared, copied and increased, declare Term = Counter() and use it in place of"
 )
 _USE_COUNTER = f"{_USE_COUNTER_FOR} int"
-_MAX_SAMPLE, _MAX_SAMPLED_CELLS = 80, 4_000
+_MAX_SAMPLE = 80
+_MAX_SAMPLED_CELLS = 4_000
 """Limits on the sample of one level: in states, and in cells, which determine the time."""
 _MIN_GROWN = 6
 """A smaller number or length may just be on its way to a bound that the algorithm keeps."""
@@ -50,13 +51,15 @@ _USUAL_N = 3
 
 def describe_growth(pump: Pump, model: Model) -> str:
     """Describe the loop that makes the state space infinite, and suggest a remedy."""
-    place, name = pump.path, pump.size.name
+    place = pump.path
+    name = pump.size.name
     if name in model.networks:
         source, target = place.removeprefix(name)[1:-1].split("][")
         place, remedy = subject_of(model).describe_growing_link(name, source, target, _link_remedy(name, pump.rule))
     else:
         remedy = _variable_remedy(pump)
-        holder, field = re.split(r"[.\[]", place.removeprefix(ELEMENT_PREFIX))[0], place.rpartition("]")[2].lstrip(".")
+        holder = re.split(r"[.\[]", place.removeprefix(ELEMENT_PREFIX))[0]
+        field = place.rpartition("]")[2].lstrip(".")
         if place.startswith(ELEMENT_PREFIX) and holder in model.networks:
             place = f"{field or 'a number'} in the messages of {holder}"
     prefix = f"after {_format_steps(pump.prefix)}, " if pump.prefix else ""
@@ -72,7 +75,8 @@ def _link_remedy(network: str, rule: Rule) -> str:
         for node in source.nodes
         if isinstance(node, ast.Call) and ast.unparse(node.func).endswith(f".{network}.send") and len(node.args) > 1
     ]
-    send, ends = f"each send of {rule.name}", "source, target"
+    send = f"each send of {rule.name}"
+    ends = "source, target"
     if len(sends) == 1:
         send = f"the send in {rule.name} (line {source.position(sends[0]).line})"
         ends = ", ".join(map(ast.unparse, sends[0].args[:2]))
@@ -81,7 +85,8 @@ def _link_remedy(network: str, rule: Rule) -> str:
 
 
 def _variable_remedy(pump: Pump) -> str:
-    place, rule = pump.path, pump.rule
+    place = pump.path
+    rule = pump.rule
     names = [*(rule.message_names if rule.network else ()), *(p.name for p in rule.parameters)]
     node = "i" if rule.actor is None else names[rule.actor]
     var = _expression_for(place, node)
@@ -106,7 +111,8 @@ def _variable_remedy(pump: Pump) -> str:
 
 def bound_for(model: Model, path: str, value_type: Type, is_falling: bool) -> str:
     """Suggest a bound for a number or a collection that grows, if the responsible step is not known."""
-    name, var = path.partition("[")[0], "x" if path.startswith(ELEMENT_PREFIX) else _expression_for(path, "i")
+    name = path.partition("[")[0]
+    var = "x" if path.startswith(ELEMENT_PREFIX) else _expression_for(path, "i")
     if name in model.networks:
         return f"To bound the model, write within(self.{name}.count(source, target) < 2) before each send"
     if not isinstance(value_type, IntType):
@@ -144,7 +150,9 @@ def _format_steps(steps: Iterable[object]) -> str:
 
 def advice_on(exploration: Exploration, more: str = "") -> str:
     """Return what makes the state space large, and the remedy. ``more`` says how to get more time or memory."""
-    model, layout, system = exploration.model, exploration.native.layout, exploration.system
+    model = exploration.model
+    layout = exploration.native.layout
+    system = exploration.system
     more = more and f"{more}, or "
     search = exploration.sample_search if subject_of(model).has_editable_rules else None
     if search is None or search.depth < 3:
@@ -178,11 +186,13 @@ def _describe_growth(model: Model, samples: dict[int, list[State]]) -> str:
                     part = re.sub(r"\[.*?]", "", path)  # the same for all nodes and links
                     by_depth = peaks.setdefault(part, [0] * len(samples))
                     if abs(extent) > by_depth[k]:
-                        by_depth[k], deepest[part] = abs(extent), (path, part_type, extent)
+                        by_depth[k] = abs(extent)
+                        deepest[part] = (path, part_type, extent)
     # A growing variable is more likely the cause than its copies in messages, or than a growing collection.
     numbers = [part for part, (_, part_type, _) in deepest.items() if isinstance(part_type, IntType)]
     for part in sorted(deepest, key=lambda part: (part not in numbers, part.startswith(ELEMENT_PREFIX))):
-        (first, middle, last), (path, part_type, extent) = peaks[part], deepest[part]
+        (first, middle, last) = peaks[part]
+        (path, part_type, extent) = deepest[part]
         if first < middle < last and last >= max(_MIN_GROWN, 2 * first) and _may_reach(part_type, _HEADROOM * extent):
             if is_limited(model, part, extent < 0, [*samples.values()][-1]):
                 continue
@@ -220,7 +230,8 @@ def _suggest_smaller(model: Model, totals: Sequence[int]) -> str:
 
     totals: the number of states up to each complete level.
     """
-    n, forecast = model.parameters.get("n"), Forecast()
+    n = model.parameters.get("n")
+    forecast = Forecast()
     for level in range(2, len(totals)):
         for eighths in range(1, 9):  # the forecast needs more samples than a shallow search has levels
             low, middle, high = totals[level - 2 : level + 1]

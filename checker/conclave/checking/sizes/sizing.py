@@ -99,7 +99,9 @@ class _SizeSearch:
     """Repeated searches of one configuration. With ``grows_given``, sizes given in the model may grow too."""
 
     def __init__(self, request: Request, engine: str, grows_given: bool = False) -> None:
-        self._request, self._engine, self._grows_given = request, engine, grows_given
+        self._request = request
+        self._engine = engine
+        self._grows_given = grows_given
         self._reported: set[str] = set()
         self._violated: dict[str, Verdict] = {}
         self._minimum: dict[Size, int] = {}
@@ -127,7 +129,8 @@ class _SizeSearch:
         return f"{', '.join(parts)} (or leave {given[0].keyword}= out)"
 
     def _smallest(self, model: Model, size: Size) -> int:
-        low, high = self._minimum[size], _values(model)[size.name]
+        low = self._minimum[size]
+        high = _values(model)[size.name]
         while low < high:
             middle = (low + high) // 2
             result = self._search(resized(model, {size.name: middle}))
@@ -150,7 +153,8 @@ class _SizeSearch:
 
     def _enlarge_until_enough(self, result: Run) -> Run:
         while (failed := self._overflowed(result)) is not None and not result.interrupted:
-            overflow, trace = failed.overflow, failed.trace
+            overflow = failed.overflow
+            trace = failed.trace
             assert overflow is not None and trace is not None
             if overflow.needed == INFINITE_SIZE:
                 return self._probe(result, overflow.problem)

@@ -31,7 +31,8 @@ from conclave.liveness.run_graph import RunGraph
 from conclave.runs.replay import replay
 from conclave.runs.verdict import Outcome, Verdict
 
-MAX_CANDIDATES, MAX_WEAK_CANDIDATES = 60, 12
+MAX_CANDIDATES = 60
+MAX_WEAK_CANDIDATES = 12
 """Limits per obligation. Candidates with the most headroom come first, and clearing one clears many others."""
 WALK_LENGTHS = (25,) * 12 + (100,) * 2
 """A candidate stands only if walks of all these lengths miss the goal."""
@@ -47,7 +48,8 @@ def downgrade_without_progress(runs: RunGraph, formula: Formula, valuation: Valu
         path = candidates.path(state)
         trace = replay(runs.exploration.model, *runs.decode_path(path.initial, path.steps))
         when = f"after {plural(len(trace), 'step')}" if len(trace) else "from the start"
-        goals, cut_rules = _describe_goals(obligation.goals), " and ".join(candidates.cut_rules_from(state))
+        goals = _describe_goals(obligation.goals)
+        cut_rules = " and ".join(candidates.cut_rules_from(state))
         reason = (
             f"{when}, no run reaches {goals} before the horizon, although there is room for "
             f"{cut_rules}; see this run, or widen the bounds if they are too narrow"
@@ -75,7 +77,10 @@ class _HorizonProbe:
     def __init__(
         self, runs: RunGraph, candidates: NoProgressCandidates, goals: Sequence[Formula], any_rule: bool
     ) -> None:
-        self._runs, self._candidates, self._goals, self._any_rule = runs, candidates, goals, any_rule
+        self._runs = runs
+        self._candidates = candidates
+        self._goals = goals
+        self._any_rule = any_rule
         self._random = Random(0)
 
     def find_uncleared(self) -> int | None:
@@ -84,7 +89,9 @@ class _HorizonProbe:
         if not candidates.any():
             return None
         todo = (candidates if self._runs.widened_model.is_wider else tried).copy()
-        depth, best, weak = self._candidates.depth, None, 0
+        depth = self._candidates.depth
+        best = None
+        weak = 0
         for k in range(MAX_CANDIDATES):
             # Prefer the strongest candidates. Once one stands, look only for a shallower one.
             ranked = (todo & tried & spacious, todo & tried, todo & spacious, todo) if best is None else (todo,)
@@ -106,7 +113,8 @@ class _HorizonProbe:
 
     def _try_to_clear(self, state: int) -> BoolArray | None:
         """Walk beyond the horizon from ``state``. Return the cleared states, or None if no walk succeeds."""
-        wide, ends = self._runs.widened_model, self._candidates.horizon_states_from(state)
+        wide = self._runs.widened_model
+        ends = self._candidates.horizon_states_from(state)
         normal = [rule for rule in wide.model.rules if rule.kind is not RuleKind.FAULT]
         fair = [rule for rule in normal if rule.is_fair]
         for steps, rules in zip(

@@ -60,7 +60,12 @@ def simplify_traces(result: Run, explain: Collection[str] | None = None, deadlin
 
     targets = states | {name: formula for name, (_, formula) in temporal.items()}
     targets = {name: target for name, target in targets.items() if explain is None or name in explain}
-    remaining = 0.0 if result.interrupted else None if deadline is None else deadline.remaining
+    if result.interrupted:
+        remaining = 0.0
+    elif deadline is None:
+        remaining = None
+    else:
+        remaining = deadline.remaining
     limit = Deadline(None if remaining is None else remaining + _GRACE_SECONDS)
 
     def in_time(change: Callable[[Verdict], Verdict], verdict: Verdict) -> Verdict:

@@ -31,7 +31,8 @@ def inapplicable_properties(properties: Sequence[Property], system: TransitionSy
 
 
 def search_statistics(exploration: Exploration) -> Statistics:
-    search, long = exploration.search, exploration.persistent
+    search = exploration.search
+    long = exploration.persistent
     return Statistics(
         search.states,
         search.transitions - (int(search.taken[-2:].sum()) if exploration.system.horizon else 0),
@@ -57,7 +58,8 @@ def exploration_result(exploration: Exploration) -> Run:
     notes = [f"rules that were never enabled, and so not checked: {', '.join(never)}"] if never else []
     notes += [*lint_model(exploration, rules), *reading_notes(exploration.model)]
     left_out = inapplicable_properties(exploration.properties, exploration.system)
-    model, name = exploration.model, exploration.request.name
+    model = exploration.model
+    name = exploration.request.name
     verdicts = tuple(_verdicts(exploration, left_out))
     return Run(
         model,
@@ -74,7 +76,8 @@ def exploration_result(exploration: Exploration) -> Run:
 
 def verdict_builder_for(exploration: Exploration) -> VerdictBuilder:
     """Return the verdict builder whose scope describes this exploration."""
-    details, persistent = ["from disk"] if exploration.search.on_disk else [], exploration.persistent
+    details = ["from disk"] if exploration.search.on_disk else []
+    persistent = exploration.persistent
     if persistent is not None and persistent.resumed is not None:
         details.append(f"resumed at {plural(persistent.resumed, 'state')}")
     method = Method.EXHAUSTIVE if exploration.is_complete else Method.PARTIAL
@@ -84,7 +87,8 @@ def verdict_builder_for(exploration: Exploration) -> VerdictBuilder:
 
 def _horizon(exploration: Exploration) -> str:
     """Describe the bounds that cut off steps and in how many states they do so. Return "" if none does."""
-    bounds, reached = exploration.system.horizon, int(exploration.search.enabled[-2:].sum())
+    bounds = exploration.system.horizon
+    reached = int(exploration.search.enabled[-2:].sum())
     return f"{' and '.join(bounds)}, reached in {plural(reached, 'state')}" if bounds and reached else ""
 
 
@@ -133,7 +137,8 @@ def stop_reason(exploration: Exploration) -> Stop | None:
 
 
 def _rule_statistics(exploration: Exploration) -> tuple[RuleStatistics, ...]:
-    search, system = exploration.search, exploration.system
+    search = exploration.search
+    system = exploration.system
     instances = {instance.rule for instance in system.instances}
     stats = []
     for r, rule in enumerate(system.rules):
@@ -146,7 +151,8 @@ def _rule_statistics(exploration: Exploration) -> tuple[RuleStatistics, ...]:
 
 
 def _verdicts(exploration: Exploration, left_out: Container[str]) -> list[Verdict]:
-    builder, stopped = verdict_builder_for(exploration), stop_reason(exploration)
+    builder = verdict_builder_for(exploration)
+    stopped = stop_reason(exploration)
     first_violation = exploration.search.first_violation
     verdicts = [_model_error_verdict(exploration, builder, stopped)]
     for k, prop in enumerate(exploration.properties):

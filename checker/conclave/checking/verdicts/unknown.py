@@ -38,7 +38,8 @@ def stopped_by(problem: GaveUp, deadline: Deadline) -> Stop:
 
 def all_unknown(request: Request, engine: str, stop: Stop, partial_results: Sequence[Run] = ()) -> Run:
     """Return a result in which every property is unknown, unless the last of ``partial_results`` has a verdict."""
-    model, chosen = request.model, request.selection
+    model = request.model
+    chosen = request.selection
     props: list[Property | TemporalProperty] = [NO_MODEL_ERROR, *chosen.states, *(p for p, _ in chosen.temporal)]
     builder = VerdictBuilder(engine, model)
     interrupted = stop.cause is Cause.INTERRUPT

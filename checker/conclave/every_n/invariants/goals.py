@@ -30,7 +30,8 @@ def translate_goal(vocabulary: Vocabulary, function: Callable[[Any], bool]) -> L
 
 
 def translate_lemmas(vocabulary: Vocabulary, function: Callable[[Any], bool]) -> list[Lemma]:
-    names, description = _variable_names(function), (inspect.getdoc(function) or function.__name__).partition("\n")[0]
+    names = _variable_names(function)
+    description = (inspect.getdoc(function) or function.__name__).partition("\n")[0]
     formula = translate_predicate(vocabulary, function).formula
     formula = split_equalities(expand_small_quantifiers(formula, vocabulary.kinds))
     lemmas = [_prenex_lemma(vocabulary, part, names) for part in _split_conjuncts(formula)]

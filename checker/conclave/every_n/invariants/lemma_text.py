@@ -32,7 +32,8 @@ def describe_state(places: Sequence[tuple[Term, Term]], leaves: Mapping[str, Lea
     """Format a state, such as "leads[1] and row is None". ``parties`` names the external processes."""
     phrases = []
     for place, value in places:
-        text, leaf = _format_term(place, leaves, parties), leaves.get(place.decl().name())
+        text = _format_term(place, leaves, parties)
+        leaf = leaves.get(place.decl().name())
         if z3.is_bool(place):
             phrases.append(text if z3.is_true(value) else f"not {text}")
         elif leaf is not None and leaf.value is COPIES:
@@ -53,7 +54,8 @@ def _format_term(formula: Term, leaves: Mapping[str, Leaf], parties: Mapping[int
     if z3.is_quantifier(formula):
         body = z3.substitute_vars(majority_body(formula), z3.Int("w"))
         return f"{_format_term(body, leaves)} for a majority of nodes w"
-    kind, leaf = formula.decl().kind(), leaves.get(formula.decl().name())
+    kind = formula.decl().kind()
+    leaf = leaves.get(formula.decl().name())
     if kind == z3.Z3_OP_ITE:  # see has_passed
         (start, node), (_, target) = (comparison.children() for comparison in formula.arg(1).children())
         return f"{node} is {start} or lies between {start} and {target} on the ring"

@@ -64,7 +64,8 @@ def is_matchable(term: Term) -> bool:
 
 def _cover(names: Sequence[Term], terms: Sequence[Term]) -> list[Term]:
     """Greedily choose terms that together mention all ``names``. The result is empty if that is impossible."""
-    uncovered, cover = list(names), []
+    uncovered = list(names)
+    cover = []
     while uncovered:
         covered = [[name for name in uncovered if mentions(term, name)] for term in terms]
         best = max(range(len(terms)), key=lambda k: len(covered[k]), default=-1)
@@ -85,7 +86,8 @@ def expand_small_quantifiers(formula: Term, kinds: Mapping[str, ScalarKind]) -> 
     if not z3.is_quantifier(formula):
         return formula.decl()(*(expand_small_quantifiers(part, kinds) for part in formula.children()))
     names, body = open_quantifier(formula)
-    body, remaining = expand_small_quantifiers(body, kinds), []
+    body = expand_small_quantifiers(body, kinds)
+    remaining = []
     join, quantifier = (z3.And, z3.ForAll) if formula.is_forall() else (z3.Or, z3.Exists)
     for name in names:
         values = _small_domain(kinds[str(name)]) if str(name) in kinds else []

@@ -46,9 +46,11 @@ def has_passed(start: Term, node: Term, target: Term) -> Term:
 
 def predicate_sets(rules: TranslatedRules) -> list[PredicateSet]:
     """Return a predicate set over two nodes, and one more for each state variable that has other keys."""
-    vocabulary, letters = rules.vocabulary, _letters("abcdefghijklm")
+    vocabulary = rules.vocabulary
+    letters = _letters("abcdefghijklm")
     node = vocabulary.node_kind
-    x, y = vocabulary.variable("x", node), vocabulary.variable("y", node)
+    x = vocabulary.variable("x", node)
+    y = vocabulary.variable("y", node)
     sets = [leaf for leaf in rules.leaves.values() if leaf.is_set]
     quorums = [atom for leaf in sets for atom in _majority_atoms(vocabulary, leaf, [[x]] * 2, x)]
     groups = [_predicate_set(rules, [(x, node), (y, node)], (x, y), [*_binary_atoms(rules, x, y), *quorums])]
@@ -74,7 +76,8 @@ def predicate_sets(rules: TranslatedRules) -> list[PredicateSet]:
 
 def _history_predicates(rules: TranslatedRules, x: Term, y: Term) -> Iterator[PredicateSet]:
     """Yield a set over two nodes and a value of each other type, and one per history to state uniqueness in a term."""
-    vocabulary, node = rules.vocabulary, rules.vocabulary.node_kind
+    vocabulary = rules.vocabulary
+    node = rules.vocabulary.node_kind
     key_kinds = {kind.bare: None for leaf in rules.leaves.values() for kind in leaf.keys if kind.low is not None}
     key_kinds.pop(node, None)
     letters = _letters("tuvw")
@@ -97,7 +100,8 @@ def _history_predicates(rules: TranslatedRules, x: Term, y: Term) -> Iterator[Pr
     for history in rules.histories:
         if history.leaf.keys[-1] is node:
             terms = [(named[kind.bare], kind) for kind in history.leaf.keys[1:-1]]
-            held, variables = [x, *(term for term, _ in terms)], [(x, node), (y, node), (z, node), *terms]
+            held = [x, *(term for term, _ in terms)]
+            variables = [(x, node), (y, node), (z, node), *terms]
             yield PredicateSet(variables, [history.leaf(*held, y), history.leaf(*held, z), y == z])
 
 
@@ -106,18 +110,22 @@ def voting_clauses(rules: TranslatedRules) -> Iterator[PredicateSet]:
 
     A node votes once per term, a message or a set of voters witnesses a vote, and a role needs a majority.
     """
-    vocabulary, node, leaves = rules.vocabulary, rules.vocabulary.node_kind, rules.leaves.values()
+    vocabulary = rules.vocabulary
+    node = rules.vocabulary.node_kind
+    leaves = rules.leaves.values()
     kind = vocabulary.declared.get(id(Integer))
     histories = [history for history in rules.histories if history.leaf.keys == (node, kind, node)]
     if kind is None or not vocabulary.has_majorities:
         return
-    (x, y, z, w), t = (vocabulary.variable(name, node) for name in "xyzw"), vocabulary.variable("t", kind)
+    (x, y, z, w) = (vocabulary.variable(name, node) for name in "xyzw")
+    t = vocabulary.variable("t", kind)
     sets = [leaf for leaf in leaves if leaf.is_set and leaf.keys == (node, node)]
     own = [leaf for leaf in leaves if leaf.keys == (node,) and not leaf.value.optional]
     roles = [atom for leaf in own for atom in _value_atoms(vocabulary, leaf.value, leaf(x), [x])]
     clauses = [[role, for_majority(w, voters(x, w))] for role in roles for voters in sets]
     for history in histories:
-        (term, vote), voted = history.tracked, history.leaf
+        (term, vote) = history.tracked
+        voted = history.leaf
         clauses += [[voted(x, t, y), voted(x, t, z), y == z], [voted(x, t, y), term(x) >= t]]
         clauses += [[voted(x, t, y), term(x) == t, vote(x) == y], [term(x) == t, vote(x) == y, voted(x, t, y)]]
         for premises in ([], *([role] for role in roles)):
@@ -138,7 +146,8 @@ def _message_keys(
     vocabulary: Vocabulary, leaf: Leaf, values: Mapping[ScalarKind, Sequence[Term]]
 ) -> Iterator[tuple[Term, ...]]:
     """Yield the keys of the messages from the first to the second node variable. A union has only well-formed ones."""
-    kind, (x, y) = vocabulary.attribute(leaf.variable).kind, values[vocabulary.node_kind]
+    kind = vocabulary.attribute(leaf.variable).kind
+    (x, y) = values[vocabulary.node_kind]
     for variant, _ in getattr(kind, "variants", ()) or [(kind, ())]:
         for parts in product(*(_key_values(part, values) for part in variant.parts)):
             message = parts if variant is kind else map(z3.simplify, parts_of(kind, variant.value(parts)))
@@ -174,7 +183,8 @@ def _binary_atoms(rules: TranslatedRules, x: Term, y: Term) -> Iterator[Term]:
         if len(node_keys) == 2 and leaf.value.sort == z3.BoolSort() and all(kind.low is None for kind in other_keys):
             for rest in product(*map(_members, other_keys)):
                 for pair in ((x, y), (y, x)):
-                    ends, members = iter(pair), iter(rest)
+                    ends = iter(pair)
+                    members = iter(rest)
                     yield leaf(*(next(ends) if kind is node else next(members) for kind in leaf.keys))
 
 
@@ -182,7 +192,8 @@ def _predicate_set(
     rules: TranslatedRules, variables: Sequence[tuple[Term, ScalarKind]], owners: Sequence[Term], more: Sequence[Term]
 ) -> PredicateSet:
     """Return ``more``, the comparisons between the node variables, and the atoms on the state of ``owners``."""
-    vocabulary, node = rules.vocabulary, rules.vocabulary.node_kind
+    vocabulary = rules.vocabulary
+    node = rules.vocabulary.node_kind
     atoms = list(more)
     nodes = [var for var, kind in variables if kind is node]
     for a, b in combinations(nodes, 2):

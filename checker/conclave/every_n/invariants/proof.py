@@ -39,8 +39,10 @@ Proof = dict[Lemma, dict[GuardedTransition, Sequence[Lemma]]]
 
 def infer_invariant(rules: TranslatedRules, goal: Lemma, candidates: CandidateLemmas, nodes: int) -> Proof | ProofGap:
     """Infer lemmas that make ``goal`` inductive for every n, starting with the instance that has ``nodes`` nodes."""
-    lemmas, nodes = [goal], max(nodes, rules.vocabulary.min_nodes)
-    has_majorities, candidates.remaining_ctis = rules.vocabulary.has_majorities, MAX_CTIS
+    lemmas = [goal]
+    nodes = max(nodes, rules.vocabulary.min_nodes)
+    has_majorities = rules.vocabulary.has_majorities
+    candidates.remaining_ctis = MAX_CTIS
     result: Proof | ProofGap | None = None
     for n in (nodes, nodes + 2) if has_majorities else range(nodes, nodes + MAX_INSTANCES):
         instance = SmallInstance(rules, n)
@@ -62,7 +64,8 @@ def prove_by_voting(rules: TranslatedRules, goal: Lemma, nodes: int) -> Proof | 
     lemmas = [clause(guess, [(atom, atom is conclusion) for atom in guess.predicates]) for guess, conclusion in guesses]
     if not lemmas:
         return None
-    instance, before = SmallInstance(rules, max(nodes, rules.vocabulary.min_nodes)), 0
+    instance = SmallInstance(rules, max(nodes, rules.vocabulary.min_nodes))
+    before = 0
     lemmas = [goal, *(lemma for lemma in lemmas if instance.counterexample(rules.initially, lemma, []) is None)]
     while before != (before := len(lemmas)):
         for lemma in reversed(lemmas.copy()):
@@ -104,7 +107,8 @@ def _block_ctis(
     lemmas: list[Lemma], worklist: list[Lemma], candidates: CandidateLemmas, instance: SmallInstance
 ) -> GuardedTransition | None:
     """Add lemmas that block the CTIs of ``worklist[0]``. Return a step with a CTI that cannot be blocked."""
-    rules, lemma = instance.rules, worklist[0]
+    rules = instance.rules
+    lemma = worklist[0]
     if instance.counterexample(rules.initially, lemma, []) is not None:
         return rules.initially
     for step in rules.steps:
@@ -119,7 +123,8 @@ def _block_ctis(
 
 def _best_candidate(candidates: Iterable[Lemma], lemmas: Sequence[Lemma], instance: SmallInstance) -> Lemma | None:
     """Return the first candidate that is inductive relative to ``lemmas``, or else the first that holds initially."""
-    first, rules = None, instance.rules
+    first = None
+    rules = instance.rules
     for lemma in candidates:
         if instance.counterexample(rules.initially, lemma, []) is None:
             first = first or lemma

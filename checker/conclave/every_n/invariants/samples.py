@@ -111,7 +111,8 @@ class StateSample:
         for k, instance in enumerate(instances):
             enabled[k] = self.batches.enabled(instance, rows)
         survivors = np.asarray(enabled.any(axis=0))
-        rows, enabled = rows[survivors], enabled[:, survivors]
+        rows = rows[survivors]
+        enabled = enabled[:, survivors]
         scores = self._random.random(enabled.shape) ** self._rarity
         choice = (scores * enabled).argmax(axis=0) if len(rows) else np.zeros(0, np.int64)
         after = rows.copy()
@@ -123,7 +124,8 @@ class StateSample:
         system = self.batches.system
         if count_initial(system.model) <= MAX_INITIAL_STATES:
             return self.batches.rows(system.initial_states())
-        random, variables = Random(0), system.model.initial_values.values()
+        random = Random(0)
+        variables = system.model.initial_values.values()
         drawn = (tuple(_random_start(values, random) for values in variables) for _ in range(MAX_INITIAL_STATES))
         states = [*filter(system.model.may_start, drawn)]
         states = states or [*islice(system.model.initial_states(), MAX_INITIAL_STATES)]
@@ -194,7 +196,8 @@ def _sample_runs(model: Model, rules: TranslatedRules) -> SampledStates:
     batches = BatchEvaluator(compile_model(model, []))
     sample = StateSample(batches, 1)
     rows = sample.initial[np.arange(RUNS) % len(sample.initial)]
-    levels, last = [rows], np.arange(RUNS)
+    levels = [rows]
+    last = np.arange(RUNS)
     predecessors = [last]
     for _ in range(STEPS_PER_NODE * model.parameters["n"]):
         rows, survivors = sample.random_step(rows)

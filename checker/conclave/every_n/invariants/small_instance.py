@@ -52,7 +52,8 @@ class SmallInstance:
     def __init__(self, rules: TranslatedRules, nodes: int) -> None:
         self.rules = rules
         sizes = rules.vocabulary.sizes(nodes, COUNTER_VALUES)
-        self._nodes, self._sizes = nodes, [(name, z3.IntVal(size)) for name, size in sizes.items()]
+        self._nodes = nodes
+        self._sizes = [(name, z3.IntVal(size)) for name, size in sizes.items()]
         self._ranges = {kind: range_of(kind, sizes) for kind in rules.vocabulary.declared.values()}
         self._numbers = sorted({number for numbers in self._ranges.values() for number in numbers})
         self._flags: dict[object, Term] = {}
@@ -193,7 +194,8 @@ class SmallInstance:
 
     def _domains(self, quantifier: Term) -> Iterator[list[Term]]:
         for k in range(quantifier.num_vars()):
-            name, sort = quantifier.var_name(k), quantifier.var_sort(k)
+            name = quantifier.var_name(k)
+            sort = quantifier.var_sort(k)
             if name == str(MAJORITY):
                 yield [*map(z3.IntVal, range(len(finite_majorities(self._nodes))))]
             else:

@@ -75,7 +75,8 @@ class FiniteStructure(ABC):
     def _compute(self, formula: Term, cache: dict[int, Values]) -> Values:
         if z3.is_quantifier(formula):
             return self._holds_for_majority(majority_body(formula), cache)
-        kind, leaf = formula.decl().kind(), self.leaves.get(formula.decl().name())
+        kind = formula.decl().kind()
+        leaf = self.leaves.get(formula.decl().name())
         parts = [self._value(part, cache) for part in formula.children()]
         if leaf is not None:
             value = self.lookup(leaf, parts)
@@ -150,7 +151,8 @@ class SampledStates(FiniteStructure):
 
     def _find_ranges(self, vocabulary: Vocabulary, leaves: Sequence[Leaf], entries: dict[str, list[Entries]]) -> None:
         """Set the range of each type. An unbounded counter ranges up to its largest sampled value."""
-        largest, smallest = dict.fromkeys(vocabulary.unbounded, 0), 0
+        largest = dict.fromkeys(vocabulary.unbounded, 0)
+        smallest = 0
         for variable, first in {leaf.variable: leaf for leaf in leaves}.items():
             parts = vocabulary.variable_of(first).leaves
             kinds = [kind.bare for kind in (*parts[0].keys, *(leaf.value for leaf in parts))]
@@ -158,7 +160,8 @@ class SampledStates(FiniteStructure):
                 for keys, values in entry:
                     for kind, number in zip(kinds, (*keys, *values), strict=True):
                         if kind in largest and number != NONE:
-                            largest[kind], smallest = max(largest[kind], abs(number)), min(smallest, number)
+                            largest[kind] = max(largest[kind], abs(number))
+                            smallest = min(smallest, number)
         sizes = self._sizes = {N: self.nodes, **{kind.high: end + 1 for kind, end in largest.items()}}
         for kind in vocabulary.declared.values():
             numbers = range_of(kind, sizes)

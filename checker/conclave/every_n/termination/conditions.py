@@ -54,9 +54,12 @@ class TerminationConditions:
     problem = "a run may end although the property does not hold"
 
     def __init__(self, model: Model, rules: TranslatedRules, measures: Sequence[Measure], formula: Formula) -> None:
-        self._model, self._rules, self.measures = model, rules, measures
+        self._model = model
+        self._rules = rules
+        self.measures = measures
         nnf = to_nnf(formula)
-        self.ending, self.fulfilled = final_condition(nnf), witness_condition(nnf)
+        self.ending = final_condition(nnf)
+        self.fulfilled = witness_condition(nnf)
         self._assumed = set(excusing_steps(nnf))
         self._declared = {rule.name: rule for rule in model.rules}
         self.predicates: list[PredicateFormula] = []  # the model's predicates that were translated so far

@@ -91,7 +91,8 @@ def _fault_measures(model: Model, rules: TranslatedRules) -> Iterator[Measure]:
     faults = [rule.name for rule in model.rules if rule.is_bounded and rule.function and rule.name in possible]
     budgets = dict.fromkeys(f"{budget_parameter(name, model.declared_parameters)}_left" for name in faults)
     for name in (*budgets, *TRANSIENT_FAULT_FLAGS):
-        variable, node = rules.vocabulary.variables.get(name), rules.vocabulary.node_kind
+        variable = rules.vocabulary.variables.get(name)
+        node = rules.vocabulary.node_kind
         if isinstance(variable, StateVariable) and variable.leaves[0].name in rules.leaves:
             keys = [rules.vocabulary.variable(f"{name} {k}", node) for k, _ in enumerate(variable.leaves[0].keys)]
             value = variable.leaves[0](*keys)
@@ -106,15 +107,18 @@ def _reader(name: str, keys: int) -> Callable[..., Any]:
 
 
 def _translate_measure(cls: type[Any], name: str, rules: TranslatedRules) -> Measure:
-    function, mark = getattr(cls, name), mark_of(cls, name)
+    function = getattr(cls, name)
+    mark = mark_of(cls, name)
     assert mark is not None
-    vocabulary, node = rules.vocabulary, rules.vocabulary.node_kind
+    vocabulary = rules.vocabulary
+    node = rules.vocabulary.node_kind
     arguments = function.__code__.co_varnames[1 : function.__code__.co_argcount]
     variables = [(vocabulary.variable(f"{name} {arg}", node), node) for arg in arguments]
     translator = RuleTranslator(vocabulary)
     with translator.read_only():  # a measure must not change the state
         value = translator.call(function, [SELF, *(var for var, _ in variables)])
-    position, remedy = position_of(function), "return what one node or one link holds, and take the nodes as arguments"
+    position = position_of(function)
+    remedy = "return what one node or one link holds, and take the nodes as arguments"
     if not isinstance(value, int) and not (is_term(value) and (z3.is_bool(value) or z3.is_int(value))):
         raise ModelMistake(f"the measure {name} returns no truth value and no number", remedy, position)
     value = as_term(value)

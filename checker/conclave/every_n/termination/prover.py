@@ -126,7 +126,8 @@ class TerminationProver:
 
 def formula_for_every_n(model: Model, prop: TemporalProperty) -> Formula:
     """Build the formula of a property with n hidden. Raises ``ModelMistake`` if it depends on n."""
-    parameters, saved = model.parameters, model._resolved
+    parameters = model.parameters
+    saved = model._resolved
     hidden = {"n", *(name for name, param in model.declared_parameters.items() if isinstance(param, PerNodeParameter))}
     model.__dict__["parameters"] = {name: value for name, value in parameters.items() if name not in hidden}
     model.__dict__["_resolved"] = {}  # cached values derived from n, such as the nodes

@@ -47,7 +47,9 @@ def check_ranking(validation: SampledValidation, conditions: TerminationConditio
 
 class _RankingChecker:
     def __init__(self, instance: ConcreteInstance, conditions: TerminationConditions) -> None:
-        self.instance, self.measures, self._conditions = instance, conditions.measures, conditions
+        self.instance = instance
+        self.measures = conditions.measures
+        self._conditions = conditions
         self._interpreter = Interpreter(instance.model)
         self._rules = {rule.name: rule for rule in instance.model.rules}
         self._ranks: dict[State, list[RankComponent]] = {}
@@ -61,7 +63,8 @@ class _RankingChecker:
         for outcome in outcomes:
             if outcome.state is None or self._conditions.is_assumed_finite(outcome.step.rule):
                 continue
-            before, after = self._rank(state), self._rank(outcome.state)
+            before = self._rank(state)
+            after = self._rank(outcome.state)
             changed = next(((a, b) for a, b in zip(before, after, strict=True) if a != b), None)
             position = self._rules[outcome.step.rule].position
             if changed is None:
@@ -113,7 +116,8 @@ def _compare_measures(checker: _RankingChecker, formulas: Sequence[Function], po
     tables = instance.tables(point.state, point.memory)
     sent = {key[2:] for table in tables if isinstance(table, CopyTable) for key in table}
     for measure, coded in zip(checker.measures, formulas, strict=True):
-        variables, parts = [*map(str, measure.names)], len(measure.names) - measure.arity
+        variables = [*map(str, measure.names)]
+        parts = len(measure.names) - measure.arity
         messages = [message for message in sent if len(message) == parts] if parts else [()]
         with suppress(ModelFault):
             for nodes, value in checker.value(measure, point.state).items():

@@ -144,7 +144,8 @@ def _ever(ctx: RuleTranslator, args: Sequence[Any]) -> SymbolicCollection:
     history = history_of([arg.leaves for arg in args])
     vocabulary.histories[history.leaf.name] = history
     fields = {arg.leaf.variable: arg.kind.bare for arg in args}
-    kind, (node,) = args[0].kind.bare if len(args) == 1 else RecordKind("ever", fields), args[0].keys
+    kind = args[0].kind.bare if len(args) == 1 else RecordKind("ever", fields)
+    (node,) = args[0].keys
     return SymbolicCollection(kind, lambda v: z3.And(kind.contains(v), history.leaf(node, *parts_of(kind, v))), True)
 
 
@@ -161,13 +162,17 @@ def _call_variable_method(
     ctx: RuleTranslator, place: Place, name: str, arguments: Sequence[Any], named: Mapping[str, Any]
 ) -> Any:
     if place.leaf.is_network:
-        methods, remedy = _NETWORK_METHODS, "use send, between, count or drop"
+        methods = _NETWORK_METHODS
+        remedy = "use send, between, count or drop"
     elif place.is_set:
-        methods, remedy = _SET_METHODS, "use add, discard, remove, clear, or the operators |, & and -"
+        methods = _SET_METHODS
+        remedy = "use add, discard, remove, clear, or the operators |, & and -"
     elif place.is_queue:
-        methods, remedy = _QUEUE_METHODS, "use append, indices and del"
+        methods = _QUEUE_METHODS
+        remedy = "use append, indices and del"
     else:
-        methods, remedy = _MAP_METHODS, f"use an index: self.{place.leaf.variable}[j] for j in self.Node"
+        methods = _MAP_METHODS
+        remedy = f"use an index: self.{place.leaf.variable}[j] for j in self.Node"
     if name not in methods:
         raise Untranslatable(remedy=remedy)
     is_query = name in ("copy", "values", "items")
@@ -190,8 +195,10 @@ def _link(network: Place, source: Any, target: Any) -> Place:
 
 
 def _send(ctx: RuleTranslator, network: Place, /, source: Any, target: Any, message: Any) -> None:
-    leaf, ends = network.leaf, _link(network, source, target).keys
-    keys, variable = (*ends, *parts_of(network.kind, message)), ctx.vocabulary.attribute(leaf.variable)
+    leaf = network.leaf
+    ends = _link(network, source, target).keys
+    keys = (*ends, *parts_of(network.kind, message))
+    variable = ctx.vocabulary.attribute(leaf.variable)
     if variable.ends:
         ctx.require(variable.has_link(*ends))
     arrives = z3.And(is_up(ctx, ends[1]), call_hook(ctx, "reaches", *ends))
@@ -248,7 +255,8 @@ def call_hook(ctx: RuleTranslator, name: str, *arguments: Term) -> Term:
 
 def is_up(ctx: RuleTranslator, /, party: Any) -> Term:
     """Return the condition that a node or external process is up, so that it takes steps and receives messages."""
-    parties, party = ctx.vocabulary.parties, term(party)
+    parties = ctx.vocabulary.parties
+    party = term(party)
     if parties is None:
         return call_hook(ctx, "is_alive", party)
     up_flags = ctx.vocabulary.attribute("party_is_up")
@@ -271,8 +279,10 @@ def _disconnect(ctx: RuleTranslator, /, node: Any, source: Any = None) -> None:
 
 def _side_of(ctx: RuleTranslator, /, apart: Any, node: Any) -> Term:
     """Let a partition put each node on an arbitrary side, since a bit mask of n bits is not linear arithmetic."""
-    side, member = z3.Function(f"{HAVOC_PREFIX}side", *[z3.IntSort()] * 2, z3.BoolSort()), ctx.vocabulary.node_kind
-    mask, x = ctx.fresh("apart", ScalarKind("number", z3.IntSort())), ctx.fresh("node", member)
+    side = z3.Function(f"{HAVOC_PREFIX}side", *[z3.IntSort()] * 2, z3.BoolSort())
+    member = ctx.vocabulary.node_kind
+    mask = ctx.fresh("apart", ScalarKind("number", z3.IntSort()))
+    x = ctx.fresh("node", member)
     ctx.witness(side(mask, x), TermWitness(select(ctx, [(x == k, mask / 2**k % 2 == 1) for k in range(32)])))
     return z3.If(side(term(apart), term(node)), 1, 0)
 

@@ -38,7 +38,8 @@ class Cardinality:
 def fresh_cardinality(ctx: TranslatorState, elements: Sequence[Term], condition: Term, may_repeat: bool) -> Term:
     """Return a havoc value for the number of ``elements`` that satisfy ``condition``, and record its tests."""
     vocabulary = ctx.vocabulary
-    number, node = ctx.havoc(z3.IntSort()), vocabulary.node_kind
+    number = ctx.havoc(z3.IntSort())
+    node = vocabulary.node_kind
     are_nodes = len(elements) == 1 and not may_repeat and vocabulary.kind_of(elements[0]) is node
     are_nodes = are_nodes and as_bool(z3.And(node.low == 0, node.high == N)) is True
     second_elements = [ctx.fresh("other", vocabulary.kinds[str(a)]) for a in elements]
@@ -101,7 +102,12 @@ def exact_copies(leaf: Leaf, writes: Sequence[Write], keys: tuple[Term, ...]) ->
         return value_after(leaf, writes, keys)
     copies = leaf.copies(*keys)
     for write in writes:  # a message is sent, the link is emptied, or a message arrives
-        new = copies + 1 if z3.is_true(write.value) else z3.IntVal(0) if z3.is_false(write.value) else copies - 1
+        if z3.is_true(write.value):
+            new = copies + 1
+        elif z3.is_false(write.value):
+            new = z3.IntVal(0)
+        else:
+            new = copies - 1
         copies = z3.If(write.at(keys)[0], new, copies)
     return copies
 

@@ -93,7 +93,8 @@ def _declare_parties(vocabulary: Vocabulary, model: Model) -> dict[str, Domain[A
         if depends_on_n(translator, party.crashes) or depends_on_n(translator, party.restarts):
             problem = f"how often {party.title} may crash or restart depends on n, which"
             raise ModelMistake(f"{problem} cannot be translated for every n", REMEDY, party.position)
-        low, end = end, z3.simplify(end + bound(translator, party.count, party))
+        low = end
+        end = z3.simplify(end + bound(translator, party.count, party))
         vocabulary.declared[id(party)] = ScalarKind(party.title, z3.IntSort(), low, end, is_party=True)
     all_parties = domains.Range(first, end)
     vocabulary.parties = ScalarKind("party", z3.IntSort(), first, end, is_party=True)
@@ -113,7 +114,8 @@ def _endpoint_kinds(
     translator: RuleTranslator, declared: Network[Any, Any]
 ) -> tuple[ScalarKind, tuple[ScalarKind, ...]]:
     """Return the type of all endpoints of a network, and the separate endpoint types if there are several."""
-    vocabulary, ends = translator.vocabulary, tuple(map(translator.kind, declared.ends))
+    vocabulary = translator.vocabulary
+    ends = tuple(map(translator.kind, declared.ends))
     if len(ends) == 1:
         return ends[0], ()
     parties = [vocabulary.declared[id(party)] for party in vocabulary.cls.declared_parties.values()]
@@ -127,13 +129,15 @@ def _endpoint_kinds(
 
 def variable_of(translator: RuleTranslator, name: str, declared: Domain[Any]) -> StateVariable:
     """Translate a declared variable to functions of its keys."""
-    name, whole = f"self.{name}", declared
+    name = f"self.{name}"
+    whole = declared
     if isinstance(declared, Network):
         for fault in (declared.order, declared.losses, declared.duplicates):
             if depends_on_n(translator, fault):
                 problem = f"what the links of {name.removeprefix('self.')} may do wrong depends on n, which"
                 raise ModelMistake(f"{problem} cannot be translated for every n", REMEDY, declared.position)
-        (node, ends), kind = _endpoint_kinds(translator, declared), translator.kind(declared.carries)
+        (node, ends) = _endpoint_kinds(translator, declared)
+        kind = translator.kind(declared.carries)
         is_counted = translator.vocabulary.counts_messages and name not in translator.vocabulary.persistent_networks
         value = COPIES if is_counted else BOOL
         leaf = Leaf(name, (*node.parts, *node.parts, *kind.parts), value, is_network=True, message=kind)
@@ -163,7 +167,8 @@ def _queue(
     translator: RuleTranslator, name: str, keys: Sequence[ScalarKind], declared: Any, whole: Domain[Any]
 ) -> StateVariable:
     """Translate a queue to a length function and functions from positions to the parts of the elements."""
-    kind, end = translator.kind(declared.of), z3.simplify(bound(translator, declared.capacity, declared) + 1)
+    kind = translator.kind(declared.of)
+    end = z3.simplify(bound(translator, declared.capacity, declared) + 1)
     place = translator.vocabulary.declared[id(declared)] = ScalarKind("place", z3.IntSort(), z3.IntVal(0), end)
     length = Leaf(f"{name}.len()", tuple(keys), place, is_length=True)
     return StateVariable((length, *_leaves(name, [*keys, place], kind)), kind, whole)
@@ -215,7 +220,8 @@ def _initial_part(vocabulary: Vocabulary, variable: StateVariable, index: int, v
     try:
         if isinstance(value, ForEach) and variable.leaves[0].keys == (vocabulary.node_kind,):
             return replace(value, value=parts_of(variable.kind, value.value)[index])
-        declared, kind = variable.declared, variable.kind
+        declared = variable.declared
+        kind = variable.kind
         while isinstance(declared, domains.Map | domains.Variable):
             declared = declared.of
         return (_default_parts(declared, kind) if value is None else parts_of(kind, from_python(value)))[index]
@@ -242,7 +248,8 @@ def _listed_initial_values(vocabulary: Vocabulary, leaf: Leaf, values: Sequence[
     keys = (leaf.keys[0].small_domain if is_map else None) or []
     if not keys or len(keys) != len(values) or not all(_fits(value, leaf.value) for value in values):
         return UNKNOWN_START
-    key, term = vocabulary.variable(f"key!{next(vocabulary.fresh_ids)}", leaf.keys[0]), as_term(values[-1])
+    key = vocabulary.variable(f"key!{next(vocabulary.fresh_ids)}", leaf.keys[0])
+    term = as_term(values[-1])
     for case, value in zip(keys[:-1], values[:-1], strict=True):
         term = z3.If(key == case, as_term(value), term)
     return ForEach(key, term, keys[0])

@@ -82,7 +82,8 @@ def attribute(ctx: RuleTranslator, node: core.Attribute) -> Any:
 
 def _self_attribute(ctx: RuleTranslator, name: str) -> Any:
     vocabulary = ctx.vocabulary
-    member, parameter = vocabulary.attribute(name), vocabulary.cls.declared_parameters.get(name)
+    member = vocabulary.attribute(name)
+    parameter = vocabulary.cls.declared_parameters.get(name)
     if isinstance(member, StateVariable):
         if ctx.is_declaration:
             raise Untranslatable("a variable in a declaration")
@@ -221,10 +222,12 @@ def _first_decisive(ctx: RuleTranslator, is_and: bool, values: list[Any], contin
 
 
 def conditional(ctx: RuleTranslator, node: core.Conditional) -> Any:
-    condition, frame = ctx.condition(node.condition), ctx.frame
+    condition = ctx.condition(node.condition)
+    frame = ctx.frame
     if (is_true := as_bool(condition)) is not None:
         return ctx.value(node.then if is_true else node.otherwise)
-    names, arms = frame.names, []
+    names = frame.names
+    arms = []
     for taken, arm in ((condition, node.then), (z3.Not(condition), node.otherwise)):
         frame.names = dict(names)
         with ctx.assuming(taken):
@@ -243,7 +246,8 @@ def let(ctx: RuleTranslator, node: core.Let) -> Any:
 
 def closure(ctx: RuleTranslator, node: core.Lambda) -> Closure:
     """Translate an inner function. It may capture only names that are assigned once."""
-    inner, enclosing = node.function, ctx.frame.function
+    inner = node.function
+    enclosing = ctx.frame.function
     values = ctx.operands([value for _, value in node.defaults])
     defaults = {name: value for (name, _), value in zip(node.defaults, values, strict=True)}
     read = {child.name for child in inner.nodes if isinstance(child, core.Local)} - inner.local_names

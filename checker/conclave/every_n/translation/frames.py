@@ -44,7 +44,8 @@ def refusal(error: Untranslatable, node: core.Node) -> ModelMistake:
 
 def poisoned(names: Iterable[str], why: str, node: core.Node) -> Names:
     """Bind ``names`` to errors that are raised when they are read."""
-    problem, remedy = f"{why}, cannot be translated for every n", "compute it with sum, any, min, max or next"
+    problem = f"{why}, cannot be translated for every n"
+    remedy = "compute it with sum, any, min, max or next"
     return {name: ModelMistake(f"{name}, {problem}", remedy, node.position) for name in names}
 
 

@@ -140,8 +140,11 @@ class _SymbolicInt:
 
     __add__ = __radd__ = _lifted(operator.add)
     __mul__ = __rmul__ = _lifted(operator.mul)
-    __sub__, __rsub__, __neg__ = _lifted(operator.sub), _lifted(lambda a, b: b - a), _lifted(operator.neg)
-    __eq__, __ne__ = _lifted(operator.eq), _lifted(operator.ne)
+    __sub__ = _lifted(operator.sub)
+    __rsub__ = _lifted(lambda a, b: b - a)
+    __neg__ = _lifted(operator.neg)
+    __eq__ = _lifted(operator.eq)
+    __ne__ = _lifted(operator.ne)
     __lt__, __le__, __gt__, __ge__ = map(_lifted, (operator.lt, operator.le, operator.gt, operator.ge))
 
     def __floordiv__(self, other: Any) -> _SymbolicInt:

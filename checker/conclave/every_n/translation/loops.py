@@ -55,7 +55,8 @@ def loop(ctx: RuleTranslator, node: core.For) -> None:
 
 def _run_body(ctx: RuleTranslator, node: core.For, value: Any) -> list[Exit]:
     """Execute the body once, and return the paths that break out of the loop."""
-    frame, iteration = ctx.frame, Iteration()
+    frame = ctx.frame
+    iteration = Iteration()
     store(ctx, node.target, value)
     frame.iterations.append(iteration)
     ctx.block(node.body)
@@ -67,7 +68,8 @@ def _run_body(ctx: RuleTranslator, node: core.For, value: Any) -> list[Exit]:
 def _unroll(ctx: RuleTranslator, node: core.For, values: Sequence[Any]) -> list[Exit]:
     breaks: list[Exit] = []
     for value in values:
-        before, returns = ctx.path, len(ctx.frame.returns)
+        before = ctx.path
+        returns = len(ctx.frame.returns)
         exits = _run_body(ctx, node, value)
         ctx.path = path_without(before, [*ctx.frame.returns[returns:], *exits])
         breaks += exits
@@ -77,9 +79,13 @@ def _unroll(ctx: RuleTranslator, node: core.For, values: Sequence[Any]) -> list[
 def _parallel_loop(ctx: RuleTranslator, node: core.For, kind: ScalarKind, items: SymbolicCollection) -> list[Exit]:
     """Execute all iterations at once. No iteration may write what another reads or writes."""
     frame = ctx.frame
-    start, path, outer, returns = next(ctx.vocabulary.fresh_ids), ctx.path, frame.names, len(frame.returns)
+    start = next(ctx.vocabulary.fresh_ids)
+    path = ctx.path
+    outer = frame.names
+    returns = len(frame.returns)
     variable, value, in_range = _loop_variable(ctx, node, kind, items)
-    var, last = LoopVariable(variable, in_range), None
+    var = LoopVariable(variable, in_range)
+    last = None
     # A loop that may exit early runs only up to the havoc iteration ``last``.
     if _may_exit(node.body, counts_break=True):
         if not items.is_in_order:
@@ -88,14 +94,17 @@ def _parallel_loop(ctx: RuleTranslator, node: core.For, kind: ScalarKind, items:
         var = LoopVariable(variable, z3.And(in_range, value <= _at(value, variable, last)))
     loop = _ParallelLoop(var, value, items.is_in_order, start)
     changed = sorted(core.assigned(replace(node, otherwise=())))
-    old_writes, accesses, ctx.accesses = dict(ctx.writes), ctx.accesses, []
+    old_writes = dict(ctx.writes)
+    accesses = ctx.accesses
+    ctx.accesses = []
     ctx.loop_vars = (*ctx.loop_vars, var)
     # Loop-carried locals are havocked. The recurrences below give validation their real values.
     before = _havoc_carried(ctx, node, changed, outer)
     frame.names = outer | before
     ctx.branch(node)
     breaks = _run_body(ctx, node, value)
-    ctx.loop_vars, ctx.path = ctx.loop_vars[:-1], path
+    ctx.loop_vars = ctx.loop_vars[:-1]
+    ctx.path = path
     after = _havoc_carried(ctx, node, changed, outer)
     ended = merge_exits(ctx, [*breaks, (TRUE, frame.names)], node) or {}
     for name in (name for name in changed if not isinstance(after[name], ModelMistake)):
@@ -138,7 +147,8 @@ def _loop_variable(
     If k counts hops around a ring, as in (i + k) % n, the variable is the node that is reached, because solvers have
     terms to match for nodes but not for distances.
     """
-    nodes, name = ctx.vocabulary.node_kind, node.target.name if isinstance(node.target, core.Local) else "x"
+    nodes = ctx.vocabulary.node_kind
+    name = node.target.name if isinstance(node.target, core.Local) else "x"
     starts = (term for term in _ring_origins(ctx, node, name) if ctx.vocabulary.kind_of(term) is nodes)
     start = next((term for term in starts if ctx.is_valid(nodes.contains(term), on_path=True)), None)
     is_ring = as_bool(z3.And(nodes.low == 0, nodes.high == N)) is True and items.is_in_order
@@ -205,7 +215,8 @@ def _merge_writes(
 
 def _last_write(ctx: TranslatorState, write: Write, loop: _ParallelLoop) -> Write:
     """Return the write of the last iteration, for iterations that all write to the same place."""
-    variable, value = loop.loop_var.variable, loop.value
+    variable = loop.loop_var.variable
+    value = loop.value
     is_written = z3.And(loop.loop_var.in_range, write.condition)
     last = ctx.havoc(variable.sort(), is_determined=True)
     happens = _at(is_written, variable, last)
@@ -222,7 +233,8 @@ def _bind_exit(
 
     ``in_range`` is the range of the loop variable without early exits.
     """
-    variable, value = loop.loop_var.variable, loop.value
+    variable = loop.loop_var.variable
+    value = loop.value
 
     def at(term: Any) -> Any:
         return _at(term, variable, last)
@@ -286,7 +298,8 @@ def _specialize(write: Write, exits: Term, at: Callable[[Any], Any]) -> Write:
     loop_var, *inner = write.loop_vars
     if not is_unsat(RLIMIT, write.condition, z3.Not(exits)):
         return write
-    keys, condition = tuple(map(at, write.keys)), z3.And(at(loop_var.in_range), at(write.condition))
+    keys = tuple(map(at, write.keys))
+    condition = z3.And(at(loop_var.in_range), at(write.condition))
     return replace(write, condition=condition, keys=keys, value=at(write.value), loop_vars=tuple(inner))
 
 

@@ -36,7 +36,8 @@ def axioms() -> list[Term]:
     a, b, node = z3.Ints("a b node")
     shared = _COMMON(a, b)
     is_shared = z3.And(shared >= 0, shared < N, _HAS(a, shared), _HAS(b, shared))
-    first, second = _MEMBER(a, 0), _MEMBER(a, 1)
+    first = _MEMBER(a, 0)
+    second = _MEMBER(a, 1)
     are_two = z3.And(first != second, *(z3.And(node >= 0, node < N, _HAS(a, node)) for node in (first, second)))
     are_majorities = _IS_MAJORITY(a), _IS_MAJORITY(b)
     return [

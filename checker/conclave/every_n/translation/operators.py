@@ -172,7 +172,8 @@ def binary(ctx: TranslatorState, symbol: str, a: Any, b: Any) -> Any:
         return sets.combine(*operands, sets.SET_OPERATORS[symbol])
     if symbol in ("&", "|", "^") and is_boolean(a) and is_boolean(b):
         return sets.SET_OPERATORS[symbol](term(a), term(b))
-    a, b = number(a), number(b)
+    a = number(a)
+    b = number(b)
     if symbol == "/" and isinstance(b, int) and b > 0:
         return Quotient(a, b)
     if symbol not in _ARITHMETIC:
@@ -212,7 +213,8 @@ def _divide(ctx: TranslatorState, symbol: str, a: Any, b: Any) -> Any:
         return a % b if symbol == "%" else a / b  # integer division, which rounds down as in Python
     if symbol != "%" or not is_term(b) or not b.eq(N):
         raise Untranslatable("whose divisor is neither a positive constant nor, after %, n")
-    ctx.vocabulary.has_ring, a = True, term(a)
+    ctx.vocabulary.has_ring = True
+    a = term(a)
     if (end := ring_target(a)) is not None and ctx.is_in_range(end, z3.IntVal(0), N):
         return end
     if ctx.is_in_range(a, -N, 2 * N):  # avoid modulo by n, which is hard for solvers
@@ -241,7 +243,8 @@ def equal(ctx: TranslatorState, a: Any, b: Any) -> Any:
         return z3.And([x == y for x, y in zip(*(parts_of(lhs.kind.optional, v) for v in (lhs, rhs)), strict=True)])
     if not all(is_term(value) or is_concrete(value) for value in (a, b)):
         raise Untranslatable("a comparison of more than simple values")
-    lhs, rhs = term(a), term(b)
+    lhs = term(a)
+    rhs = term(b)
     if lhs.sort() == rhs.sort():
         return translate_comparison(ctx, lhs == rhs)
     if cases_of(lhs) and cases_of(rhs):
@@ -296,7 +299,8 @@ def compare_order(ctx: TranslatorState, symbol: str, a: Any, b: Any) -> Any:
     if type(a) is tuple and type(b) is tuple:
         if not a or not b:
             return _ORDER[symbol](len(a), len(b))
-        rest, first = compare_order(ctx, symbol, a[1:], b[1:]), compare_order(ctx, symbol[0], a[0], b[0])
+        rest = compare_order(ctx, symbol, a[1:], b[1:])
+        first = compare_order(ctx, symbol[0], a[0], b[0])
         return z3.If(term(equal(ctx, a[0], b[0])), term(rest), term(first))
     a, b = _clear_denominators(a, b)
     vocabulary = ctx.vocabulary

@@ -152,7 +152,8 @@ def alternatives(value: Any) -> Sequence[Alternative]:
         return [Alternative(TRUE, type(value), {str(k): item for k, item in enumerate(value or ())})]
     if not is_object(value):
         raise KindMismatch
-    kind, cases = value.kind, []
+    kind = value.kind
+    cases = []
     for k, (variant, slots) in enumerate(kind.variants or [(kind, list(kind.fields))]):
         is_variant = value.field("class") == kind.fields["class"].sort.constructor(k)() if kind.variants else TRUE
         fields = {name: value.field(slot) for name, slot in zip(variant.fields, slots, strict=True)}
@@ -164,7 +165,11 @@ def alternatives(value: Any) -> Sequence[Alternative]:
 
 def constants_of(argument: Any) -> Sequence[Term]:
     """Return the constants that represent an argument. There are none if its type cannot be translated."""
-    return argument.parts if isinstance(argument, RecordValue) else (argument,) if is_term(argument) else ()
+    if isinstance(argument, RecordValue):
+        return argument.parts
+    if is_term(argument):
+        return (argument,)
+    return ()
 
 
 def as_tuple(value: Any) -> Any:
@@ -200,12 +205,14 @@ def parts_of(kind: AnyKind, value: Any) -> tuple[Term, ...]:
         return kind.default_parts
     if kind.has_classes:
         cases = [case for case in alternatives(value) if case.cls is not NoneType]
-        is_some, rows = z3.Or([case.condition for case in cases]), [_pack(kind, case) for case in cases]
+        is_some = z3.Or([case.condition for case in cases])
+        rows = [_pack(kind, case) for case in cases]
         inner = rows[-1] if rows else kind.bare.default_parts
         for case, row in zip(cases, rows[:-1], strict=False):
             inner = tuple(if_then_else(case.condition, a, b) for a, b in zip(row, inner, strict=True))
     elif isinstance(value, RecordValue) and not is_object(value) and list(value.kind.fields) == list(kind.fields):
-        is_some, inner = value.is_some, tuple(value.field_parts)
+        is_some = value.is_some
+        inner = tuple(value.field_parts)
         # Converting a field that needs no conversion would add conditionals, which hide terms from Z3's patterns.
         if _layout(value.kind) != _layout(kind) or any(map(is_object, map(value.field, kind.fields))):
             inner = tuple(part for name, field in kind.fields.items() for part in parts_of(field, value.field(name)))

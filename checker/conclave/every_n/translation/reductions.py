@@ -95,7 +95,8 @@ def _scope(ctx: RuleTranslator, generator: core.Generator) -> Iterator[None]:
     """Open the scope of a generator. Python may stop it early, so it must not write state or outer names."""
     frame = ctx.frame
     assigned = poisoned(core.assigned(generator), "which a comprehension assigns", generator)
-    outside, frame.names = frame.names, frame.names | assigned
+    outside = frame.names
+    frame.names = frame.names | assigned
     with ctx.read_only():
         yield
     frame.names = outside | assigned
@@ -106,7 +107,9 @@ def _bind_target(
     ctx: RuleTranslator, clause: core.Clause, value: Any, source: _Source | None = None
 ) -> Iterator[list[Term]]:
     """Bind the target of a clause, and yield its conditions up to the first that is false."""
-    names, loop_vars, filters = ctx.frame.names, ctx.loop_vars, ctx.filters
+    names = ctx.frame.names
+    loop_vars = ctx.loop_vars
+    filters = ctx.filters
     ctx.frame.names = dict(names)
     ctx.loop_vars += tuple(LoopVariable(part, source.in_range) for part in source.parts) if source else ()
     store(ctx, clause.target, value)
@@ -116,7 +119,9 @@ def _bind_target(
             conditions.append(ctx.condition(test))
             ctx.filters = (*ctx.filters, conditions[-1])
     yield conditions
-    ctx.frame.names, ctx.loop_vars, ctx.filters = names, loop_vars, filters
+    ctx.frame.names = names
+    ctx.loop_vars = loop_vars
+    ctx.filters = filters
 
 
 def _elements(ctx: RuleTranslator, clause: core.Clause, may_repeat: bool) -> list[tuple[Any, _Source | None, Term]]:
@@ -147,7 +152,8 @@ def _elements(ctx: RuleTranslator, clause: core.Clause, may_repeat: bool) -> lis
 
 def _cases(ctx: RuleTranslator, node: core.Reduce, then: Callable[[Any], Any] = lambda value: value) -> list[_Case]:
     """Return the cases of a collection or generator in order, applying ``then`` in the scope of each."""
-    over, generator = node.over, _generator(node.over)
+    over = node.over
+    generator = _generator(node.over)
 
     def expand(clauses: Sequence[core.Clause]) -> list[_Case]:
         if not clauses:
@@ -176,7 +182,8 @@ def _cases(ctx: RuleTranslator, node: core.Reduce, then: Callable[[Any], Any] = 
 
 
 def _quantified(ctx: RuleTranslator, node: core.Reduce) -> Term:
-    generator, is_all = _generator(node.over), node.kind == "all"
+    generator = _generator(node.over)
+    is_all = node.kind == "all"
 
     def expand(clauses: Sequence[core.Clause]) -> Term:
         if not clauses:
@@ -229,7 +236,8 @@ def length(ctx: TranslatorState, items: SymbolicCollection) -> Term:
 
 
 def _total(ctx: TranslatorState, case: _Case) -> Any:
-    conditions, addend = case.conditions, 1
+    conditions = case.conditions
+    addend = 1
     if is_term(case.value) and is_boolean(case.value):
         conditions = (*conditions, case.value)
     else:
@@ -237,7 +245,8 @@ def _total(ctx: TranslatorState, case: _Case) -> Any:
     selector = conditions[0] if len(conditions) == 1 else z3.And(conditions)
     if not case.sources:
         return z3.If(selector, addend, 0) if conditions else addend
-    first, variables = case.sources[0].items, case.variables
+    first = case.sources[0].items
+    variables = case.variables
     ranges = [source.in_range for source in case.sources]
     guard = z3.And(*ranges, selector) if conditions or len(ranges) > 1 else ranges[0]
     small_domain = first.kind.small_domain if isinstance(first.kind, ScalarKind) else None
@@ -252,7 +261,8 @@ def _total(ctx: TranslatorState, case: _Case) -> Any:
 
 def _count(ctx: TranslatorState, case: _Case, guard: Term, selector: Term) -> Term:
     """Return the number of elements of the sources that satisfy ``guard``."""
-    source, variables = case.sources[0], case.variables
+    source = case.sources[0]
+    variables = case.variables
     copies = source.items.copies if len(case.sources) == 1 else None
     if copies is not None and (exact := number_of_copies(source.items.kind, copies, variables, selector)) is not None:
         return exact
@@ -264,9 +274,11 @@ def _count(ctx: TranslatorState, case: _Case, guard: Term, selector: Term) -> Te
 
 def _with_witness(ctx: TranslatorState, total: Term, case: _Case, guard: Term, summand: Term | None) -> Term:
     """Record the Python value of a havoc sum. A ``summand`` of None means 1."""
-    weight, bound = term(1) if summand is None else summand, term(1) if summand is None else None
+    weight = term(1) if summand is None else summand
+    bound = term(1) if summand is None else None
     for source in case.sources:
-        items, kind = source.items, source.items.kind
+        items = source.items
+        kind = source.items.kind
         if items.may_repeat and items.weight is None:
             return total
         weight = weight * items.weight(source.element) if items.weight is not None else weight
@@ -319,7 +331,8 @@ def _best_unrolled(ctx: TranslatorState, cases: Sequence[_Case], order: str) -> 
     """Return the condition that there is no value, and the best value, for a fixed list of cases."""
     if not cases:
         return TRUE, _MISSING
-    best, is_empty = cases[0].value, z3.simplify(z3.Not(cases[0].guard))
+    best = cases[0].value
+    is_empty = z3.simplify(z3.Not(cases[0].guard))
     for case in cases[1:]:
         keys = case.value[1], best[1]
         if all(is_term(key) or type(key) is int for key in keys) and all(z3.is_int(term(key)) for key in keys):
@@ -328,15 +341,18 @@ def _best_unrolled(ctx: TranslatorState, cases: Sequence[_Case], order: str) -> 
             is_better = term(compare_order(ctx, order, *keys))
         if case.conditions or as_bool(is_empty) is not False:
             is_better = z3.And(case.guard, z3.Or(is_empty, is_better))
-        best, is_empty = choose(ctx, is_better, case.value, best), z3.simplify(z3.And(is_empty, z3.Not(case.guard)))
+        best = choose(ctx, is_better, case.value, best)
+        is_empty = z3.simplify(z3.And(is_empty, z3.Not(case.guard)))
     return is_empty, best[0]
 
 
 def _best_quantified(ctx: TranslatorState, case: _Case, order: str, has_ties: bool) -> tuple[Term, Any]:
     """Return the condition that there is no value, and the best value, for a collection of unknown size."""
-    (variable,), (value, key) = case.variables, case.value
+    (variable,) = case.variables
+    (value, key) = case.value
     best = ctx.havoc(variable.sort(), is_determined=True)
-    loop_vars, ctx.loop_vars = ctx.loop_vars, (*ctx.loop_vars, LoopVariable(variable, case.sources[0].in_range))
+    loop_vars = ctx.loop_vars
+    ctx.loop_vars = (*ctx.loop_vars, LoopVariable(variable, case.sources[0].in_range))
     is_best = term(compare_order(ctx, f"{order}=", substitute(key, (variable, best)), key))
     if has_ties:
         is_better = term(compare_order(ctx, order, substitute(key, (variable, best)), key))
@@ -353,7 +369,8 @@ def _best_quantified(ctx: TranslatorState, case: _Case, order: str, has_ties: bo
 
 
 def _comprehension(ctx: RuleTranslator, node: core.Reduce) -> Any:
-    cases, is_set = _cases(ctx, node), node.kind in ("set", "frozenset")
+    cases = _cases(ctx, node)
+    is_set = node.kind in ("set", "frozenset")
     if not any(case.sources or case.conditions for case in cases):
         return (SetLiteral if is_set else ListValue if node.kind == "list" else tuple)(case.value for case in cases)
     remedy = "choose among the elements of one type: {j for j in self.Node if ...}"
@@ -362,8 +379,10 @@ def _comprehension(ctx: RuleTranslator, node: core.Reduce) -> Any:
         return _image_set(ctx, cases)
     if len(cases) > 1 or len(cases[0].sources) != 1:
         raise Untranslatable(remedy=remedy)
-    (case,), (source,) = cases, cases[0].sources
-    (items, result), kind = case.as_piece(), source.items.kind
+    (case,) = cases
+    (source,) = cases[0].sources
+    (items, result) = case.as_piece()
+    kind = source.items.kind
     is_for_nodes = items.is_whole and items.is_in_order and as_bool(kind.parts[0].high - kind.parts[0].low == N)
     if node.kind == "list" and is_for_nodes and ctx.is_declaration:
         return symbolic_values.ForEach(source.parts[0], case.value, kind.parts[0].low)

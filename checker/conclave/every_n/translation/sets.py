@@ -36,7 +36,8 @@ def element_kind(ctx: TranslatorState, array: Term) -> ScalarKind | None:
     """Return the element type of an array, or None if it is unknown."""
     if array.get_id() in ctx.arrays:
         return ctx.arrays[array.get_id()][1]
-    kind, op = ctx.vocabulary.kind_of(array), array.decl().kind()
+    kind = ctx.vocabulary.kind_of(array)
+    op = array.decl().kind()
     if kind is not None:
         return kind.element
     if op == z3.Z3_OP_ITE:

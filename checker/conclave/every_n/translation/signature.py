@@ -25,7 +25,8 @@ N = z3.Int("n")
 NIL = z3.Int("nobody")
 INT_LIMIT = z3.Int("end of int")
 """The type ``int`` has the values from ``-INT_LIMIT`` up to, but excluding, ``INT_LIMIT``."""
-TRUE, FALSE = z3.BoolVal(True), z3.BoolVal(False)
+TRUE = z3.BoolVal(True)
+FALSE = z3.BoolVal(False)
 
 MAX_ENUMERATED_VALUES = 16
 
@@ -202,7 +203,11 @@ def as_term(value: object) -> Term:
 def as_bool(formula: Term) -> bool | None:
     """Return the truth value of a formula that simplifies to a constant, and otherwise None."""
     simplified = z3.simplify(formula)
-    return True if z3.is_true(simplified) else False if z3.is_false(simplified) else None
+    if z3.is_true(simplified):
+        return True
+    if z3.is_false(simplified):
+        return False
+    return None
 
 
 class KindMismatch(TypeError):

@@ -67,12 +67,15 @@ def delete(ctx: RuleTranslator, node: core.Delete) -> None:
 
 def if_statement(ctx: RuleTranslator, node: core.If) -> None:
     """Execute both branches under their path conditions, and merge the local names."""
-    condition, frame = ctx.condition(node.condition), ctx.frame
+    condition = ctx.condition(node.condition)
+    frame = ctx.frame
     if (is_true := as_bool(condition)) is not None:
         ctx.block(node.then if is_true else node.otherwise)
         return
-    before, names = ctx.path, frame.names
-    ends, falls_through = [], True
+    before = ctx.path
+    names = frame.names
+    ends = []
+    falls_through = True
     for taken, body in ((condition, node.then), (z3.Not(condition), node.otherwise)):
         frame.names = dict(names)
         ctx.path = start = z3.And(before, taken)

@@ -76,7 +76,8 @@ class TranslatorState:
     @contextmanager
     def read_only(self) -> Iterator[None]:
         """Forbid writes inside the block, for code that Python may skip or evaluate more than once."""
-        before, self.is_read_only = self.is_read_only, True
+        before = self.is_read_only
+        self.is_read_only = True
         try:
             yield
         finally:
@@ -85,14 +86,16 @@ class TranslatorState:
     @contextmanager
     def assuming(self, *conditions: Term) -> Iterator[None]:
         """Add ``conditions`` to the path condition inside the block."""
-        before, self.path = self.path, z3.And(self.path, *conditions)
+        before = self.path
+        self.path = z3.And(self.path, *conditions)
         yield
         self.path = before
 
     @contextmanager
     def filtered(self, condition: Term) -> Iterator[None]:
         """Assume ``condition`` inside a block that has no side effects."""
-        before, self.filters = self.filters, (*self.filters, condition)
+        before = self.filters
+        self.filters = (*self.filters, condition)
         yield
         self.filters = before
 

@@ -19,7 +19,9 @@ class Untranslatable(Exception):
 
     def __init__(self, reason: str = "", remedy: str = REMEDY, subject: str = "") -> None:
         super().__init__(reason or subject)
-        self.reason, self.remedy, self.subject = reason, remedy, subject
+        self.reason = reason
+        self.remedy = remedy
+        self.subject = subject
 
 
 SELF = object()

@@ -107,7 +107,8 @@ class TranslatedRules:
     @cached_property
     def facts(self) -> list[Term]:
         """Axioms that hold in all states and for every n, independently of the steps."""
-        facts, variable = self.vocabulary.typing(TRUE), self.vocabulary.variable
+        facts = self.vocabulary.typing(TRUE)
+        variable = self.vocabulary.variable
         for leaf in self.leaves.values():
             keys = [variable(f"key {k} of {leaf.name}", kind) for k, kind in enumerate(leaf.keys)]
             if leaf.value.low is not None:
@@ -115,7 +116,8 @@ class TranslatedRules:
                 facts.append(z3.ForAll(keys, is_typed) if keys else is_typed)
         for leaf in self.identifiers:  # each identifier belongs to exactly one node, its owner
             owner = z3.Function(f"owner of {leaf.name}", z3.IntSort(), z3.IntSort())
-            node, name = variable("node", leaf.keys[0]), variable(f"value of {leaf.name}", leaf.value)
+            node = variable("node", leaf.keys[0])
+            name = variable(f"value of {leaf.name}", leaf.value)
             facts.append(z3.ForAll([node], z3.Implies(leaf.keys[0].contains(node), owner(leaf(node)) == node)))
             is_owned = z3.And(leaf.keys[0].contains(owner(name)), leaf(owner(name)) == name)
             facts.append(z3.ForAll([name], z3.Implies(leaf.value.contains(name), is_owned)))
@@ -229,7 +231,8 @@ def translate_rule(vocabulary: Vocabulary, rule: Rule, leaves: Mapping[str, Leaf
     choices: list[tuple[RuleParameter, Any, Any]] = []
     if rule.network is not None:
         variable = vocabulary.attribute(rule.network)
-        (net,), kinds = variable.leaves, (variable.leaves[0].keys[0],) * 2 + (variable.kind,)
+        (net,) = variable.leaves
+        kinds = (variable.leaves[0].keys[0],) * 2 + (variable.kind,)
         fresh = [translator.fresh_value(name, kind) for name, kind in zip(rule.message_names, kinds, strict=True)]
         arguments = [value for value, _ in fresh]
         for kind, value in zip(kinds, arguments, strict=True):
@@ -297,7 +300,8 @@ def _perform(translator: RuleTranslator, rule: Rule, arguments: Sequence[Any]) -
     translator.call(rule.function, [SELF, *arguments])
     if translator.is_disabled:
         return
-    now, less = as_term(translator.read(leaf, ())), as_term(left - 1)
+    now = as_term(translator.read(leaf, ()))
+    less = as_term(left - 1)
     if as_bool(now == less) is not True:
         remaining = z3.If(now < left, now, less) if leaf.name in translator.writes else less
         translator.write(leaf, Write(TRUE, (), remaining))
@@ -331,7 +335,8 @@ def _initial_write(vocabulary: Vocabulary, leaf: Leaf, start: Any) -> Write:
 
 def _is_permutation(vocabulary: Vocabulary, leaf: Leaf) -> bool:
     """Return whether a variable initially holds each value of its type exactly once."""
-    declared, start = vocabulary.declaration(leaf), None
+    declared = vocabulary.declaration(leaf)
+    start = None
     with suppress(ModelMistake):
         start = declared_value(RuleTranslator(vocabulary), getattr(declared, "initial", None))
     if start is not Permutations or len(leaf.keys) != 1 or leaf.value.low is None or leaf.value.optional:
@@ -438,7 +443,8 @@ def _default_histories(rules: TranslatedRules) -> Iterator[History]:
     """
     vocabulary = rules.vocabulary
     node = vocabulary.node_kind
-    crash, forget = RuleTranslator(vocabulary), vocabulary.attribute("forget")
+    crash = RuleTranslator(vocabulary)
+    forget = vocabulary.attribute("forget")
     with suppress(ModelMistake):
         if forget is not None:
             crash.call(forget, [SELF, crash.fresh("i", node)])

@@ -64,7 +64,8 @@ class RuleTranslator(TranslatorState):
             return function.defaults[name] if is_inner else from_python(default_of(lowered, name))
 
         names = bind(lowered, arguments, named or {}, self.position, default)
-        frame, path = Frame(lowered, {**(function.names if is_inner else {}), **names}), self.path
+        frame = Frame(lowered, {**(function.names if is_inner else {}), **names})
+        path = self.path
         with self.at(lowered):
             if any(caller.function is lowered for caller in self.frames):
                 raise Untranslatable(subject=f"{lowered.name}, which calls itself,")
@@ -75,7 +76,8 @@ class RuleTranslator(TranslatorState):
                 raise frame.obstacle
             if as_bool(self.path) is not False or not frame.returns:
                 frame.returns.append((self.path, None))
-            self.path, result = path, frame.returns[-1][1]
+            self.path = path
+            result = frame.returns[-1][1]
             for condition, value in reversed(frame.returns[:-1]):
                 result = choose(self, condition, value, result)
         return result
@@ -96,8 +98,10 @@ class RuleTranslator(TranslatorState):
 
     def _evaluate_or_skip(self, statement: core.Statement, obstacles: list[ModelMistake]) -> None:
         """Record an untranslatable statement and go on, into its blocks too. What depends on it fails the same way."""
-        frame, before = self.frame, {**vars(self), "frames": list(self.frames)}
-        names, iterations = dict(frame.names), list(frame.iterations)
+        frame = self.frame
+        before = {**vars(self), "frames": list(self.frames)}
+        names = dict(frame.names)
+        iterations = list(frame.iterations)
         try:
             self.evaluate(statement)
         except ModelMistake as mistake:
@@ -144,7 +148,8 @@ class RuleTranslator(TranslatorState):
     @contextmanager
     def at(self, node: core.Node) -> Iterator[None]:
         """Attribute translation errors inside the block to the position and text of ``node``."""
-        outer, self.node = self.node, node
+        outer = self.node
+        self.node = node
         try:
             yield
         except Untranslatable as error:

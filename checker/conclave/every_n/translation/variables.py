@@ -76,7 +76,8 @@ def _check_snapshot(ctx: TranslatorState, place: Place) -> None:
 
 def contents(ctx: TranslatorState, place: Place) -> SymbolicCollection:
     """Return the current contents of a set or link. Later writes do not affect the result."""
-    leaf, writes = place.leaf, ctx.writes.get(place.leaf.name, ())
+    leaf = place.leaf
+    writes = ctx.writes.get(place.leaf.name, ())
     ctx.record_read(leaf, (*place.keys, *ctx.fresh_value("x", place.kind)[1]))
 
     def keys(value: Any) -> Keys:
@@ -164,7 +165,8 @@ def element_at(ctx: TranslatorState, queue: Place, index: Term) -> Place:
 
 def queue_elements(ctx: TranslatorState, queue: Place) -> SymbolicCollection:
     """Return the current elements as an unordered collection."""
-    size, writes = as_term(queue_length(ctx, queue)), dict(ctx.writes)
+    size = as_term(queue_length(ctx, queue))
+    writes = dict(ctx.writes)
     for leaf in queue.leaves[1:]:
         ctx.record_read(leaf, (*queue.keys, ctx.fresh("place", queue.leaf.value)))
 

@@ -54,7 +54,12 @@ def value_after(leaf: Leaf, writes: Sequence[Write], keys: Keys) -> Term:
     for write in writes:
         hit, new = write.at(keys)
         truth = as_bool(hit)
-        value = new if truth is True else value if truth is False else z3.If(hit, new, value)
+        if truth is True:
+            value = new
+        elif truth is False:
+            value = value
+        else:
+            value = z3.If(hit, new, value)
     return value
 
 

@@ -28,10 +28,12 @@ class ValueEncoder:
     """Converts the values of a compiled instance to those of the formulas. ``nil`` represents None."""
 
     def __init__(self, instance: CompiledInstance) -> None:
-        self.instance, self.terms = instance, instance.terms
+        self.instance = instance
+        self.terms = instance.terms
         self._types = types_of(instance.model)
         bounds = integer_bounds(self._types)
-        self.lowest, self.highest = min([0, *bounds]), max([instance.size.nodes, instance.size.numbers, *bounds])
+        self.lowest = min([0, *bounds])
+        self.highest = max([instance.size.nodes, instance.size.numbers, *bounds])
         self.nil = self.terms.int(self.lowest - 2 * (self.highest - self.lowest) - 8)
         self._outside: dict[tuple[str, Type], Parts] = {}
         self._plain: dict[tuple[Type, Plain], Parts] = {}
@@ -125,24 +127,31 @@ class AbstractedState:
     """A compiled state with symbolic cells, viewed through the functions of the formulas."""
 
     def __init__(self, values: ValueEncoder, cells: Sequence[Expr]) -> None:
-        self._values, self._terms, self.cells = values, values.terms, cells
+        self._values = values
+        self._terms = values.terms
+        self.cells = cells
         self._entries: dict[tuple[str, Parts], _Entry] = {}
         self._members: dict[tuple[str, Parts], list[tuple[Expr, Parts]]] = {}
 
     def read(self, leaf: Leaf, keys: Parts) -> Value:
-        values, terms = self._values, self._terms
+        values = self._values
+        terms = self._terms
         if leaf.value is COPIES:
             return self.copies(leaf, keys)
         if leaf.is_set or leaf.is_network:
             return terms.or_(*self._hits(leaf, keys))
-        depth, part = self._depth(leaf), values.instance.rules.vocabulary.variable_of(leaf).leaves.index(leaf)
+        depth = self._depth(leaf)
+        part = values.instance.rules.vocabulary.variable_of(leaf).leaves.index(leaf)
         is_key, t, cells = self._entry(leaf.variable, keys[:depth])
         if not isinstance(t, types.FifoType):
             value = values.parts(t, cells)[part]
         elif leaf.is_length:
-            t, value = types.IntType(0, t.capacity), terms.length(cells[0])
+            t = types.IntType(0, t.capacity)
+            value = terms.length(cells[0])
         else:
-            t, part, index = t.element_type, part - 1, keys[depth]
+            t = t.element_type
+            part = part - 1
+            index = keys[depth]
             is_key = terms.and_(is_key, terms.le(terms.int(0), index), terms.lt(index, terms.length(cells[0])))
             value = values.packed(t, terms.item(cells[0], index))[part]
         return value if is_key is terms.true else values.ite(is_key, value, values.outside(leaf.variable, t)[part])
@@ -163,7 +172,8 @@ class AbstractedState:
 
     def arbitrary_keys(self, leaf: Leaf) -> tuple[Parts, Expr]:
         """Return arbitrary keys of a function, and the condition that its variable has an entry there."""
-        values, terms = self._values, self._terms
+        values = self._values
+        terms = self._terms
         domains, typ = _split_maps(values.instance.model.variables[leaf.variable])
         keys = tuple(part for domain in domains for part in values.arbitrary(domain))
         if leaf.is_set or leaf.is_network:
@@ -175,7 +185,8 @@ class AbstractedState:
 
     def is_constant(self, leaf: Leaf, value: Value) -> Expr:
         """State that a function equals ``value`` at all keys or, for a set or link, that it is empty."""
-        values, terms = self._values, self._terms
+        values = self._values
+        terms = self._terms
         domains, typ = _split_maps(values.instance.model.variables[leaf.variable])
         conditions = []
         for map_keys in product(*([values.concrete(domain, key) for key in domain] for domain in domains)):
@@ -191,7 +202,8 @@ class AbstractedState:
         return terms.and_(*conditions)
 
     def _hits(self, leaf: Leaf, keys: Parts) -> list[Expr]:
-        depth, same = self._depth(leaf), self._values.equal
+        depth = self._depth(leaf)
+        same = self._values.equal
         return [self._terms.and_(is_in, same(item, keys[depth:])) for is_in, item in self.members(leaf, keys[:depth])]
 
     def _depth(self, leaf: Leaf) -> int:
@@ -200,9 +212,12 @@ class AbstractedState:
 
     def _entry(self, variable: str, keys: Parts) -> _Entry:
         if (variable, keys) not in self._entries:
-            values, terms = self._values, self._terms
+            values = self._values
+            terms = self._terms
             typ, numbers = values.instance.system.places[variable]
-            is_key, cells, rest = terms.true, tuple(self.cells[number] for number in numbers), keys
+            is_key = terms.true
+            cells = tuple(self.cells[number] for number in numbers)
+            rest = keys
             while rest:
                 assert isinstance(typ, types.MapType)
                 map_keys = [values.concrete(typ.domain, key) for key in typ.keys]
@@ -211,8 +226,10 @@ class AbstractedState:
                 entry = cells[:width]
                 for k, hit in enumerate(hits):
                     entry = entry if hit is terms.false else values.ite(hit, cells[k * width : (k + 1) * width], entry)
-                is_key, rest = terms.and_(is_key, terms.or_(*hits)), rest[len(map_keys[0]) :]
-                typ, cells = typ.element_type, entry
+                is_key = terms.and_(is_key, terms.or_(*hits))
+                rest = rest[len(map_keys[0]) :]
+                typ = typ.element_type
+                cells = entry
             self._entries[variable, keys] = _Entry(is_key, typ, cells)
         return self._entries[variable, keys]
 

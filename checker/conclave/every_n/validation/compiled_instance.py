@@ -75,7 +75,9 @@ class CompiledInstance:
     """A compiled model with symbolic ``cells``. Raises ``Inconclusive`` if it is too large, and compiler errors."""
 
     def __init__(self, model: Model, rules: TranslatedRules, size: InstanceSize) -> None:
-        self.model, self.rules, self.size = model, rules, size
+        self.model = model
+        self.rules = rules
+        self.size = size
         if _estimate_steps(model) * sum(typ.width for typ in model.variables.values()) > MAX_INSTANCE_SIZE:
             raise Inconclusive
         self.system = _compile_for_any_state(model, {leaf.variable for leaf in rules.leaves.values()})
@@ -104,7 +106,8 @@ class CompiledInstance:
         return substitute(self.terms, expr, self._by_number, self._imported)
 
     def _cell(self, number: int) -> Expr:
-        cell, terms = self.system.cells[number], self.terms
+        cell = self.system.cells[number]
+        terms = self.terms
         if number in self.system.constants:
             return self.literal(cell.leaf, self.system.constants[number], cell.is_bool)
         if isinstance(cell.leaf, FifoLeaf):
@@ -173,9 +176,11 @@ class CompiledInstance:
     @cached_property
     def _links_exist(self) -> Expr:
         """The condition that no message is in transit where there is no link."""
-        terms, empty = self.terms, []
+        terms = self.terms
+        empty = []
         for name, links in self.model.networks.items():
-            cells, width = self.system.places[name][1], links.link.width
+            cells = self.system.places[name][1]
+            width = links.link.width
             for k, ends in enumerate(product(links.node, repeat=2)):
                 for cell in () if links.has_link(*ends) else cells[k * width : (k + 1) * width]:
                     link = self.cells[cell]
@@ -187,7 +192,9 @@ class _Assignment(Sequence[Any]):
     """The cells of a state, followed by the auxiliary unknowns, which are read from Z3's model on demand."""
 
     def __init__(self, state: Sequence[Any], values: dict[int, Any], model: Any) -> None:
-        self._state, self._values, self._model = state, values, model
+        self._state = state
+        self._values = values
+        self._model = model
 
     def __len__(self) -> int:
         return len(self._state)

@@ -8,7 +8,8 @@ class NotValidated(Exception):
 
     def __init__(self, problem: str, position: Position | None = None) -> None:
         super().__init__(f"{problem} ({position.short_file}:{position.line})" if position else problem)
-        self.problem, self.position = problem, position
+        self.problem = problem
+        self.position = position
 
 
 class TranslationMismatch(NotValidated):

@@ -88,7 +88,8 @@ class FormulaCompiler:
             if (uses[term.get_id()] > 1 and depth and not has_havoc) or depth > _MAX_NESTING:
                 name = f"t{next(self._numbers)}"
                 lines.append(f"{indent}{name} = {text}")
-                text, depth = name, 0
+                text = name
+                depth = 0
             emitted[term.get_id()] = text, depth
         return emitted[formula.get_id()][0]
 
@@ -102,7 +103,8 @@ class FormulaCompiler:
             return bound[-1 - z3.get_var_index(term)], 0
         parts = [emitted[part.get_id()][0] for part in term.children()]
         depth = 1 + max((emitted[part.get_id()][1] for part in term.children()), default=-1)
-        kind, name = term.decl().kind(), term.decl().name()
+        kind = term.decl().kind()
+        name = term.decl().name()
         if kind in _INFIX_OPERATORS:
             return (f"({_INFIX_OPERATORS[kind].join(parts)})" if parts else str(kind == z3.Z3_OP_AND)), depth
         if kind in _TEMPLATES:
@@ -177,7 +179,8 @@ class FormulaCompiler:
         mentioned = {*re.findall(r"\bx\d+", "\n".join([*inner, text]))}
         last = max((k for k, name in enumerate(names) if name in mentioned), default=0)
         if inner:
-            name, parameters = f"q{next(self._numbers)}", ", ".join(names[: last + 1])
+            name = f"q{next(self._numbers)}"
+            parameters = ", ".join(names[: last + 1])
             lines += [f"{indent}def {name}({parameters}):", *inner, f"{indent} return {text}"]
             text = f"{name}({parameters})"
         return text, last

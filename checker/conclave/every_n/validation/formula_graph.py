@@ -82,7 +82,8 @@ class FormulaGraph:
         if z3.is_int_value(term):
             return _make_node(NodeForm.NUMBER, (), term.as_long())
         declared = term.decl()
-        operator, name = declared.kind(), declared.name()
+        operator = declared.kind()
+        name = declared.name()
         if operator == z3.Z3_OP_DT_CONSTRUCTOR:
             return _make_node(NodeForm.NUMBER, (), enum_index(term))
         arguments = [self.node(child, bound) for child in term.children()]
@@ -148,5 +149,6 @@ def _make_node(
 
 
 def _binder_node(form: NodeForm, names: Sequence[Symbol], arguments: Sequence[FormulaNode]) -> FormulaNode:
-    whole, bound = _make_node(form, arguments), {name.text for name in names}
+    whole = _make_node(form, arguments)
+    bound = {name.text for name in names}
     return replace(whole, data=names, free=tuple(name for name in whole.free if name not in bound))

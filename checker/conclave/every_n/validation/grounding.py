@@ -40,8 +40,11 @@ class Grounding:
     """Evaluates formulas in a state. Constants missing from ``constants`` are arbitrary values of their type."""
 
     def __init__(self, values: ValueEncoder, state: AbstractedState) -> None:
-        self._values, self._state, self._terms = values, state, values.terms
-        instance, terms = values.instance, values.terms
+        self._values = values
+        self._state = state
+        self._terms = values.terms
+        instance = values.instance
+        terms = values.terms
         sizes = instance.rules.vocabulary.sizes(instance.size.nodes, instance.size.numbers)
         self.constants: dict[str, Value] = {str(name): terms.int(size) for name, size in sizes.items()}
         self.constants[str(NIL)] = values.nil
@@ -74,7 +77,8 @@ class Grounding:
             raise Inconclusive
 
     def _compute(self, node: FormulaNode, bound: Bound) -> Value:
-        terms, form = self._terms, node.form
+        terms = self._terms
+        form = node.form
         if form in (z3.Z3_OP_AND, z3.Z3_OP_OR):
             return self._junction(form == z3.Z3_OP_AND, (self._value(arg, bound) for arg in node.arguments))
         if form in (z3.Z3_OP_ITE, z3.Z3_OP_IMPLIES):
@@ -91,7 +95,8 @@ class Grounding:
         return self._apply(node, tuple(self._value(arg, bound) for arg in node.arguments))
 
     def _junction(self, is_and: bool, parts: Iterator[Expr]) -> Expr:
-        operands, decisive = [], self._terms.bool(not is_and)
+        operands = []
+        decisive = self._terms.bool(not is_and)
         for part in parts:
             if part is decisive:
                 return part
@@ -99,7 +104,8 @@ class Grounding:
         return self._terms.and_(*operands) if is_and else self._terms.or_(*operands)
 
     def _apply(self, node: FormulaNode, arguments: Parts) -> Value:
-        terms, values = self._terms, self._values
+        terms = self._terms
+        values = self._values
         match node.form:
             case NodeForm.NUMBER:
                 return terms.int(node.data)
@@ -170,7 +176,9 @@ class Grounding:
         return [*map(terms.int, (*numbers, numbers.stop, numbers.start - 1)), self._values.nil]
 
     def _expand_binder(self, node: FormulaNode, bound: Bound) -> Value:
-        terms, names, body = self._terms, node.data, node.arguments[0]
+        terms = self._terms
+        names = node.data
+        body = node.arguments[0]
         if node.form is NodeForm.MAJORITY:
             nodes = self._values.instance.size.nodes
             votes = (terms.number(self._value(body, {**bound, names[0].text: terms.int(k)})) for k in range(nodes))
@@ -183,7 +191,8 @@ class Grounding:
             for (value,), case in reversed(cases.items()):
                 chosen = self._values.ite(self._value(body, case), value, chosen)
             return chosen
-        total, counted = terms.int(0), list[Parts]()
+        total = terms.int(0)
+        counted = list[Parts]()
         for values, case in cases.items():
             counts = self._value(body, case)
             if counts is not terms.false:
@@ -211,7 +220,8 @@ class Grounding:
         This prunes the expansion, as a link holds far fewer messages than its type has. A positive number counts as
         true.
         """
-        form, parts = node.form, node.arguments
+        form = node.form
+        parts = node.arguments
         unbound = sought - bound.keys()
         if unbound.isdisjoint(node.free):
             value = self._value(node, bound)
@@ -243,7 +253,8 @@ class Grounding:
 
     def _message_support(self, node: FormulaNode, sought: set[str], bound: Bound) -> list[Bound]:
         """Return the support of a message lookup: one assignment per message that may be on the link."""
-        ends, message = node.arguments[:2], node.arguments[2:]
+        ends = node.arguments[:2]
+        message = node.arguments[2:]
         names = {k: arg.data.text for k, arg in enumerate(message) if arg.form is NodeForm.NAME}
         names = {k: name for k, name in names.items() if name in sought and name not in bound}
         if not names or any(name in sought and name not in bound for arg in ends for name in arg.free):

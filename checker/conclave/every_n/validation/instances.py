@@ -77,14 +77,18 @@ class _UnassignedHavoc(Exception):
     """A formula has read a havoc value that is not assigned yet."""
 
     def __init__(self, key: tuple[str, Key], range_index: int) -> None:
-        self.key, self.range_index = key, range_index
+        self.key = key
+        self.range_index = range_index
 
 
 class ConcreteInstance:
     """A model with a fixed number of nodes, whose unbounded counters are not normalized and stay below ``end``."""
 
     def __init__(self, model: Model, rules: TranslatedRules, coder: FormulaCompiler, end: int = COUNTER_VALUES) -> None:
-        self.model, self.rules, self.coder, self.end = model, rules, coder, end
+        self.model = model
+        self.rules = rules
+        self.coder = coder
+        self.end = end
         self.nodes = int(model.parameters["n"])
         self._sizes = rules.vocabulary.sizes(self.nodes, end)
         self.constants: dict[str, Any] = {str(name): size for name, size in self._sizes.items()}
@@ -216,7 +220,8 @@ class ConcreteInstance:
                     if not conditions[k](oracle):
                         return False
                 except _UnassignedHavoc as missing:
-                    key, range_index = missing.key, missing.range_index
+                    key = missing.key
+                    range_index = missing.range_index
                 else:
                     continue
                 for value in values[range_index]:

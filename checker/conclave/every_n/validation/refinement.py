@@ -60,8 +60,11 @@ class RefinementChecker:
     """Each check raises ``TranslationMismatch`` on a difference, and ``Inconclusive`` unless Z3 excludes one."""
 
     def __init__(self, instance: CompiledInstance, graph: FormulaGraph) -> None:
-        self.instance, self._graph, self._terms = instance, graph, instance.terms
-        self._rules, self._values = instance.rules, ValueEncoder(instance)
+        self.instance = instance
+        self._graph = graph
+        self._terms = instance.terms
+        self._rules = instance.rules
+        self._values = ValueEncoder(instance)
         self._now = AbstractedState(self._values, instance.cells)
         self._grounding = Grounding(self._values, self._now)
         self._with_n = f"with n={instance.size.nodes}"
@@ -70,12 +73,15 @@ class RefinementChecker:
 
     def check_initial_states(self) -> None:
         """Check that the formulas include all initial states, and that the axioms hold."""
-        terms, grounding = self._terms, Grounding(self._values, self._now)
-        vocabulary, differences = self._rules.vocabulary, []
+        terms = self._terms
+        grounding = Grounding(self._values, self._now)
+        vocabulary = self._rules.vocabulary
+        differences = []
         for leaf in vocabulary.leaves.values():
             if leaf not in self._leaves:
                 raise TranslationMismatch(f"the model has no variable {leaf.title} {self._with_n}")
-            position, (keys, is_key) = vocabulary.declaration(leaf).position, self._now.arbitrary_keys(leaf)
+            position = vocabulary.declaration(leaf).position
+            (keys, is_key) = self._now.arbitrary_keys(leaf)
             names = key_names(leaf)
             types = z3.And(*(kind.contains(name) for kind, name in zip(leaf.keys, names, strict=True)))
             types = z3.And(types, leaf.value.contains(leaf(*names)))
@@ -115,12 +121,15 @@ class RefinementChecker:
     def _check_steps(
         self, rule: Rule, step: GuardedTransition, insts: Sequence[Instance], budget: SolverBudget, is_part: bool
     ) -> None:
-        instance, terms, system = self.instance, self._terms, self.instance.system
+        instance = self.instance
+        terms = self._terms
+        system = self.instance.system
         selector = instance.fresh_int(0, len(insts) - 1)
         enabled = [
             terms.and_(instance.import_expr(inst.guard), terms.not_(instance.import_expr(inst.error))) for inst in insts
         ]
-        cells, chosen = list(instance.cells), [terms.eq(selector, terms.int(k)) for k in range(len(insts))]
+        cells = list(instance.cells)
+        chosen = [terms.eq(selector, terms.int(k)) for k in range(len(insts))]
         for is_chosen, inst in zip(chosen, insts, strict=True):
             for number, value in inst.updates.items():
                 cells[number] = terms.ite(is_chosen, instance.import_expr(value), cells[number])
@@ -141,7 +150,9 @@ class RefinementChecker:
 
     def check_predicate(self, translated: PredicateFormula) -> None:
         """Check that the predicate has the stated value wherever its formula holds."""
-        instance, terms, name = self.instance, self._terms, translated.function.__name__
+        instance = self.instance
+        terms = self._terms
+        name = translated.function.__name__
         if not self._graph.node(translated.formula).is_exact:
             raise Inconclusive
         predicate = instance.system.compile_predicate(name, translated.function, translated.arguments)
@@ -154,7 +165,8 @@ class RefinementChecker:
 
     def check_ends(self, ends: EndConditions) -> None:
         """Check that a termination proof relies on no step that the model lacks."""
-        system, terms = self.instance.system, self._terms
+        system = self.instance.system
+        terms = self._terms
         fair = {k for k, rule in enumerate(system.model.rules) if ends.prevents_end(rule)}
         enabling = [part for inst in system.instances if inst.rule in fair for part in (inst.guard, inst.error)]
         enabling += [cut.condition for cut in system.cut_off if cut.block.rule in fair]
@@ -221,12 +233,14 @@ class RefinementChecker:
         self, grounding: Grounding, step: GuardedTransition, leaf: Leaf, after: AbstractedState, by_link: bool = False
     ) -> Expr | None:
         """Return the condition that ``leaf`` differs from the formulas at some key after the step."""
-        names, constants = key_names(leaf), self._rules.vocabulary.constants
+        names = key_names(leaf)
+        constants = self._rules.vocabulary.constants
         node = self._graph.node(as_term(constants[leaf.name]) if leaf.name in constants else step.after(leaf(*names)))
         if not node.is_exact:
             return None
         keys, is_key = after.arbitrary_keys(leaf)
-        choices, mismatches = [keys], []
+        choices = [keys]
+        mismatches = []
         if by_link and leaf.is_network:  # most links are untouched, which simplification shows without Z3
             party = self.instance.model.networks[leaf.variable].node
             ends = [self._values.concrete(party, end) for end in party]
@@ -239,7 +253,8 @@ class RefinementChecker:
     @cached_property
     def _is_constant(self) -> Expr:
         """The condition that the functions assumed constant have their values. Steps are checked to preserve it."""
-        constants, conditions = self._rules.vocabulary.constants, []
+        constants = self._rules.vocabulary.constants
+        conditions = []
         for leaf in (leaf for leaf in self._leaves if leaf.name in constants):
             value = self._grounding.ground(self._graph.node(as_term(constants[leaf.name])))
             conditions.append(self._now.is_constant(leaf, value))

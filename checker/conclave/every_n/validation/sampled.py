@@ -75,11 +75,13 @@ class SamplePoint:
 
 def sample_points(instance: ConcreteInstance, limit: int) -> list[SamplePoint]:
     """Return at most ``limit`` reachable states, and half as many mutated ones."""
-    random, interpreter = Random(instance.nodes), Interpreter(instance.model)
+    random = Random(instance.nodes)
+    interpreter = Interpreter(instance.model)
     initial = list(islice(instance.model.initial_states(), INITIAL_POOL))
     starts = random.sample(initial, min(len(initial), 1 + limit // 5))
     seen = dict.fromkeys((state, instance.ghost_state(state)) for state in starts)
-    frontier, taken = list(seen), Counter[str]()
+    frontier = list(seen)
+    taken = Counter[str]()
     while frontier and len(seen) < limit:
         check_deadlines()
         state, memory = frontier.pop(random.randrange(len(frontier)))
@@ -104,7 +106,8 @@ def is_covered(instance: ConcreteInstance, state: State) -> bool:
 
 
 def _mutate_state(instance: ConcreteInstance, point: SamplePoint, random: Random) -> SamplePoint:
-    rules, state = instance.rules, list(point.state)
+    rules = instance.rules
+    state = list(point.state)
     names = {leaf.variable for leaf in rules.identifiers}
     for k, (name, typ) in enumerate(instance.model.variables.items()):
         variable = rules.vocabulary.variables.get(name)
@@ -126,7 +129,8 @@ class SampledValidation:
     """Compares the formulas with the interpreter. Each check raises ``TranslationMismatch`` on a difference."""
 
     def __init__(self, model: Model, rules: TranslatedRules) -> None:
-        self._model, self._rules = model, rules
+        self._model = model
+        self._rules = rules
         self.coder = FormulaCompiler(rules.vocabulary, rules.leaves)
         self.steps = {step.name: CodedStep(step, self.coder) for step in (*rules.steps, *rules.impossible)}
         self._initial = CodedStep(rules.initially, self.coder)
@@ -160,7 +164,8 @@ class SampledValidation:
 
     def check_property(self, function: Callable[[Any], bool], goal: Lemma) -> None:
         """Check that a property holds in the reachable samples, and agrees with its formula in all samples."""
-        compiled, has_havoc = self.coder.function(goal.closed), has_havoc_values(goal.closed)
+        compiled = self.coder.function(goal.closed)
+        has_havoc = has_havoc_values(goal.closed)
         for instance, points in self.instances():
             interpreter = Interpreter(instance.model)
             for point in points:
@@ -214,7 +219,8 @@ class SampledValidation:
     def _check_predicate(
         self, instance: ConcreteInstance, pred: PredicateFormula, points: Sequence[SamplePoint]
     ) -> None:
-        coded, interpreter = self.coder.function(pred.formula), Interpreter(instance.model)
+        coded = self.coder.function(pred.formula)
+        interpreter = Interpreter(instance.model)
         for point in points:
             check_deadlines()
             with suppress(ModelFault, TooManyCases):
@@ -232,7 +238,8 @@ class SampledValidation:
 
     def _check_facts(self, instance: ConcreteInstance, point: SamplePoint) -> None:
         check_deadlines()
-        tables, vocabulary = instance.tables(point.state, point.memory), self._rules.vocabulary
+        tables = instance.tables(point.state, point.memory)
+        vocabulary = self._rules.vocabulary
         if not all(instance.is_true(fact, tables) for fact in self._facts):
             raise TranslationMismatch(f"a variable has a value outside of its type with n={instance.nodes}")
         for leaf in self._rules.identifiers:
@@ -256,10 +263,13 @@ class _StepComparison:
     def __init__(
         self, instance: ConcreteInstance, validation: SampledValidation, limit: float = STEPS_PER_RULE
     ) -> None:
-        self._instance, self._steps, self._check_constants = instance, validation.steps, validation.check_constants
+        self._instance = instance
+        self._steps = validation.steps
+        self._check_constants = validation.check_constants
         self._interpreter = Interpreter(instance.model)
         self._rules = {rule.name: rule for rule in instance.model.rules}
-        self._limit, self._done = limit, Counter[tuple[str, bool]]()
+        self._limit = limit
+        self._done = Counter[tuple[str, bool]]()
 
     def compare(self, points: Sequence[SamplePoint]) -> None:
         for point in Random(0).sample(points, len(points)):  # shuffled, since the first states of runs are similar
@@ -276,7 +286,8 @@ class _StepComparison:
                     self._check_enabled(rule, outcome, point, tables)
 
     def _check_enabled(self, rule: Rule, outcome: StepOutcome, point: SamplePoint, tables: Sequence[Table]) -> None:
-        coded, instance = self._steps[rule.name], self._instance
+        coded = self._steps[rule.name]
+        instance = self._instance
         label = f"{outcome.step} with n={instance.nodes}"
         assert outcome.state is not None
         self._check_constants(instance, outcome.state)
@@ -286,7 +297,8 @@ class _StepComparison:
 
     def _check_disabled(self, rule: Rule, step: Taken, point: SamplePoint, tables: Sequence[Table]) -> None:
         """Check that an exact guard also rejects a step that the interpreter rejects."""
-        coded, instance = self._steps[rule.name], self._instance
+        coded = self._steps[rule.name]
+        instance = self._instance
         if not coded.is_exact or rule.action is not RuleAction.METHOD:
             return  # the formulas do not track how many messages may still be lost or duplicated
         if self._done[rule.name, False] >= self._limit:

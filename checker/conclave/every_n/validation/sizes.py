@@ -95,7 +95,8 @@ class BranchSizes:
     """Finds the instance sizes that may enter a branch. ``max_nodes`` is the model's limit on n, if any."""
 
     def __init__(self, rules: TranslatedRules, max_nodes: int | None) -> None:
-        self._rules, self._vocabulary = rules, rules.vocabulary
+        self._rules = rules
+        self._vocabulary = rules.vocabulary
         self._numbers = z3.Int("numbers")
         networks = {name for name, leaf in rules.leaves.items() if leaf.is_network}
         self._open_networks = networks - self._vocabulary.capacities.keys()
@@ -110,11 +111,13 @@ class BranchSizes:
 
     def smallest(self, branch: Branch, tried: Collection[InstanceSize]) -> InstanceSize | None:
         """Return the smallest untried size that may enter ``branch``, ignoring quantified conditions."""
-        solver, minima = self._solver(self._without_quantifiers(branch.condition), tried), []
+        solver = self._solver(self._without_quantifiers(branch.condition), tried)
+        minima = []
         if check(solver) != z3.sat:
             return None
         for unknown in (N, self._numbers):
-            low, high = 0, solver.model().eval(unknown, True).as_long()
+            low = 0
+            high = solver.model().eval(unknown, True).as_long()
             while low < high:
                 middle = (low + high) // 2
                 low, high = (low, middle) if check(solver, unknown <= middle) == z3.sat else (middle + 1, high)
@@ -150,7 +153,8 @@ class BranchSizes:
         return z3.And(plain, *facts)
 
     def _facts_about(self, term: Term) -> Iterator[Term]:
-        vocabulary, name = self._vocabulary, term.decl().name()
+        vocabulary = self._vocabulary
+        name = term.decl().name()
         leaf = self._rules.leaves.get(name)
         if leaf is not None and leaf.value is COPIES:
             yield term <= vocabulary.capacities.get(name, self._numbers - 2)

@@ -38,7 +38,8 @@ class Validator:
     """Validates the proofs about one model. Its rules are compared once for all proofs."""
 
     def __init__(self, model: Model, rules: TranslatedRules) -> None:
-        self._model, self._rules = model, rules
+        self._model = model
+        self._rules = rules
         self._graph = FormulaGraph(rules.vocabulary)
         self._branch_sizes = BranchSizes(rules, model.declared_parameters["n"].most)
         self._instances: dict[InstanceSize, RefinementChecker | None] = {}

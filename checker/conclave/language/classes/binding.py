@@ -130,9 +130,11 @@ def _bind_variables(model: BoundModel) -> _Initializers:
             for fault, bound in (("losses", links.losses), ("duplicates", links.duplicates)):
                 if bound > 0:
                     counter = _fault_counter(type(model), name, fault)
-                    variables[counter], initializers[counter] = IntType(0, bound), (bound, declaration.position)
+                    variables[counter] = IntType(0, bound)
+                    initializers[counter] = (bound, declaration.position)
     for name, variable_type, initial in party_variables(model):
-        variables[name], initializers[name] = variable_type, (initial, None)
+        variables[name] = variable_type
+        initializers[name] = (initial, None)
     attributes = vars(model)
     attributes["variables"] = variables
     attributes["counting"] = counter_variables(model, variables)
@@ -159,7 +161,8 @@ def _bind_rules(model: BoundModel) -> None:
 
 def _initial_values(model: BoundModel, initializers: _Initializers, name: str) -> tuple[str, InitialValues]:
     """Return a variable's name and initial values; raise ``Overflow`` if they need a larger open size."""
-    variable_type, (initial, position) = model.variables[name], initializers[name]
+    variable_type = model.variables[name]
+    (initial, position) = initializers[name]
     try:
         return name, (declared_values if isinstance(initial, Domain) else initial_values)(variable_type, initial, model)
     except Exception as error:

@@ -141,7 +141,8 @@ def bound_rules(
 
 def tick_rule(tick: Callable[..., Any], taken: tuple[str, ...]) -> Rule:
     """Return the rule that advances time. It has no actor and is strongly fair, even against prompt steps."""
-    name, doc = "tick" if "tick" not in taken else "time_passes", inspect.getdoc(tick) or ""
+    name = "tick" if "tick" not in taken else "time_passes"
+    doc = inspect.getdoc(tick) or ""
     return Rule(name, RuleKind.RULE, Fairness.STRONG, (), function=tick, doc=doc, timing=Timing.TICK)
 
 
@@ -163,7 +164,9 @@ def _method_rule(
     if code.co_argcount == 0 or code.co_kwonlyargcount or code.co_flags & (inspect.CO_VARARGS | inspect.CO_VARKEYWORDS):
         problem = f"{name} is no method with plain parameters"
         raise ModelMistake(problem, f"write def {name}(self{''.join(f', {p}' for p in mark.parameters)}): ...", pos)
-    network, names, receivers = None, ("", "", ""), None
+    network = None
+    names = ("", "", "")
+    receivers = None
     if mark.network is not None:
         network = _network_of(cls, mark.network, networks, name, pos)
         if len(arguments) < 3:

@@ -74,7 +74,8 @@ def _uses(code: CodeType, self_name: str | None) -> tuple[AttributeUse, ...]:
             or (following[0].opname == "COMPARE_OP" and k >= 2 and _is_constant(ops[k - 2]))
         )
         on_base = is_super or (isinstance(owner, str) and owner[:1].isupper())
-        on_self, is_assigned = owner == self_name and not is_super, op.opname == "STORE_ATTR"
+        on_self = owner == self_name and not is_super
+        is_assigned = op.opname == "STORE_ATTR"
         uses.append(AttributeUse(op.argval, on_self, on_base, is_assigned, is_switch))
     nested = [use for const in code.co_consts if isinstance(const, CodeType) for use in _uses(const, self_name)]
     return (*uses, *nested)
@@ -138,5 +139,10 @@ def declaration_dependencies(value: Any) -> set[str]:
         return {use.name for use in uses_in(value) if use.on_self}
     if isinstance(value, Domain):
         value = vars(value)
-    parts = value.values() if isinstance(value, dict) else value if isinstance(value, list | tuple) else ()
+    if isinstance(value, dict):
+        parts = value.values()
+    elif isinstance(value, list | tuple):
+        parts = value
+    else:
+        parts = ()
     return {name for part in parts for name in declaration_dependencies(part)}

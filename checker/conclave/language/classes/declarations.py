@@ -59,7 +59,8 @@ def read_declarations(cls: type[Declarations], root: type) -> None:
     parties: dict[str, Parties] = {}
     marked: dict[str, dict[str, None]] = {kind: {} for kind in MARK_KINDS}
     tables: tuple[dict[str, Any], ...] = (parameters, variables, parties, *marked.values())
-    mark_by_name, reserved = cache(partial(mark_of, cls)), _reserved_names(root)
+    mark_by_name = cache(partial(mark_of, cls))
+    reserved = _reserved_names(root)
     for base in reversed(cls.__mro__):
         if base in root.__mro__:
             continue
@@ -103,8 +104,11 @@ def read_declarations(cls: type[Declarations], root: type) -> None:
     cls.declared_parties = parties
     names = {kind: tuple(methods) for kind, methods in marked.items()}
     setattr(cls, MARKED, names)
-    cls.rule_names, cls.invariant_names, cls.initial_names = names[RULE_MARK], names[INVARIANT], names[INITIAL]
-    cls.temporal_names, cls.lemma_names = names[TEMPORAL], names[LEMMA]
+    cls.rule_names = names[RULE_MARK]
+    cls.invariant_names = names[INVARIANT]
+    cls.initial_names = names[INITIAL]
+    cls.temporal_names = names[TEMPORAL]
+    cls.lemma_names = names[LEMMA]
 
 
 @cache

@@ -111,7 +111,8 @@ class Namespace(ModelState):
         """Return the value of ``self.name`` for a declared type or variable."""
         attributes = self.__dict__
         if name is not None and name in attributes["variables"]:
-            value_type, state = attributes["variables"][name], attributes["_state"]
+            value_type = attributes["variables"][name]
+            state = attributes["_state"]
             if isinstance(value_type, types.ScalarType):
                 return state[name]
             if name in attributes["networks"]:

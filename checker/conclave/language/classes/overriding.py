@@ -103,7 +103,8 @@ def overriding_warnings(cls: type) -> Iterator[ModelWarning]:
 
 
 def _suppression_warning(replacement: Replacement) -> ModelWarning:
-    name, inherited = replacement.name, f"{replacement.environment.__name__}.{replacement.name}"
+    name = replacement.name
+    inherited = f"{replacement.environment.__name__}.{replacement.name}"
     description = f"the step {inherited} of the environment"
     if not _is_step(replacement.environment, name):
         description = f"{inherited}, a part of the environment's steps"

@@ -186,7 +186,8 @@ def dead_indices(model: Any, var: CounterVariable) -> set[int]:
 def counter_minima(model: Any) -> dict[CounterType, int]:
     """Return the smallest live value of each counter type in the current state."""
     minima: dict[CounterType, int] = {}
-    state, kinds = model.dump(), {kind for var in model.counting for kind in counters_in(var.type)}
+    state = model.dump()
+    kinds = {kind for var in model.counting for kind in counters_in(var.type)}
     for var in model.counting:
         if len(minima) == len(kinds) and not any(minima.values()):  # every minimum is already 0
             break

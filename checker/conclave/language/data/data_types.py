@@ -51,7 +51,8 @@ def field_names(cls: Any) -> tuple[str, ...]:
 def field_defaults(cls: Any) -> dict[str, Any]:
     if issubclass(cls, tuple):
         return dict(getattr(cls, "_field_defaults", {}))
-    fields, missing = dataclasses.fields(cls), dataclasses.MISSING
+    fields = dataclasses.fields(cls)
+    missing = dataclasses.MISSING
     defaults = {field.name: field.default for field in fields if field.default is not missing}
     return defaults | {field.name: field.default_factory() for field in fields if callable(field.default_factory)}
 

@@ -76,7 +76,8 @@ class Domain(Generic[T]):
                 example = _EXAMPLES.get(cls.__name__, "it with the arguments that it has")
                 raise mistake_here(f"{cls.__name__}(...): {error}", f"write {example}") from None
             self = super().__new__(cls)
-            self.position, self.keywords = current_position(), frozenset(named)
+            self.position = current_position()
+            self.keywords = frozenset(named)
             return self
 
         def __ror__(self, other):
@@ -141,7 +142,8 @@ def _from_annotation(annotation: Any) -> Domain[Any] | None:
     if is_alias(annotation):
         return as_domain(_expand_alias(annotation))
 
-    origin, parts = get_origin(annotation), get_args(annotation)
+    origin = get_origin(annotation)
+    parts = get_args(annotation)
     if data_types.is_record_class(annotation):
         return _class_record(annotation)
     if origin is Annotated:
@@ -348,7 +350,9 @@ class ClassRecord(Record):
 
     def __init__(self, cls: type, fields: Mapping[str, Any], defaults: Mapping[str, Any], /) -> None:
         self.fields = {name: as_domain(spec) for name, spec in fields.items()}
-        self.cls, self.annotations, self.defaults = cls, tuple(fields.values()), defaults
+        self.cls = cls
+        self.annotations = tuple(fields.values())
+        self.defaults = defaults
 
     def resolve(self, known: Mapping[str, Any], model: Any) -> data_types.ClassType:
         fields = tuple((name, domain.resolve(known, model)) for name, domain in self.fields.items())

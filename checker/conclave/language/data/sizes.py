@@ -133,7 +133,12 @@ def nested_declarations(declaration: Any, path: str = "") -> Iterator[tuple[str,
     yield path, declaration
     inner_path = f"{path}[]" if hasattr(declaration, "capacity") or hasattr(declaration, "most") else path
     for value in vars(declaration).values():
-        keyed = value if isinstance(value, dict) else dict(enumerate(value)) if isinstance(value, tuple | list) else {}
+        if isinstance(value, dict):
+            keyed = value
+        elif isinstance(value, tuple | list):
+            keyed = dict(enumerate(value))
+        else:
+            keyed = {}
         for key, part in (keyed or {0: value}).items():
             if hasattr(type(part), "resolve"):
                 yield from nested_declarations(part, f"{inner_path}.{key}" if isinstance(key, str) else inner_path)

@@ -275,7 +275,8 @@ class OutOfRange(ModelFault):
 
     def __init__(self, number: int, value_type: IntType, position: Position | None = None) -> None:
         super().__init__(f"{number} is outside {value_type}", position)
-        self.number, self.type = number, value_type
+        self.number = number
+        self.type = value_type
 
     def at(self, position: Position | None) -> OutOfRange:
         return OutOfRange(self.number, self.type, position)

@@ -234,7 +234,9 @@ class CollectionView(View):
     __slots__ = ()
 
     def __init__(self, of: Type, plain: Plain, slot: Slot | None) -> None:
-        self._type, self._held, self._slot = of, plain, slot
+        self._type = of
+        self._held = plain
+        self._slot = slot
 
     @property
     def plain(self) -> Plain:
@@ -426,7 +428,8 @@ class _Entries:
     """The values or items of a map, read lazily during iteration."""
 
     def __init__(self, view: MapView, entry: Callable[[Any], Any]) -> None:
-        self._view, self._entry = view, entry
+        self._view = view
+        self._entry = entry
 
     def __iter__(self) -> Iterator[Any]:
         return map(self._entry, self._view)
@@ -482,7 +485,9 @@ class SetView(CollectionView):
     def __xor__(self, other: Any) -> Any:
         return local_view(self._type, self._plain ^ to_plain(self._type, other))
 
-    __ror__, __rand__, __rxor__ = __or__, __and__, __xor__
+    __ror__ = __or__
+    __rand__ = __and__
+    __rxor__ = __xor__
 
     def __rsub__(self, other: Any) -> Any:
         return local_view(self._type, to_plain(self._type, other) - self._plain)

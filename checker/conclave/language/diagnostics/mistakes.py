@@ -42,7 +42,8 @@ def raise_all(mistakes: Iterable[ModelMistake]) -> None:
 
 def map_all(function: Callable[[T], R], items: Iterable[T]) -> list[R]:
     """Apply ``function`` to every item, even after a ``ModelMistake``. Then raise all such mistakes as one."""
-    results, mistakes = [], []
+    results = []
+    mistakes = []
     for item in items:
         try:
             results.append(function(item))

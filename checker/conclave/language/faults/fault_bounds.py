@@ -43,7 +43,8 @@ def budget_variables(cls: Any, rules: Sequence[str], parameters: Mapping[str, Pa
     """
     bounds = []
     for name in rules:
-        mark, bound = mark_value(cls, name), budget_parameter(name, parameters)
+        mark = mark_value(cls, name)
+        bound = budget_parameter(name, parameters)
         is_fault = isinstance(mark, RuleMark) and mark.kind is RuleKind.FAULT
         if bound is not None and is_fault and not is_self_limiting(cls, name, bound):
             bounds.append(bound)
@@ -70,7 +71,8 @@ def is_self_limiting(cls: type, fault: str, bound: str) -> bool:
     initial value or size depends on the parameter. Comparing the parameter with a constant does not qualify.
     """
     owners = [base for base in cls.__mro__ if fault in vars(base) and not is_withdrawn(cls, base, fault)]
-    function, counter = getattr(cls, fault), f"{bound}_left"
+    function = getattr(cls, fault)
+    counter = f"{bound}_left"
     if not is_user_class(owners[0]) or (not is_user_class(owners[-1]) and calls_base(function, fault)):
         return False
     uses = [use for reached in reachable_functions(cls, function) for use in uses_in(reached)]
@@ -102,7 +104,8 @@ def with_budget(rule: Rule, model: Any, initial: Mapping[str, InitialValues]) ->
     bound = budget_parameter(rule.name, model.declared_parameters)
     if rule.kind is not RuleKind.FAULT or rule.function is None or bound is None:
         return rule
-    budget, counter = model.parameters[bound], f"{bound}_left"
+    budget = model.parameters[bound]
+    counter = f"{bound}_left"
     if budget == 0 and is_leftover_parameter(type(model), bound):
         return rule
     is_counted = budget != UNLIMITED and counter in initial and initial[counter].listed == (budget,)

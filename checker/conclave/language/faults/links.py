@@ -65,7 +65,8 @@ def _mix_in_name(cls: type) -> str:
 def _resolved_declarations(model: Model, **overrides: Any) -> list[Any]:
     """Resolve the model's variables and networks with some parameters overridden."""
     parameters = {**model.parameters, **overrides}
-    original, model.__dict__["parameters"] = model.parameters, parameters
+    original = model.parameters
+    model.__dict__["parameters"] = parameters
     try:
         return [
             declaration.links(parameters, model)

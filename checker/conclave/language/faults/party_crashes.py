@@ -38,7 +38,8 @@ def crash_rules(model: Any) -> Iterator[Rule]:
     taken = set(dir(type(model)))
     for k, party in _crashable_parties(model):
         for verb, bound, make_method in (("crash", "crashes", _crash_method), ("restart", "restarts", _restart_method)):
-            budget, name = party_argument(party, bound, model), f"{verb}_{party.name}".lower()
+            budget = party_argument(party, bound, model)
+            name = f"{verb}_{party.name}".lower()
             if budget == 0:
                 continue
             if name in taken:

@@ -283,7 +283,8 @@ def _frozen(value: Any) -> Any:
 
 
 def _check_arguments(predicate: FunctionType, given: int) -> None:
-    code, title = predicate.__code__, predicate.__name__
+    code = predicate.__code__
+    title = predicate.__name__
     parameters = code.co_varnames[: code.co_argcount]
     if len(parameters) - len(predicate.__defaults__ or ()) <= 1 + given <= len(parameters):
         return

@@ -36,7 +36,9 @@ def bind_loop_variables(value: T, callers: tuple[FunctionType, ...] = ()) -> T:
                 raise _late_binding(item, "a loop variable", "i")
     if not isinstance(value, FunctionType) or value in callers or is_checker_file(value.__code__.co_filename):
         return value
-    function, code, callers = value, value.__code__, (*callers, value)
+    function = value
+    code = value.__code__
+    callers = (*callers, value)
     loop_variables = set(_loop_variables(function))
     cells = dict(zip(code.co_freevars, function.__closure__ or (), strict=True))
     bound: dict[str, Any] = {}
@@ -52,7 +54,8 @@ def bind_loop_variables(value: T, callers: tuple[FunctionType, ...] = ()) -> T:
     defaults = [bind_loop_variables(default, callers) for default in function.__defaults__ or ()]
     if not bound and _are_identical(defaults, list(function.__defaults__ or ())):
         return value
-    values, copies = [*bound.values(), *defaults], _COPIES.setdefault(function, [])
+    values = [*bound.values(), *defaults]
+    copies = _COPIES.setdefault(function, [])
     for earlier, copy in copies:
         if _are_identical(values, earlier):
             return cast("T", copy)
@@ -124,7 +127,8 @@ def _parents(source: str) -> dict[ast.AST, ast.AST]:
 @lru_cache(maxsize=256)
 def _path_to(code: CodeType, source: str) -> tuple[ast.AST, ...]:
     """Return a function's definition and its ancestors, innermost first; empty if it is not found."""
-    parents, spans = _parents(source), [span for span in code.co_positions() if None not in span and span[3]]
+    parents = _parents(source)
+    spans = [span for span in code.co_positions() if None not in span and span[3]]
     candidates = [
         node
         for node in parents

@@ -67,7 +67,8 @@ def cost_bounds(graph: Graph, goal: ArrayLike, *, edge_weights: ArrayLike, fairn
 
     Raise ``UsageError`` if a weight is negative or an array does not match the graph.
     """
-    weights, goals = _validate_weights(graph, edge_weights), np.ascontiguousarray(goal, np.bool_)
+    weights = _validate_weights(graph, edge_weights)
+    goals = np.ascontiguousarray(goal, np.bool_)
     if goals.size != graph.states:
         raise UsageError(f"the goal has {plural(goals.size, 'value')} for {plural(graph.states, 'state')}")
     fairness.validate(graph)
@@ -103,7 +104,8 @@ def _minimum_costs(
     distance, parent_edge, *nearest = dijkstra(graph, weights, goal, unit, step)
 
     def cheapest_to(last: int) -> Extremum:
-        steps, state = [], last
+        steps = []
+        state = last
         while (edge := int(parent_edge[state])) >= 0:
             steps.append(graph.step(edge))
             state = graph.source(edge)
@@ -117,10 +119,15 @@ class _CostAnalysis:
     """The SCCs of the graph before the goal, with the extreme costs of each."""
 
     def __init__(self, graph: Graph, goal: BoolArray, weights: UInt32Array, fairness: FairnessGroups) -> None:
-        self.graph, self.goal, self.weights, self.fairness = graph, goal, weights, fairness
-        self.region, self.roots = region_of(~goal), graph.initial[~goal[graph.initial]]
+        self.graph = graph
+        self.goal = goal
+        self.weights = weights
+        self.fairness = fairness
+        self.region = region_of(~goal)
+        self.roots = graph.initial[~goal[graph.initial]]
         self.sccs = find_sccs(graph.offsets, graph.targets, self.region, self.roots)
-        self.component, self.arrays = self.sccs.component, (graph.offsets, graph.targets, weights)
+        self.component = self.sccs.component
+        self.arrays = (graph.offsets, graph.targets, weights)
         self.heavy = np.empty(self.sccs.bounds.size - 1, np.bool_)
         """Whether each SCC contains an edge of positive weight."""
 
@@ -132,7 +139,8 @@ class _CostAnalysis:
         else:
             fewest_to_goal = self.optimum(min_to_goal, maximize=False, ends=False)
             fewest_to_end = self.optimum(min_to_end, maximize=False, ends=True)
-        most_to_goal, most_to_end = self.maximum(max_to_goal, ends=False), self.maximum(max_to_end, ends=True)
+        most_to_goal = self.maximum(max_to_goal, ends=False)
+        most_to_end = self.maximum(max_to_end, ends=True)
         most = self.maximum(max_any, ends=False, anywhere=True)
         return CostBounds(most_to_goal, fewest_to_goal, most_to_end, fewest_to_end, most)
 
@@ -156,21 +164,28 @@ class _CostAnalysis:
         at_goal = initial[self.goal[initial]]
         values = best[self.component[self.roots]]
         is_defined = values >= 0
-        value, start = None, -1
+        value = None
+        start = -1
         if is_defined.any():
-            roots, values = self.roots[is_defined], values[is_defined]
+            roots = self.roots[is_defined]
+            values = values[is_defined]
             index = int(np.argmax(values) if maximize else np.argmin(values))
-            value, start = int(values[index]), int(roots[index])
+            value = int(values[index])
+            start = int(roots[index])
         if at_goal.size and not ends and (value is None or (not maximize and value > 0)):
-            value, start = 0, int(at_goal[0])
+            value = 0
+            start = int(at_goal[0])
         if value is None:
             return Extremum()
         return Extremum(value, self.witness(best, start, value, to_goal=not ends, anywhere=anywhere))
 
     def witness(self, best: Int64Array, start: int, value: int, *, to_goal: bool, anywhere: bool) -> Path:
         """Build a run of cost ``value`` from ``start``, leaving each SCC by an optimal edge."""
-        graph, (_, order, bounds), edge = self.graph, self.sccs, np.empty(1, np.int64)
-        steps, state = list[tuple[int, int]](), start
+        graph = self.graph
+        (_, order, bounds) = self.sccs
+        edge = np.empty(1, np.int64)
+        steps = list[tuple[int, int]]()
+        state = start
         while not self.goal[state] and not (anywhere and value == 0):
             members = order[bounds[self.component[state]] : bounds[self.component[state] + 1]]
             scc = (self.component, members, members.size)
@@ -179,7 +194,8 @@ class _CostAnalysis:
             if edge[0] < 0:
                 break
             steps.append(graph.step(edge[0]))
-            state, value = steps[-1][1], value - int(self.weights[edge[0]])
+            state = steps[-1][1]
+            value = value - int(self.weights[edge[0]])
         return Path(start, tuple(steps))
 
     def steps_inside(self, source: int, target: int) -> Steps:
@@ -195,9 +211,12 @@ class _CostAnalysis:
 
     def positive_cycle(self, heavy: BoolArray) -> Lasso:
         """Return a lasso, fair or not, whose loop has positive weight and lies in one of the ``heavy`` SCCs."""
-        graph, tree, edge = self.graph, self.path_tree(), np.empty(1, np.int64)
+        graph = self.graph
+        tree = self.path_tree()
+        edge = np.empty(1, np.int64)
         source = call(find_heavy_edge, *self.arrays, self.component, graph.states, heavy, tree.depth, edge)
-        prefix, step = path_along(graph, tree.path(source)), graph.step(edge[0])
+        prefix = path_along(graph, tree.path(source))
+        step = graph.step(edge[0])
         return Lasso(prefix.initial, prefix.steps, (step, *self.steps_inside(step[1], source)))
 
     def fair_lasso(self) -> Lasso | None:

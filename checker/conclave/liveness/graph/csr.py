@@ -43,7 +43,8 @@ class Graph:
     initial: Int64Array
 
     def __post_init__(self) -> None:
-        states, transitions = self.states, self.transitions
+        states = self.states
+        transitions = self.transitions
         if states < 0 or self.labels.size != transitions:
             raise UsageError("a state graph needs states + 1 offsets, and as many labels as targets")
         if self.offsets[0] != 0 or self.offsets[-1] != transitions or (self.offsets[1:] < self.offsets[:-1]).any():
@@ -111,7 +112,8 @@ class Graph:
     @cached_property
     def transposed(self) -> tuple[Int64Array, UInt32Array]:
         """The offsets and sources of the incoming transitions of each state."""
-        offsets, cursor = np.zeros(self.states + 1, np.int64), np.empty(self.states, np.int64)
+        offsets = np.zeros(self.states + 1, np.int64)
+        cursor = np.empty(self.states, np.int64)
         sources = np.empty(self.transitions, np.uint32)
         call(reverse_edges, self.offsets, self.targets, self.states, offsets, sources, cursor)
         return offsets, sources

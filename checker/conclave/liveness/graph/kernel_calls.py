@@ -25,7 +25,8 @@ def call(kernel: Callable[..., int], *arguments: NDArray[Any] | int) -> int:
     A large call runs in a thread, so that Ctrl-C and deadlines can interrupt the wait; the thread then finishes
     unobserved. Raise ``TypeError`` if an array has the wrong element size or is not contiguous.
     """
-    raw_arguments, size = [], 0
+    raw_arguments = []
+    size = 0
     for width, argument in zip(_widths(kernel), arguments, strict=True):
         if width == 0:
             raw_arguments.append(int(argument))

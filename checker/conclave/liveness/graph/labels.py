@@ -66,7 +66,8 @@ class Labels:
             self._keys = np.arange(system.labels) if assume_all else _occurring(used, system.labels)
             self.of_transitions = used
             self.count = system.labels
-        self.steps, self._beyond = self.count, beyond
+        self.steps = self.count
+        self._beyond = beyond
         self.count += len(beyond)
         firsts = np.array([block.first for block in system.blocks], np.int64)
         self._block: NDArray[np.int64] = np.searchsorted(firsts, self._keys // self._span, side="right") - 1
@@ -193,7 +194,8 @@ def _renumber(
     fits_table = labels * span <= min(MAX_SPARSE_LABELS, 8 * used.size)
     if messages is not None and fits_table:  # a table is faster than sorting
         packed = used * np.uint32(span) + messages.astype(np.uint32, copy=False)
-        occurring, number_of_key = _occurring(packed, labels * span), np.zeros(labels * span, np.uint32)
+        occurring = _occurring(packed, labels * span)
+        number_of_key = np.zeros(labels * span, np.uint32)
         number_of_key[occurring] = np.arange(occurring.size)
         return occurring, number_of_key[packed]
     keys = used if messages is None else used.astype(np.uint64) * np.uint64(span) + messages

@@ -58,8 +58,10 @@ def random_lasso(graph: Graph) -> Lasso | None:
     """Walk at random, with a fixed seed, until a state repeats. Return None if that takes too many steps."""
     if not graph.initial.size:
         return None
-    random, state = Random(0), int(graph.initial[0])
-    position_of, steps = {state: 0}, list[tuple[int, int]]()
+    random = Random(0)
+    state = int(graph.initial[0])
+    position_of = {state: 0}
+    steps = list[tuple[int, int]]()
     while len(steps) < MAX_RANDOM_STEPS:
         steps.append(random.choice(list(graph.successors(state)) or [(STUTTER, state)]))
         state = steps[-1][1]
@@ -71,7 +73,8 @@ def random_lasso(graph: Graph) -> Lasso | None:
 
 def fold_lasso(lasso: Lasso) -> Lasso:
     """Return the shortest lasso that denotes the same infinite run."""
-    prefix, loop = list(lasso.prefix), list(lasso.loop)
+    prefix = list(lasso.prefix)
+    loop = list(lasso.loop)
     for period in range(1, len(loop)):
         if len(loop) % period == 0 and loop == loop[:period] * (len(loop) // period):
             loop = loop[:period]

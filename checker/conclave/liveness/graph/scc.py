@@ -41,7 +41,8 @@ def find_sccs(offsets: Int64Array, targets: UInt32Array, region: Int32Array, roo
 
 def has_cycle(offsets: Int64Array, targets: UInt32Array, region: Int32Array) -> bool:
     """Return whether the vertices with the entry 0 in ``region`` contain a cycle. The other entries must be -1."""
-    vertices, members = region.size, np.flatnonzero(region == 0)
+    vertices = region.size
+    members = np.flatnonzero(region == 0)
     buffers = np.zeros(vertices, np.uint8), np.empty(vertices, np.int32)
     if (remaining := call(trim_sources, offsets, targets, region, vertices, *buffers)) >= 0:
         return remaining > 0

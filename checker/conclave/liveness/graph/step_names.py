@@ -79,7 +79,8 @@ def _parse_name(model: Model, text: str) -> StepName:
 
 def _split_arguments(arguments: str) -> list[str]:
     """Split at the commas that are outside of brackets."""
-    parts, depth = [""], 0
+    parts = [""]
+    depth = 0
     for character in arguments:
         depth += (character in "([{") - (character in ")]}")
         if character == "," and depth == 0:

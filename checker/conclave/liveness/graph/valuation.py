@@ -73,8 +73,13 @@ def evaluate_connectives(formula: Formula, count: int, leaf: Callable[[Formula],
         case Not(operand):
             return ~evaluate_connectives(operand, count, leaf)
         case And(left, right) | Or(left, right) | Implies(left, right):
-            lhs, rhs = evaluate_connectives(left, count, leaf), evaluate_connectives(right, count, leaf)
-            return lhs & rhs if isinstance(formula, And) else lhs | rhs if isinstance(formula, Or) else ~lhs | rhs
+            lhs = evaluate_connectives(left, count, leaf)
+            rhs = evaluate_connectives(right, count, leaf)
+            if isinstance(formula, And):
+                return lhs & rhs
+            if isinstance(formula, Or):
+                return lhs | rhs
+            return ~lhs | rhs
     return leaf(formula)
 
 

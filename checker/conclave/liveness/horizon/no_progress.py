@@ -42,7 +42,9 @@ class NoProgressCandidates:
 
     def __init__(self, runs: RunGraph, valuation: Valuation, obligation: ProgressObligation, all_steps: bool) -> None:
         assert runs.sink is not None
-        self._runs, self._valuation, self._obligation = runs, valuation, obligation
+        self._runs = runs
+        self._valuation = valuation
+        self._obligation = obligation
         self._full_graph = graph = runs.sink.graph
         self._all_steps = all_steps
         usable = graph if all_steps else graph.restricted((runs.fairness.group_of_label >= 0)[graph.labels])
@@ -54,7 +56,8 @@ class NoProgressCandidates:
 
     def by_attempts(self) -> AttemptMasks:
         """Return the candidates, classified by their attempts."""
-        hopeless, empty = self._hopeless, np.zeros(self._runs.graph.states, np.bool_)
+        hopeless = self._hopeless
+        empty = np.zeros(self._runs.graph.states, np.bool_)
         if not hopeless.transitions:
             return AttemptMasks(empty, empty, empty)
         rules = self._runs.exploration.system.rules
@@ -95,7 +98,8 @@ class NoProgressCandidates:
 
     def cut_rules_from(self, state: int) -> list[str]:
         """Return the names of the rules that are cut off in runs from a candidate."""
-        graph, rules = self._hopeless, self._runs.exploration.system.rules
+        graph = self._hopeless
+        rules = self._runs.exploration.system.rules
         is_reached = paths_from(graph, np.array([state])).depth >= 0
         labels = np.unique(graph.labels[np.repeat(is_reached, np.diff(graph.offsets))])
         return [rules[rule].name for rule in np.unique(self._rule_of[labels[self._is_cut[labels]]])]

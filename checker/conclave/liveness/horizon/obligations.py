@@ -57,7 +57,8 @@ def _extract(formula: Formula, positive: bool) -> list[ProgressObligation]:
         case LeadsTo(left, right):
             return _extract(Always(Implies(left, Eventually(right))), positive)
         case And(left, right) | Or(left, right):
-            lhs, rhs = _extract(left, positive), _extract(right, positive)
+            lhs = _extract(left, positive)
+            rhs = _extract(right, positive)
             if isinstance(formula, And) == positive:
                 return [*lhs, *rhs]
             return [merged for a in lhs for b in rhs if (merged := _disjunction(a, b)) is not None]
@@ -87,7 +88,8 @@ def _eventually(body: Formula, positive: bool) -> list[ProgressObligation]:
 def _as_goal(operand: Formula, positive: bool) -> Formula | None:
     """Return ``operand``, or its negation, if that is a state formula or a step atom."""
     while isinstance(operand, Not):
-        operand, positive = operand.operand, not positive
+        operand = operand.operand
+        positive = not positive
     if is_propositional(operand):
         return operand if positive else Not(operand)
     return operand if positive and isinstance(operand, StepAtom) else None

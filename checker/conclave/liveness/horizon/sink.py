@@ -35,7 +35,9 @@ def find_cut_transitions(
     system: TransitionSystem, evaluate: Evaluator, heads: Mapping[int | None, Expr]
 ) -> CutTransitions:
     """Find all transitions that a bound cuts off. ``heads`` has the head of each FIFO link on which it matters."""
-    states, indices, index_of = [np.empty(0, np.int64)], [np.empty(0, np.uint32)], dict[CutStep, int]()
+    states = [np.empty(0, np.int64)]
+    indices = [np.empty(0, np.uint32)]
+    index_of = dict[CutStep, int]()
     terms = Terms()
     messages = (step.message_code or heads.get(step.block.queue, terms.int(0)) for step in system.cut_off)
     bits = [[terms.truth(terms.extract(code, k, 1)) for k in range(code.high.bit_length())] for code in messages]
@@ -49,7 +51,8 @@ def find_cut_transitions(
             key = (code if is_label else 0, 0 if is_label else code, step.block)
             states.append(enabling[codes == code])
             indices.append(np.full(states[-1].size, index_of.setdefault(key, len(index_of)), np.uint32))
-    sources, step_indices = np.concatenate(states), np.concatenate(indices)
+    sources = np.concatenate(states)
+    step_indices = np.concatenate(indices)
     order = np.lexsort((step_indices, sources))
     return CutTransitions(sources[order], step_indices[order], tuple(index_of))
 

@@ -123,14 +123,19 @@ def find_fair_sccs(arena: Arena, region: Int32Array, roots: Int64Array) -> FairS
 
 def _refine_sccs(arena: Arena, region: Int32Array, roots: Int64Array) -> FairSccs:
     """Decompose and classify until no SCC is undecided."""
-    vertices, sizes = [EMPTY], [np.zeros(1, np.int64)]
-    weak, groups, group_of_label = ~arena.fairness.is_strong, arena.fairness.groups, arena.fairness.group_of_label
+    vertices = [EMPTY]
+    sizes = [np.zeros(1, np.int64)]
+    weak = ~arena.fairness.is_strong
+    groups = arena.fairness.groups
+    group_of_label = arena.fairness.group_of_label
     per_group = np.zeros(groups, np.int64), np.full(groups, -1, np.int64), np.zeros(groups, np.bool_)
     while roots.size:
         component, order, bounds = find_sccs(arena.offsets, arena.targets, region, roots)
         region = EMPTY if weak.all() else np.full(arena.vertices, -1, np.int32)
-        roots, counts = np.empty(order.size, np.int64), np.zeros(2, np.int64)
-        fair, fair_sizes = np.empty_like(order), np.empty(bounds.size, np.int64)
+        roots = np.empty(order.size, np.int64)
+        counts = np.zeros(2, np.int64)
+        fair = np.empty_like(order)
+        fair_sizes = np.empty(bounds.size, np.int64)
         members = call(
             classify_components,
             *(arena.offsets, arena.targets, arena.labels),
@@ -150,7 +155,8 @@ def _refine_sccs(arena: Arena, region: Int32Array, roots: Int64Array) -> FairScc
 
 def trim_acyclic(arena: Arena, region: Int32Array) -> tuple[int, BoolArray]:
     """Return the number (-1 if unknown) and the mask of the vertices in ``region`` that a cycle can reach."""
-    in_degree, queue = np.zeros(arena.vertices, np.uint8), np.empty(arena.vertices, np.int32)
+    in_degree = np.zeros(arena.vertices, np.uint8)
+    queue = np.empty(arena.vertices, np.int32)
     core_size = call(trim_sources, arena.offsets, arena.targets, region, arena.vertices, in_degree, queue)
     return core_size, (in_degree != 0) & (in_degree != SETTLED) & (region >= 0)
 
@@ -206,9 +212,12 @@ def build_product(
 
     # The first pass numbers the vertices and counts the edges, so that the second can allocate exactly.
     initial = np.unique(graph.initial)
-    roots, capacity = initial.size, max(INITIAL_CAPACITY, initial.size)
-    state_of, automaton_of = np.empty(capacity, np.int32), np.empty(capacity, np.int32)
-    state_of[:roots], automaton_of[:roots] = initial, 0
+    roots = initial.size
+    capacity = max(INITIAL_CAPACITY, initial.size)
+    state_of = np.empty(capacity, np.int32)
+    automaton_of = np.empty(capacity, np.int32)
+    state_of[:roots] = initial
+    automaton_of[:roots] = 0
     vertex_of = np.zeros(graph.states * automaton.states, np.int32)
     vertex_of[initial] = np.arange(1, roots + 1)
     progress = np.array([0, roots, 0], np.int64)
@@ -219,7 +228,8 @@ def build_product(
         if outcome == FULL:
             state_of, automaton_of = (np.append(a, np.empty(capacity, np.int32)) for a in (state_of, automaton_of))
             capacity *= 2
-    vertices, edges = int(progress[VERTICES]), int(progress[EDGES])
+    vertices = int(progress[VERTICES])
+    edges = int(progress[EDGES])
     if outcome == OUT_OF_MEMORY:
         raise MemoryError(f"the product with the automaton, {plural(vertices, 'node')} and more, has no room")
 

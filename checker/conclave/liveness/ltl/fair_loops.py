@@ -47,7 +47,9 @@ class LoopFinder:
     """Finds fair loops in a copy of one fair SCC, in which vertex k is ``members[k]`` of the arena."""
 
     def __init__(self, arena: Arena, members: Int32Array) -> None:
-        self.arena, self.members, size = arena, members, members.size
+        self.arena = arena
+        self.members = members
+        size = members.size
         local = np.full(arena.vertices, -1, np.int32)
         local[members] = np.arange(size, dtype=np.int32)
         max_edges = int((arena.offsets[members + 1] - arena.offsets[members]).sum())
@@ -85,10 +87,12 @@ class LoopFinder:
         )
 
     def _advance(self, progress: LoopProgress, edge: int) -> LoopProgress:
-        target, group = int(self.targets[edge]), self.arena.fairness.group(int(self.labels[edge]))
+        target = int(self.targets[edge])
+        group = self.arena.fairness.group(int(self.labels[edge]))
         sets, enabled = self._visit(target)
         sets |= int(self.edge_acceptance[edge]) if self.edge_acceptance.size else 0
-        weak, strong = (progress.weak & enabled) - {group}, progress.enabled | (enabled & self.strong)
+        weak = (progress.weak & enabled) - {group}
+        strong = progress.enabled | (enabled & self.strong)
         return LoopProgress(target, progress.acceptance & ~sets, weak, strong, progress.taken | ({group} & self.strong))
 
     def loop(self, start: int) -> Loop:
@@ -108,7 +112,8 @@ class LoopFinder:
         acceptance: a bit set of acceptance sets to visit.
         take, disable: the groups to take, and the groups for which to reach a vertex that disables them.
         """
-        graph, fairness = self.arena.graph, self.arena.fairness
+        graph = self.arena.graph
+        fairness = self.arena.fairness
         masks = np.zeros((2, fairness.groups), np.bool_)
         masks[0, list(take)] = masks[1, list(disable)] = True
         sets = (self.vertex_acceptance, self.vertex_acceptance.size, self.edge_acceptance, self.edge_acceptance.size)
@@ -120,11 +125,13 @@ class LoopFinder:
 
     def greedy(self, start: int) -> Loop:
         """Build a fair loop through ``start`` by always walking to the nearest unmet requirement."""
-        loop, progress = Loop(), self._begin(start)
+        loop = Loop()
+        progress = self._begin(start)
         while not (loop and progress.is_fair and progress.vertex == start):
             vertex, acceptance, weak, enabled, taken = progress
             edges = self.walk(vertex, start if progress.is_fair else -1, acceptance, weak | (enabled - taken), weak)
-            loop, progress = loop + edges, reduce(self._advance, edges, progress)
+            loop = loop + edges
+            progress = reduce(self._advance, edges, progress)
         return loop
 
     def shortest(self, start: int) -> Loop | None:

@@ -4,12 +4,17 @@ from __future__ import annotations
 
 from conclave.native.kernels.kernel_language import Halves, Ints, Longs, export, inline
 
-BYTES_PER_VERTEX, BYTES_PER_EDGE = 96, 12
+BYTES_PER_VERTEX = 96
+BYTES_PER_EDGE = 12
 """Memory for the product, including the SCC search on it."""
 
-ALL_NUMBERED, FULL, OUT_OF_MEMORY = 0, 1, 2
+ALL_NUMBERED = 0
+FULL = 1
+OUT_OF_MEMORY = 2
 
-NEXT, VERTICES, EDGES = 0, 1, 2
+NEXT = 0
+VERTICES = 1
+EDGES = 2
 """Indices into ``progress``: the next vertex to expand, and the numbers of vertices and edges so far."""
 
 

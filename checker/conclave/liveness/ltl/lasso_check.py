@@ -132,7 +132,8 @@ def evaluate(run: ObservedRun, formula: Formula) -> list[bool]:
                 return value
             value = updated
 
-    always_true, never = [True] * count, [False] * count
+    always_true = [True] * count
+    never = [False] * count
     parts = [evaluate(run, part) for part in formula.parts]
     match formula:
         case Constant(value):

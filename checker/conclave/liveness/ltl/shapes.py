@@ -56,7 +56,8 @@ def shape_of(formula: Formula) -> FormulaShape | None:
         case []:
             return FormulaShape(None, TRUE, first=FALSE)
         case [Pattern(first, trigger, within, lasting, recurring)] if len(recurring) <= MAX_ACCEPTANCE_SETS:
-            hold, recur = _conjunction(within + lasting), tuple(map(_to_formula, recurring))
+            hold = _conjunction(within + lasting)
+            recur = tuple(map(_to_formula, recurring))
             if not trigger and not lasting:
                 shape = FormulaShape(None, hold, recur, _conjunction(first))
             else:

@@ -53,7 +53,8 @@ def chained_lasso(arenas: Sequence[Arena], fair: FairSccs, tree: PathTree, prefi
     """Return a lasso into the nearest fair SCC that loops once per arena. The arenas differ only in acceptance."""
     nearest = int(np.argmin(tree.depth[fair.vertices]))
     scc = int(np.searchsorted(fair.bounds, nearest, side="right")) - 1
-    members, start = fair.members(scc), nearest - int(fair.bounds[scc])
+    members = fair.members(scc)
+    start = nearest - int(fair.bounds[scc])
     finders = (LoopFinder(arena, members) for arena in arenas)
     loop = (step for finder in finders for step in finder.steps(finder.greedy(start)))
     return _assemble(prefix_arena, tree, int(members[start]), tuple(loop))
@@ -80,7 +81,8 @@ def loops_in(arena: Arena, members: Int32Array, distance: Int64Array) -> list[tu
 
 
 def _assemble(arena: Arena, tree: PathTree, entry: int, loop: Steps) -> Lasso:
-    vertices, steps = tree.path(entry), []
+    vertices = tree.path(entry)
+    steps = []
     for vertex, successor in pairwise(vertices):
         edges = slice(arena.offsets[vertex], arena.offsets[vertex + 1])
         steps.append((int(arena.labels[edges][arena.targets[edges] == successor][0]), successor))

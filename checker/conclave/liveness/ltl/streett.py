@@ -89,7 +89,8 @@ def _as_pair(formula: Formula) -> StreettPair | None:
                     return StreettPair(p, goal)
                 case Always(p) if _is_non_temporal(p):
                     return StreettPair(TRUE, Or(~p, goal))
-    requests, responses = list[Formula](), list[Formula]()
+    requests = list[Formula]()
+    responses = list[Formula]()
     for part in _operands(formula, Or):
         match part:
             case Always(Eventually(p)):
@@ -150,13 +151,15 @@ class _SccEdges:
     """The edges whose two ends lie in the same fair SCC."""
 
     def __init__(self, arena: Arena, fair: FairSccs, valuation: Valuation) -> None:
-        self._arena, self.fair = arena, fair
+        self._arena = arena
+        self.fair = fair
         self.component = np.full(arena.vertices, -1, np.int32)
         self.component[fair.vertices] = np.repeat(np.arange(fair.count), np.diff(fair.bounds))
         sources = np.repeat(np.arange(arena.vertices, dtype=np.int32), np.diff(arena.offsets))
         source_scc = self.component[sources]
         self.edges = np.flatnonzero((source_scc >= 0) & (source_scc == self.component[arena.targets]))
-        self._sources, self._scc_of_edge = sources[self.edges], source_scc[self.edges]
+        self._sources = sources[self.edges]
+        self._scc_of_edge = source_scc[self.edges]
         self._states = arena.state_of[self._sources]
         labels = arena.labels[self.edges]
         self._labels = np.where(labels == NO_STEP, -1, labels.astype(np.int64))  # -1 is stuttering: no atom holds
@@ -175,7 +178,8 @@ class _SccEdges:
 
     def restrict(self, is_kept: BoolArray) -> Arena:
         """Return the arena with only the edges that ``is_kept`` selects."""
-        arena, kept = self._arena, self.edges[is_kept]
+        arena = self._arena
+        kept = self.edges[is_kept]
         offsets = np.concatenate([[0], np.cumsum(np.bincount(self._sources[is_kept], minlength=arena.vertices))])
         edges = {name: getattr(arena, name)[kept] for name in ("targets", "labels", "edge_acceptance")}
         return replace(arena, offsets=offsets, **edges)
@@ -191,7 +195,8 @@ def _build_lasso(
     batch_size = max(MAX_ACCEPTANCE_SETS - first_bit, 1)
     arenas = []
     for start in range(0, max(len(sets), 1), batch_size):
-        accepts, batch = arena.edge_acceptance.copy(), sets[start : start + batch_size]
+        accepts = arena.edge_acceptance.copy()
+        batch = sets[start : start + batch_size]
         for k, edges in enumerate(batch, start=first_bit):
             accepts |= edges.astype(np.int32) << k
         arenas.append(replace(arena, edge_acceptance=accepts, required=(1 << first_bit + len(batch)) - 1))

@@ -62,7 +62,8 @@ class QuotientGraph(RunGraph):
 
     def __init__(self, exploration: Exploration) -> None:
         super().__init__(exploration)
-        search, system = exploration.search, exploration.system
+        search = exploration.search
+        system = exploration.system
         assert isinstance(search, QuotientSearch)
         self.search = search
         self.can_permute_labels = not self.labels.dense
@@ -119,8 +120,10 @@ class QuotientGraph(RunGraph):
     @cached_property
     def _packed_inverses(self) -> NDArray[np.uint32]:
         """The inverse permutation of each transition, packed into an integer."""
-        search, offsets = self.search, self.graph.offsets
-        address, threads = search.symmetry.names_step, self.exploration.request.threads
+        search = self.search
+        offsets = self.graph.offsets
+        address = search.symmetry.names_step
+        threads = self.exploration.request.threads
         inverses = weigh(search.quotient, address, offsets, (1 << 32) - 1, threads)
         if self.ltl_graph.graph.transitions > inverses.size:  # stuttering edges get the identity
             identity = pack_names(range(search.symmetry.group.nodes))
@@ -129,10 +132,12 @@ class QuotientGraph(RunGraph):
 
     def permute_groups(self, perm: Permutation) -> Int64Array:
         """Return the image of each fairness group under a proved symmetry."""
-        system, group_of = self.exploration.system, self.fairness.group_of_label
+        system = self.exploration.system
+        group_of = self.fairness.group_of_label
         label_image = np.arange(system.labels)
         for k, image in enumerate(self.search.prover.proved[perm].images):
-            source, target = system.instances[k], system.instances[image]
+            source = system.instances[k]
+            target = system.instances[image]
             has_message = source.message_code is not None
             messages = self._permute_messages(source.rule, perm) if has_message else np.zeros(1, np.int64)
             label_image[source.label : source.label + messages.size] = target.label + messages
@@ -148,7 +153,8 @@ class QuotientGraph(RunGraph):
         system = self.exploration.system
         name = system.rules[rule].network
         assert name is not None
-        carried, declared = system.model.networks[name].carries, system.model.declared_variables[name]
+        carried = system.model.networks[name].carries
+        declared = system.model.declared_variables[name]
         if not carried.is_numbered:
             raise NeedsFullGraph
         renaming = Renaming(Terms(), self.search.prover.node, permutation)
@@ -196,7 +202,9 @@ class _QuotientChecker(TemporalChecker):
         return None
 
     def fair_sccs(self, arena: Arena, region: Int32Array, roots: Int64Array) -> FairSccs:
-        runs, tree, permutations = self.runs, None, self.runs.permutations
+        runs = self.runs
+        tree = None
+        permutations = self.runs.permutations
         if self.avoided is not None:  # the prefix may still take these steps
             tree = breadth_first(arena.offsets, arena.targets, region, roots)
             roots = np.flatnonzero(tree.depth >= 0)
@@ -236,7 +244,8 @@ class FormulaSymmetry:
     """The action of the proved symmetries on formulas. Call ``register`` on a formula before querying it."""
 
     def __init__(self, runs: RunGraph, prover: SymmetryProver) -> None:
-        self._runs, self._prover = runs, prover
+        self._runs = runs
+        self._prover = prover
         self._predicates: dict[Atom, Predicate] = {}
         self._images: list[dict[AnyAtom, AnyAtom]] = [{} for _ in prover.proved]
 
@@ -270,7 +279,8 @@ class FormulaSymmetry:
     def _maps_to(self, atom: AnyAtom, image: AnyAtom, permutation: Sequence[int]) -> bool:
         if isinstance(atom, StepAtom):
             images = self._prover.proved[tuple(permutation)].images
-            instances, image_instances = self._instances(atom), isinstance(image, StepAtom) and self._instances(image)
+            instances = self._instances(atom)
+            image_instances = isinstance(image, StepAtom) and self._instances(image)
             return instances is not None and {images[k] for k in instances} == image_instances
         if isinstance(image, StepAtom) or atom.predicate is not image.predicate:
             return False
@@ -286,7 +296,8 @@ class FormulaSymmetry:
         """Return the instances that a step atom matches, or None if the labels or the atom distinguish messages."""
         if self._runs.labels.dense:
             return None
-        system, is_named = self._runs.exploration.system, self._runs.step_mask(atom.name)
+        system = self._runs.exploration.system
+        is_named = self._runs.step_mask(atom.name)
         matches = {block.first: set(is_named[block.first : block.first + block.count]) for block in system.blocks}
         if any(len(values) > 1 for values in matches.values()):
             return None
@@ -299,7 +310,12 @@ def _canonical_key(expr: Formula, images: Mapping[AnyAtom, AnyAtom] | None) -> A
         return expr if images is None else images.get(expr, object())
     if isinstance(expr, And | Or):
         return type(expr), frozenset(_canonical_key(part, images) for part in _operands(expr, type(expr)))
-    head = (expr.path, expr.operator) if isinstance(expr, CtlFormula) else str(expr) if not expr.parts else None
+    if isinstance(expr, CtlFormula):
+        head = (expr.path, expr.operator)
+    elif not expr.parts:
+        head = str(expr)
+    else:
+        head = None
     return type(expr), head, tuple(_canonical_key(part, images) for part in expr.parts)
 
 

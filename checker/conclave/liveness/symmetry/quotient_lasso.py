@@ -79,7 +79,8 @@ class _Candidate:
 
 def unfold(threads: ThreadAnalysis, scc: AnnotatedScc) -> UnfoldedScc | None:
     """Unfold an SCC, or return None if the result would be too large."""
-    arena, members = threads.arena, scc.members.astype(np.int64)
+    arena = threads.arena
+    members = scc.members.astype(np.int64)
     perms = list(generated_group(scc.generators, threads.nodes))
     size = members.size
     if len(perms) * size > MAX_UNFOLDED_VERTICES:
@@ -102,7 +103,9 @@ def unfold(threads: ThreadAnalysis, scc: AnnotatedScc) -> UnfoldedScc | None:
     root_group = np.where(group >= 0, to_root[sources, group], -1) if groups else group
     bits = to_root.shape[1] - groups
     accepted = [arena.vertex_acceptance[members] >> bit & 1 for bit in range(bits)]
-    all_targets, all_labels, acceptance = [], [], np.zeros(len(perms) * size + 1, np.int32)
+    all_targets = []
+    all_labels = []
+    acceptance = np.zeros(len(perms) * size + 1, np.int32)
     # Copy the SCC once per permutation. An edge's label is its fairness group plus one, or 0 for none.
     for k, perm in enumerate(perms):
         composed = np.array([index_of[compose(perm, tuple(generator))] for generator in generators.tolist()], np.int64)
@@ -129,7 +132,8 @@ def lift_lasso(
     depth = tree.depth.astype(np.int64)
     candidates: list[_Candidate] = []
     for index in np.argsort(np.diff(fair.bounds), kind="stable").tolist():
-        members, scc = fair.members(index), fair.annotations[index]
+        members = fair.members(index)
+        scc = fair.annotations[index]
         if depth[members].max() < 0:
             continue
         if scc is None:
@@ -165,7 +169,8 @@ def _concretize(
         numbers.pop()  # stuttering is not a step
     representatives = np.stack([search.quotient.state(number) for number in numbers])
     prefix, steps = search.runs.lift(representatives)
-    states, labels = list(prefix), steps.tolist()
+    states = list(prefix)
+    labels = steps.tolist()
     before = len(labels)
     if choice.unfolded is not None:
         # Find the permutation from the unfolding to the concrete run, then match each edge with a concrete step.
@@ -182,5 +187,6 @@ def _concretize(
             index = int(np.flatnonzero(fits)[0])
             states.append(successors[index].copy())
             labels.append(int(options[index]))
-    run, taken = np.stack(states), np.array(labels, np.uint32)
+    run = np.stack(states)
+    taken = np.array(labels, np.uint32)
     return QuotientLasso(0, (), ((STUTTER, 0),), concrete_states=run, concrete_labels=taken, prefix_length=before)

@@ -101,7 +101,8 @@ class _CyclicSccs:
 
     def __init__(self, threads: ThreadAnalysis, sccs: Sccs) -> None:
         component, order, bounds = sccs
-        self.threads, self.arena = threads, threads.arena
+        self.threads = threads
+        self.arena = threads.arena
         sources = np.repeat(np.arange(self.arena.vertices), np.diff(self.arena.offsets))
         source_scc = component[sources]
         is_inner = (source_scc == component[self.arena.targets]) & (source_scc >= 0)
@@ -113,7 +114,8 @@ class _CyclicSccs:
         self.count = len(self.members)
         self.edges = np.flatnonzero(is_cyclic[source_scc])
         """The edges that start in these SCCs. ``sources`` and ``is_inner`` are parallel to this array."""
-        self.sources, self.is_inner = sources[self.edges], is_inner[self.edges]
+        self.sources = sources[self.edges]
+        self.is_inner = is_inner[self.edges]
 
     def classify(self) -> tuple[list[AnnotatedScc], Int32Array]:
         """Return the fair SCCs, and the regions to decompose again for strong fairness."""
@@ -139,8 +141,10 @@ class _CyclicSccs:
 
     def _frames(self) -> Permutations:
         """Return, for each vertex, the permutation along a shortest path from the root of its SCC."""
-        arena, inner = self.arena, self.edges[self.is_inner]
-        sources, targets = self.sources[self.is_inner], arena.targets[inner]
+        arena = self.arena
+        inner = self.edges[self.is_inner]
+        sources = self.sources[self.is_inner]
+        targets = arena.targets[inner]
         roots = np.array([members[0] for members in self.members], np.int64)
         tree = breadth_first(arena.offsets, arena.targets, self.component.astype(np.int32), roots)
         edge_to = np.zeros(arena.vertices, np.int64)
@@ -156,10 +160,12 @@ class _CyclicSccs:
 
     def _generators(self, frames: Permutations) -> dict[int, list[Permutation]]:
         """Return, for each SCC, the distinct non-identity permutations of the cycles that its edges close."""
-        inner_edges, sources = self.edges[self.is_inner], self.sources[self.is_inner]
+        inner_edges = self.edges[self.is_inner]
+        sources = self.sources[self.is_inner]
         by_scc: dict[int, dict[Permutation, None]] = {}
         for begin in range(0, inner_edges.size, CHUNK):
-            inner, at_source = inner_edges[begin : begin + CHUNK], sources[begin : begin + CHUNK]
+            inner = inner_edges[begin : begin + CHUNK]
+            at_source = sources[begin : begin + CHUNK]
             cycles = self.threads.cycle_permutations(inner, frames[at_source], frames[self.arena.targets[inner]])
             differs = (cycles != np.arange(self.threads.nodes)).any(axis=1)
             rows, perm_of_edge = unique_rows(cycles[differs])
@@ -171,8 +177,11 @@ class _CyclicSccs:
 
     def _check_threads(self, frames: Permutations, thread_of: Int64Array) -> tuple[BoolArray, BoolArray]:
         """Return which SCCs may be fair, and which vertices enable a starved, strongly fair thread."""
-        arena, fairness, component = self.arena, self.arena.fairness, self.component
-        size, groups = thread_of.shape[1], fairness.groups
+        arena = self.arena
+        fairness = self.arena.fairness
+        component = self.component
+        size = thread_of.shape[1]
+        groups = fairness.groups
         cyclic = np.concatenate(self.members)
         unique_frames, frame_of = unique_rows(frames[cyclic])
         to_root = np.array([self.threads.action(tuple(row)) for row in invert_rows(unique_frames).tolist()])
@@ -189,7 +198,8 @@ class _CyclicSccs:
         is_fair_edge = group >= 0
         enabled = np.sort(self.sources[is_fair_edge] * groups + group[is_fair_edge], kind="stable")
         enabled = enabled[np.diff(enabled, prepend=-1) > 0]  # each group once per vertex
-        vertices, group_ids = enabled // max(groups, 1), enabled % max(groups, 1)
+        vertices = enabled // max(groups, 1)
+        group_ids = enabled % max(groups, 1)
         counts = np.bincount(thread_index(vertices, group_ids), minlength=self.count * size).reshape(self.count, size)
         taken = np.zeros(self.count * size, np.bool_)
         inside = is_fair_edge & self.is_inner

@@ -71,7 +71,8 @@ class Struct:
 
     def __init_subclass__(cls, lines: bool = False) -> None:
         """Lay out the fields. If ``lines`` is set, pad the struct to whole cache lines."""
-        cls.fields, offset = dict(cls.fields), cls.size
+        cls.fields = dict(cls.fields)
+        offset = cls.size
         for name, type_name in own_annotations(cls).items():
             options = cls.__dict__.get(name, _FieldOptions())
             offset = _align_to_cache_line(offset) if options.is_padded else offset

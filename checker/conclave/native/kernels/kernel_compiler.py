@@ -20,7 +20,10 @@ from conclave.native.kernels import kernel_machine
 from conclave.native.kernels.fields import structs
 from conclave.native.kernels.kernel_language import Kernel, arrays
 
-INT, WORD, BOOL, LITERAL = "int", "Word", "bool", "literal"
+INT = "int"
+WORD = "Word"
+BOOL = "bool"
+LITERAL = "literal"
 _STRUCT_ARRAY_PREFIX = "Structs["
 _OPERATORS: dict[type, str] = {
     ast.Add: "add",
@@ -104,7 +107,8 @@ def compile_kernels(kernels: Sequence[Kernel]) -> str:
 @cache
 def _definitions(file: str) -> dict[int, ast.FunctionDef]:
     """Return the function definitions of a file, including nested ones, by first line."""
-    definitions, worklist = {}, list(ast.parse(Path(file).read_bytes()).body)
+    definitions = {}
+    worklist = list(ast.parse(Path(file).read_bytes()).body)
     for node in worklist:
         if isinstance(node, ast.FunctionDef):
             definitions[min([node.lineno, *(decorator.lineno for decorator in node.decorator_list)])] = node
@@ -118,7 +122,10 @@ class _KernelTranslator:
     def __init__(
         self, kernel: Kernel, signatures: dict[str, KernelSignature], operations: dict[str, KernelSignature]
     ) -> None:
-        self.function, self.kernel, self.signatures, self.operations = kernel.function, kernel, signatures, operations
+        self.function = kernel.function
+        self.kernel = kernel
+        self.signatures = signatures
+        self.operations = operations
         self.signature = signatures[kernel.name]
         self.slots: dict[str, str] = {}
         self.allocations: list[str] = []
@@ -251,7 +258,8 @@ class _KernelTranslator:
             return LValue(pointer, field.type_name, is_aggregate=field.count > 0)
         if not isinstance(node, ast.Subscript):
             raise self.error(node, "only variables, elements of arrays and fields can be assigned")
-        array, index = self.expression(node.value), self.coerce(self.expression(node.slice), INT, node).text
+        array = self.expression(node.value)
+        index = self.coerce(self.expression(node.slice), INT, node).text
         if array.type.startswith(_STRUCT_ARRAY_PREFIX):
             name = array.type[len(_STRUCT_ARRAY_PREFIX) : -1]
             return LValue(self.element_pointer(array, f"[{structs[name].bytes} x i8]", index), name, is_aggregate=True)
@@ -283,7 +291,9 @@ class _KernelTranslator:
         self.emit_void(f"store i{place.bits} {value.text}, ptr {place.pointer}, align {place.bits // 8}")
 
     def if_statement(self, node: ast.If) -> None:
-        then_label, else_label, after = self.new_label(), self.new_label(), self.new_label()
+        then_label = self.new_label()
+        else_label = self.new_label()
+        after = self.new_label()
         self.branch(self.condition(node.test), then_label, else_label)
         self.start_block(then_label)
         self.block(node.body)
@@ -295,7 +305,9 @@ class _KernelTranslator:
             self.start_block(after)
 
     def while_loop(self, node: ast.While) -> None:
-        header, body, after = self.new_label(), self.new_label(), self.new_label()
+        header = self.new_label()
+        body = self.new_label()
+        after = self.new_label()
         self.start_block(header)
         is_infinite = isinstance(node.test, ast.Constant) and node.test.value is True
         if is_infinite:
@@ -324,7 +336,10 @@ class _KernelTranslator:
         self.next_id += 1
         counter_slot = f"count{self.next_id}"
         self.assign(counter_slot, begin, node)
-        header, body, latch, after = self.new_label(), self.new_label(), self.new_label(), self.new_label()
+        header = self.new_label()
+        body = self.new_label()
+        latch = self.new_label()
+        after = self.new_label()
         self.start_block(header)
         count = self.load_local(counter_slot)
         self.branch(self.emit(f"icmp slt i64 {count.text}, {end.text}", BOOL), body, after)

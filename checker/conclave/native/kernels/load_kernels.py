@@ -54,7 +54,8 @@ class Kernels:
     def __getattr__(self, name: str) -> Callable[..., int]:
         if name.startswith("_") or not self.address(name):
             raise AttributeError(f"there is no kernel {name}")
-        slot, functions = ctypes.c_int64.from_address(self.slot(name)), dict[tuple[int, int], Any]()
+        slot = ctypes.c_int64.from_address(self.slot(name))
+        functions = dict[tuple[int, int], Any]()
 
         def call(*arguments: Any) -> int:
             key = slot.value, len(arguments)
@@ -76,7 +77,8 @@ class Kernels:
     def _try_upgrade(self) -> None:
         from conclave.native.jit import load_object
 
-        self._seconds_since_poll, poll = 0.0, self._poll_optimized
+        self._seconds_since_poll = 0.0
+        poll = self._poll_optimized
         code = None if poll is None else poll()
         if code is not None:
             self._poll_optimized = None

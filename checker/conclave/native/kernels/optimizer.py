@@ -24,7 +24,9 @@ class BackgroundOptimizer:
     """
 
     def __init__(self, path: Path, work: Callable[[], None], fallback: Callable[[], bytes]) -> None:
-        self._path, self._work, self._fallback = path, work, fallback
+        self._path = path
+        self._work = work
+        self._fallback = fallback
         self._process: subprocess.Popen[bytes] | None = None
         self._lock = threading.Lock()
 

@@ -107,7 +107,8 @@ def reader_of(cls: type) -> Callable[[Any], Parts]:
         return lambda value: (repr(value), ())
     if cls.__module__.startswith(_OPAQUE) and cls.__module__ not in _DEVICES and is_host_class(cls):
         return lambda value: (cls.__name__, ())
-    (base, _, slots), has_dict = layout.__wrapped__(cls), cls.__dictoffset__
+    (base, _, slots) = layout.__wrapped__(cls)
+    has_dict = cls.__dictoffset__
 
     def parts(value: Any) -> Parts:
         members: list[Any] = [cls, object.__getattribute__(value, "__dict__")] if has_dict else [cls]
@@ -147,7 +148,8 @@ def _function(value: FunctionType) -> Parts:
 def _frame(frame: FrameType) -> Parts:
     if frame.f_globals.get("__name__") == "importlib.resources._common":  # only keeps a file of a package at hand
         return "resource", ()
-    code, variables = frame.f_code, live_variables(frame)
+    code = frame.f_code
+    variables = live_variables(frame)
     is_generated = code.co_filename == "<string>" and code.co_name == "__init__"  # by dataclasses: nothing is pending
     is_rewritten = f"{HIDDEN}rewritten" in frame.f_globals and code.co_filename[0] != "<"
     is_readable = is_rewritten and (code.co_flags & inspect.CO_OPTIMIZED or frame.f_locals is frame.f_globals)
@@ -207,7 +209,9 @@ class Fingerprint:
     def __init__(
         self, shared: Container[int], readers: dict[type, Any], machine: Machine, ignored: Collection[str]
     ) -> None:
-        self._shared, self._machine, self._ignored = shared, machine, ignored
+        self._shared = shared
+        self._machine = machine
+        self._ignored = ignored
         self._shared_readers = readers
         own = {Thread: self._thread, dict: self._dict, set: self._set, frozenset: self._set}
         self._readers: dict[type, Any] = readers | own
@@ -235,7 +239,10 @@ class Fingerprint:
         return hashlib.blake2b(marshal.dumps(self.tokens, 2), digest_size=32).digest()
 
     def _walk(self, queue: list[Any]) -> None:
-        emit, seen, shared, readers = self.tokens.append, self.seen, self._shared, self._readers
+        emit = self.tokens.append
+        seen = self.seen
+        shared = self._shared
+        readers = self._readers
         for value in queue:  # the list grows during the loop
             cls = type(value)
             if cls in PLAIN:
@@ -267,7 +274,8 @@ class Fingerprint:
     def _thread(self, thread: Thread) -> Parts:
         left = None if thread.deadline is None else thread.deadline - self._now
         self.span = max(self.span, (left or 0) // self._machine.world.tick)
-        frames, context = frames_of(thread.greenlet.gr_frame), thread.greenlet.gr_context
+        frames = frames_of(thread.greenlet.gr_frame)
+        context = thread.greenlet.gr_context
         return (thread.ident, thread.is_daemon, left and max(left, 0)), (*frames, context or None, thread.is_ready)
 
     def _is_ignored(self, key: object) -> bool:
@@ -304,7 +312,10 @@ class Fingerprint:
 
     def _trial(self, entry: Any) -> bytes:
         """Return the tokens that an entry would add, by which equal sets are sorted alike."""
-        tokens, seen, deferred, old = len(self.tokens), len(self.seen), len(self._deferred), len(self._old)
+        tokens = len(self.tokens)
+        seen = len(self.seen)
+        deferred = len(self._deferred)
+        old = len(self._old)
         self._walk([entry])
         trial = marshal.dumps(self.tokens[tokens:], 2)
         del self.tokens[tokens:], self._deferred[deferred:], self._old[old:]
@@ -314,7 +325,8 @@ class Fingerprint:
 
     def _instant(self, instant: Instant) -> Any:
         machine = self._machine
-        (value, is_blurred), is_current = instant.known(machine), instant.read == machine.now
+        (value, is_blurred) = instant.known(machine)
+        is_current = instant.read == machine.now
         offset = value - machine.now * NANOSECONDS
         if value > instant.value:
             self._old += [] if instant.is_blurred else [instant.value]

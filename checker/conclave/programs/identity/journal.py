@@ -35,7 +35,9 @@ class _Chunk:
     """Some collections, which are compared with their first contents all at once."""
 
     def __init__(self, collections: list[Any]) -> None:
-        self.collections, self._views, self._others = collections, list[Any](), list[Any]()
+        self.collections = collections
+        self._views = list[Any]()
+        self._others = list[Any]()
         for collection in collections:
             if isinstance(collection, type):
                 self._views.append(vars(collection).values())
@@ -44,7 +46,8 @@ class _Chunk:
                 self._views.append(collection.values() if type(collection) is OrderedDict else dict.values(collection))
             else:
                 (self._views if isinstance(collection, (set, *_SEQUENCES)) else self._others).append(collection)
-        self._lengths, self._items = list(map(len, self._views)), list(chain.from_iterable(self._views))
+        self._lengths = list(map(len, self._views))
+        self._items = list(chain.from_iterable(self._views))
         self._referents = gc.get_referents(*self._others)
 
     def is_unchanged(self) -> bool:
@@ -80,7 +83,8 @@ class Journal:
         """Take the present contents as the first. If ``is_strict``, decline if some object could not be put back."""
         changed = [k for k, chunk in enumerate(self._chunks) if not chunk.is_unchanged()]
         old = [collection for k in changed for collection in self._chunks[k].collections]
-        queue, found = [*roots, *(item for one in old for item in self._read(one).items())], {}
+        queue = [*roots, *(item for one in old for item in self._read(one).items())]
+        found = {}
         for value in queue:  # the list grows during the loop
             if type(value) not in PLAIN and id(value) not in self.shared and id(value) not in found:
                 found[id(value)] = value
@@ -109,7 +113,8 @@ class Journal:
         return [change for change in map(self._change, sorted(suspects, key=id)) if change.removed or change.entries]
 
     def _change(self, collection: Any) -> Change:
-        first, present = self._first[id(collection)], self._read(collection)
+        first = self._first[id(collection)]
+        present = self._read(collection)
         if _is_same(first, present) and _is_same(first.values(), present.values()):
             return Change(collection, [], [])
         if isinstance(collection, _SEQUENCES):

@@ -58,7 +58,11 @@ def _nothing(*arguments: Any, **keywords: Any) -> None:
 class _Console:
     """Standard output and error, which go where the checker's do at that moment."""
 
-    encoding, closed, flush, isatty, reconfigure = "utf-8", False, _nothing, _nothing, _nothing
+    encoding = "utf-8"
+    closed = False
+    flush = _nothing
+    isatty = _nothing
+    reconfigure = _nothing
 
     def write(self, text: str) -> int:
         return sys.stdout.write(text)
@@ -87,13 +91,15 @@ class _Count:
     """``itertools.count``, with a state that can be put back."""
 
     def __init__(self, start: Any = 0, step: Any = 1) -> None:
-        self.value, self.step = start, step
+        self.value = start
+        self.step = step
 
     def __iter__(self) -> _Count:
         return self
 
     def __next__(self) -> Any:
-        value, self.value = self.value, self.value + self.step
+        value = self.value
+        self.value = self.value + self.step
         return value
 
 
@@ -263,7 +269,8 @@ def _adjust_event_loop(events: Any) -> None:
         return events.socket.getaddrinfo(host, port, **options)
 
     events.heapq = SimpleNamespace(heappush=bisect.insort, heappop=_pop_timer)
-    events.BaseEventLoop._timer_handle_cancelled, events.BaseEventLoop.getaddrinfo = drop, resolve
+    events.BaseEventLoop._timer_handle_cancelled = drop
+    events.BaseEventLoop.getaddrinfo = resolve
     events.BaseEventLoop.default_exception_handler = lambda loop, context: _uncaught(context.get("exception"))
     events.math = SimpleNamespace(ulp=lambda now: 0)  # from Python 3.15 on, it asks how exact the time is
     events.tasks._task_name_counter = lambda: 1
@@ -279,7 +286,8 @@ def _adjust_random(random: Any) -> None:
         return weighted(self, population, weights, cum_weights=cum_weights, k=k)
 
     random.uniform = lambda a, b: a if a == b else random._inst.uniform(a, b)
-    random.Random._randbelow, random.Random.choices = entropy.below, choices
+    random.Random._randbelow = entropy.below
+    random.Random.choices = choices
     random.choices = random._inst.choices
 
 
@@ -296,7 +304,8 @@ def _adjust_backoff(retry: Any) -> None:
         world.assumptions.add("redis-py backs off without jitter, and for whole ticks")
         return exact(round(seconds * 1000 / world.tick) * world.tick / 1000)
 
-    exact, retry.sleep = retry.sleep, sleep
+    exact = retry.sleep
+    retry.sleep = sleep
 
 
 ADJUSTMENTS: dict[str, Callable[[Any], None]] = {

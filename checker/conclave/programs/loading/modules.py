@@ -42,7 +42,8 @@ class Modules:
     """The modules of all processes of a check, in the state of ``owner``. ``trusted`` packages are the checker's."""
 
     def __init__(self, path: Sequence[str], trusted: Sequence[str]) -> None:
-        self.journal, self._trusted = Journal(), {*library.SHARED, *trusted}
+        self.journal = Journal()
+        self._trusted = {*library.SHARED, *trusted}
         self.owner: Any = None
         self.has_run = self.was_observed = False
         """Whether the owner has run, and whether any code has only looked, since ``owner.changes`` was taken."""
@@ -75,7 +76,8 @@ class Modules:
             changes = self.changes()
             self.journal.undo(self.journal.changes() if self.was_observed and not is_looking else changes)
             self.journal.redo(process.changes if process else [])
-            self.owner, self.was_observed = process, self.was_observed and is_looking
+            self.owner = process
+            self.was_observed = self.was_observed and is_looking
 
     def resume(self) -> None:
         """Let the owner run. Its old changes must not keep objects alive, whose finalizers would run late."""
@@ -95,7 +97,8 @@ class Modules:
         self, name: str, namespace: Any = None, _: Any = None, fromlist: Any = (), level: int = 0, **keywords: Any
     ) -> Any:
         absolute = resolve_name("." * level + name, namespace["__package__"]) if level else name
-        module, fromlist = self.import_module(absolute), keywords.get("fromlist", fromlist)
+        module = self.import_module(absolute)
+        fromlist = keywords.get("fromlist", fromlist)
         if not fromlist:
             return self.loaded[absolute.partition(".")[0]]
         for member in fromlist if hasattr(module, "__path__") else ():
@@ -141,11 +144,13 @@ class Modules:
 
     def _import_shared(self, name: str) -> None:
         """Import a library into the first state. If that is not possible, note that it is impure."""
-        owner, self._is_sharing = self.owner, True
+        owner = self.owner
+        self._is_sharing = True
         path = self.sys.path[:]
         self.has_run = True
         self.switch(None)
-        first_path, self.sys.path[:] = self.sys.path[:], path
+        first_path = self.sys.path[:]
+        self.sys.path[:] = path
         try:
             with without_collector(), using(Machine(None, World({"last_tick": 0, "tick_ms": 0}))):
                 try:
@@ -180,9 +185,11 @@ class Modules:
             raise NotVirtual(f"No module named {name!r}", name=name)
         else:
             module = self.loaded[name] = self.new_module(name, origin, parent)
-            module.__spec__, module.__loader__ = spec, spec.loader
+            module.__spec__ = spec
+            module.__loader__ = spec.loader
             if spec.submodule_search_locations is not None:
-                module.__path__, module.__package__ = list(spec.submodule_search_locations), name
+                module.__path__ = list(spec.submodule_search_locations)
+                module.__package__ = name
             if parent:  # in a circular import, Python would look for it among the checker's modules
                 vars(self.loaded[parent]).setdefault(child, module)
             try:
@@ -240,7 +247,8 @@ class Modules:
         """Let ``io`` be its twin in Python, whose buffers can be read and whose files are virtual."""
         twin = self.loaded["_pyio"]
         vars(self.loaded["io"]).update({name: getattr(twin, name) for name in (*_STREAMS, *_BUFFERS)})
-        self.loaded["_io"], self.builtins["open"] = self.loaded["io"], getattr(twin.open, "__func__", twin.open)
+        self.loaded["_io"] = self.loaded["io"]
+        self.builtins["open"] = getattr(twin.open, "__func__", twin.open)
         self.loaded["io"].open_code = library.REPLACED["codecs"]["open"]
         twin.BufferedIOBase.register(io.BytesIO)
         twin.TextIOBase.register(io.StringIO)

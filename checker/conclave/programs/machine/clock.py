@@ -16,7 +16,8 @@ from typing import Any, NoReturn
 
 from conclave.programs.machine.scheduler import Machine, caller, current, of_process
 
-WALL, UPTIME = 1_700_000_000, 1_000_000
+WALL = 1_700_000_000
+UPTIME = 1_000_000
 """What ``time()`` and ``monotonic()`` show at the beginning, in seconds."""
 NANOSECONDS = 1_000_000
 """In a millisecond."""
@@ -98,7 +99,10 @@ class Instant(_Reading):
     __slots__ = ("epoch", "is_blurred", "read", "value")
 
     def __init__(self, epoch: int, value: int, read: int, is_blurred: bool = False) -> None:
-        self.epoch, self.value, self.read, self.is_blurred = epoch, value, read, is_blurred
+        self.epoch = epoch
+        self.value = value
+        self.read = read
+        self.is_blurred = is_blurred
 
     def known(self, machine: Machine) -> tuple[int, bool]:
         """Return the value, and whether the state holds it only as an upper bound."""
@@ -122,7 +126,8 @@ class Instant(_Reading):
         if type(other) is not Instant:
             return self + -other
         machine = current()
-        (mine, is_blurred), (theirs, is_theirs_blurred) = self.known(machine), other.known(machine)
+        (mine, is_blurred) = self.known(machine)
+        (theirs, is_theirs_blurred) = other.known(machine)
         if self.epoch != other.epoch:
             self._needs_number()
         if is_blurred and is_theirs_blurred:
@@ -161,7 +166,8 @@ class Age(_Reading):
     __slots__ = ("bound", "scale")
 
     def __init__(self, bound: float, scale: float) -> None:
-        self.bound, self.scale = bound, scale
+        self.bound = bound
+        self.scale = scale
 
     def __add__(self, other: Any) -> Any:
         return Age(self.bound + other, self.scale) if _is_number(other) else self._needs_number()
@@ -184,7 +190,8 @@ class Age(_Reading):
     def __bool__(self) -> bool:
         return bool(self._sign(0))
 
-    __radd__, __rmul__ = __add__, __mul__
+    __radd__ = __add__
+    __rmul__ = __mul__
 
     def _sign(self, other: Any) -> Any:
         if not _is_number(other):

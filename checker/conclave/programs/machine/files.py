@@ -39,9 +39,11 @@ class FileSystem:
     """Maps absolute paths to files, and to None for directories."""
 
     def __init__(self, home: str) -> None:
-        self.home, self.entries = home, dict[str, File | None]({"/": None, "/tmp": None})
+        self.home = home
+        self.entries = dict[str, File | None]({"/": None, "/tmp": None})
         while home not in self.entries:
-            self.entries[home], home = None, posixpath.dirname(home)
+            self.entries[home] = None
+            home = posixpath.dirname(home)
 
     def contents(self) -> dict[str, bytes]:
         return {path.removeprefix(f"{self.home}/"): file.content for path, file in self.entries.items() if file}
@@ -58,7 +60,8 @@ class FileSystem:
             if file and file.older:
                 versions = list(dict.fromkeys((file.content, *file.older)))
                 options = [f"that the crash has left {data!r} in {posixpath.basename(path)}" for data in versions]
-                file.content, file.older = versions[choose(options)], ()
+                file.content = versions[choose(options)]
+                file.older = ()
 
 
 def _system() -> FileSystem:
@@ -91,7 +94,8 @@ def _regular(file: File | None, *path: Any) -> File:
 
 
 def _link(path: Any, entry: File | None, may_exist: bool = False, instead_of: Any = None) -> None:
-    system, target = _system(), _resolve(path)
+    system = _system()
+    target = _resolve(path)
     if target in system.entries and not may_exist:
         raise os_error(errno.EEXIST, path)
     if system.entries.get(posixpath.dirname(target), File()) is not None:
@@ -188,7 +192,8 @@ class _Entry:
     """An ``os.DirEntry``."""
 
     def __init__(self, directory: Any, name: str) -> None:
-        self.name, self.path = name, posixpath.join(directory, name)
+        self.name = name
+        self.path = posixpath.join(directory, name)
 
     def is_file(self, **options: Any) -> bool:
         return _look_up(self.path) is not None
@@ -220,7 +225,8 @@ class _Scan:
     def __iter__(self) -> _Scan:
         return self
 
-    __enter__, __exit__ = __iter__, close
+    __enter__ = __iter__
+    __exit__ = close
 
 
 def _unlink(path: Any, *, dir_fd: None = None, is_directory: bool = False) -> None:

@@ -11,8 +11,10 @@ from conclave.programs.machine.packets import Datagram, Segment
 from conclave.programs.machine.scheduler import Machine, Phrase, lowest_free, refuse
 
 Address = tuple[str, int]
-LOOPBACK, ANY_HOST = "127.0.0.1", "0.0.0.0"
-_EPHEMERAL, _PORTS_EACH = 61_000, 200
+LOOPBACK = "127.0.0.1"
+ANY_HOST = "0.0.0.0"
+_EPHEMERAL = 61_000
+_PORTS_EACH = 200
 """Each process has its own range of the ports that the system assigns."""
 
 
@@ -52,17 +54,20 @@ class Network:
         self.connections: dict[tuple[int, int, bool], Endpoint | None] = {}
 
     def bind(self, endpoint: Endpoint, host: str, port: int) -> None:
-        me, protocol = self.machine.process.me, endpoint.protocol
+        me = self.machine.process.me
+        protocol = endpoint.protocol
         if (protocol, port) in self.bound:
             raise os_error(errno.EADDRINUSE)
         if port:
             self.machine.world.bind(protocol, port, me, host)
         port = port or lowest_free((taken for _, taken in self.bound), _EPHEMERAL + _PORTS_EACH * me)
-        endpoint.address, self.bound[protocol, port] = (host, port), endpoint
+        endpoint.address = (host, port)
+        self.bound[protocol, port] = endpoint
 
     def _owners(self, protocol: str, host: str, port: int) -> list[int]:
         """Return the process at an address; for a broadcast, all that bind the port."""
-        binders, member = self.machine.world.binders(protocol, port), (port - _EPHEMERAL) // _PORTS_EACH
+        binders = self.machine.world.binders(protocol, port)
+        member = (port - _EPHEMERAL) // _PORTS_EACH
         if not binders:
             return [member] if 0 <= member < self.machine.process.config.size else []
         members = list(dict.fromkeys(member for member, _ in binders))
@@ -81,7 +86,8 @@ class Network:
         if endpoint.address is None:
             self.bind(endpoint, ANY_HOST, 0)
         assert endpoint.address is not None
-        source, me = endpoint.address[0], self.machine.process.me
+        source = endpoint.address[0]
+        me = self.machine.process.me
         if source == ANY_HOST:
             source = f"node{me}" if len(self.machine.world.binders("udp", endpoint.address[1])) > 1 else LOOPBACK
         for member in self._owners("udp", host, port):
@@ -90,11 +96,13 @@ class Network:
     def connect(self, endpoint: Endpoint, host: str, port: int) -> None:
         """Connect at once if the peer listens: its kernel would answer without a step of the program."""
         self.machine.world.use("tcp")
-        process, peers = self.machine.process, self._owners("tcp", host, port)
+        process = self.machine.process
+        peers = self._owners("tcp", host, port)
         if not peers or (not self._listener(port) if peers[0] == process.me else process.suspects(peers[0])):
             raise os_error(errno.ECONNREFUSED)
         number = lowest_free((k for peer, k, is_client in self.connections if is_client and peer == peers[0]), 0)
-        endpoint.link, endpoint.remote = (peers[0], number, True), (host, port)
+        endpoint.link = (peers[0], number, True)
+        endpoint.remote = (host, port)
         endpoint.address = endpoint.address or _client_address(process.me, number)
         self.connections[endpoint.link] = endpoint
         process.post(peers[0], Segment(number, True, opens=port))
@@ -157,7 +165,10 @@ class Network:
 
     def _detach(self, link: tuple[int, int, bool], error: int = 0) -> None:
         if (endpoint := self.connections.pop(link)) is not None:
-            endpoint.link, endpoint.has_ended, endpoint.is_orphan, endpoint.error = None, True, True, error
+            endpoint.link = None
+            endpoint.has_ended = True
+            endpoint.is_orphan = True
+            endpoint.error = error
 
 
 def _client_address(member: int, number: int) -> Address:

@@ -36,7 +36,9 @@ class Thread:
     """A thread that runs, or waits until ``is_ready()`` or the ``deadline``."""
 
     def __init__(self, ident: int, is_daemon: bool, run: Callable[[], None]) -> None:
-        self.ident, self.is_daemon, self.greenlet = ident, is_daemon, greenlet(run)
+        self.ident = ident
+        self.is_daemon = is_daemon
+        self.greenlet = greenlet(run)
         self.is_ready: Callable[[], object] | None = None
         self.deadline: int | None = None
 
@@ -48,7 +50,9 @@ class Machine:
     """The machine whose code runs, if any."""
 
     def __init__(self, process: Any, world: World) -> None:
-        self.process, self.world, self.now = process, world, 0
+        self.process = process
+        self.world = world
+        self.now = 0
         self.threads: list[Thread] = []
         self.running: Thread | None = None
         self.descriptors: dict[int, Any] = {}
@@ -72,7 +76,8 @@ class Machine:
                 return
             except BaseException as error:
                 if not self.is_halted:
-                    self.error, self.is_halted = error, True
+                    self.error = error
+                    self.is_halted = True
 
         least = MAIN_THREAD if self._scheduler is None else MAIN_THREAD + 1
         thread = Thread(lowest_free((other.ident for other in self.threads), least), is_daemon, run)
@@ -117,7 +122,8 @@ class Machine:
         thread = self.running
         if thread is None:
             refuse("a property or an invariant waits", "let it only read, without taking a lock")
-        thread.is_ready, self.is_quiet = is_ready, False
+        thread.is_ready = is_ready
+        self.is_quiet = False
         if timeout is not None and timeout != math.inf:
             thread.deadline = self.now + self.world.duration(max(round(float(timeout) * 1000), not self.is_early))
         self._scheduler.switch()
@@ -131,7 +137,8 @@ class Machine:
 
     def halt(self, error: BaseException | None = None) -> NoReturn:
         """End all threads at once, without running any more of their code."""
-        self.error, self.is_halted = self.error or error, True
+        self.error = self.error or error
+        self.is_halted = True
         raise StepAborted(*filter(None, [error]))
 
     def discard(self) -> None:
@@ -174,7 +181,8 @@ _discarded: dict[int, list[Thread]] = {}
 
 @contextmanager
 def using(machine: Machine | None) -> Iterator[None]:
-    before, Machine.current = Machine.current, machine
+    before = Machine.current
+    Machine.current = machine
     try:
         yield
     finally:
@@ -201,7 +209,8 @@ def caught(held: list[Any], depth: int) -> None:
 
 def quiet() -> bool:
     """Called before an argument of ``print`` is evaluated, and ``shown`` after."""
-    was_quiet, current().is_quiet = current().is_quiet, True
+    was_quiet = current().is_quiet
+    current().is_quiet = True
     return was_quiet
 
 

@@ -30,7 +30,9 @@ class Socket:
     __slots__ = ("_descriptor", "_family", "_machine", "_timeout", "_type")
 
     def __init__(self, family: int = -1, type: int = -1, proto: int = -1, fileno: int | None = None) -> None:
-        self._descriptor, self._machine, self._timeout = -1, of_process(), current().default_timeout
+        self._descriptor = -1
+        self._machine = of_process()
+        self._timeout = current().default_timeout
         self._family = _socket.AF_INET if family == -1 else int(family)
         self._type = _socket.SOCK_STREAM if type == -1 else int(type)
         if fileno is None and (self._family not in (_socket.AF_INET, _socket.AF_INET6) or self._type not in _PROTOCOLS):
@@ -55,7 +57,8 @@ class Socket:
         return 0  # the order of a set of sockets does not depend on addresses
 
     def detach(self) -> int:
-        descriptor, self._descriptor = self._descriptor, -1
+        descriptor = self._descriptor
+        self._descriptor = -1
         return descriptor
 
     def close(self) -> None:
@@ -69,7 +72,12 @@ class Socket:
     def settimeout(self, timeout: Any) -> None:
         if timeout is not None and timeout < -1e-5:
             raise ValueError("Timeout value out of range")
-        self._timeout = None if timeout is None else max(round(float(timeout), 4), 1e-6) if timeout > 0 else 0.0
+        if timeout is None:
+            self._timeout = None
+        elif timeout > 0:
+            self._timeout = max(round(float(timeout), 4), 1e-6)
+        else:
+            self._timeout = 0.0
 
     def gettimeout(self) -> Any:
         return self._timeout
@@ -116,13 +124,15 @@ class Socket:
         return 0
 
     def _await_input(self, flags: int = 0) -> Endpoint:
-        endpoint, timeout = self._endpoint, 0 if flags & _socket.MSG_DONTWAIT else self._timeout
+        endpoint = self._endpoint
+        timeout = 0 if flags & _socket.MSG_DONTWAIT else self._timeout
         if endpoint.protocol == "tcp" and not (endpoint.is_listening or endpoint.remote or endpoint.twin):
             raise os_error(errno.ENOTCONN)
         if not current().wait(endpoint.is_readable, timeout):
             raise TimeoutError("timed out") if timeout else os_error(errno.EAGAIN)
         if endpoint.error and not endpoint.data:
-            number, endpoint.error = endpoint.error, 0
+            number = endpoint.error
+            endpoint.error = 0
             raise os_error(number)
         return endpoint
 
@@ -133,13 +143,15 @@ class Socket:
         return current().open(accepted), accepted.remote
 
     def recvfrom(self, size: int, flags: int = 0) -> tuple[bytes, Address | None]:
-        endpoint, is_peek = self._await_input(flags), flags & _socket.MSG_PEEK
+        endpoint = self._await_input(flags)
+        is_peek = flags & _socket.MSG_PEEK
         if endpoint.queue:
             data, origin = endpoint.queue[0] if is_peek else endpoint.queue.pop(0)
             return data[:size], origin
         if flags & _socket.MSG_WAITALL and self._timeout is None:
             current().wait(lambda: len(endpoint.data) >= size or endpoint.has_ended)
-        data, endpoint.data = endpoint.data[:size], endpoint.data[0 if is_peek else size :]
+        data = endpoint.data[:size]
+        endpoint.data = endpoint.data[0 if is_peek else size :]
         return data, None
 
     def recv(self, size: int, flags: int = 0) -> bytes:
@@ -154,11 +166,14 @@ class Socket:
         return self.recvfrom_into(buffer, nbytes, flags)[0]
 
     def sendto(self, buffer: Any, *rest: Any) -> int:
-        endpoint, data = self._endpoint, bytes(memoryview(buffer))
+        endpoint = self._endpoint
+        data = bytes(memoryview(buffer))
         if endpoint.protocol == "udp":
             _network().send_datagram(endpoint, data, _host(rest[-1][0]), rest[-1][1])
         elif endpoint.is_shut or endpoint.error or not (endpoint.remote or endpoint.twin):
-            number, endpoint.error, endpoint.is_shut = endpoint.error or errno.EPIPE, 0, endpoint.remote is not None
+            number = endpoint.error or errno.EPIPE
+            endpoint.error = 0
+            endpoint.is_shut = endpoint.remote is not None
             raise os_error(number)
         elif data:
             _network().write(endpoint, data)
@@ -183,7 +198,8 @@ class Socket:
 
 
 def _pair(family: int = -1, kind: int = -1, proto: int = 0) -> tuple[Socket, Socket]:
-    one, other = Socket(), Socket()
+    one = Socket()
+    other = Socket()
     one._endpoint.twin, other._endpoint.twin = other._endpoint, one._endpoint
     return one, other
 
@@ -204,7 +220,8 @@ def _select(readers: Iterable[Any], writers: Iterable[Any], failed: Iterable[Any
     def readable() -> list[Any]:
         return [source for source, opened in watched if not isinstance(opened, Endpoint) or opened.is_readable()]
 
-    watched, writable = [(source, resource(source)) for source in readers], list(filter(resource, writers))
+    watched = [(source, resource(source)) for source in readers]
+    writable = list(filter(resource, writers))
     of_process().wait(readable, 0 if writable else timeout)
     return readable(), writable, []
 

@@ -14,7 +14,12 @@ class Lock:
         self._is_locked = False
 
     def acquire(self, blocking: bool = True, timeout: Any = -1) -> bool:
-        limit = 0 if not blocking else None if timeout == -1 else timeout
+        if not blocking:
+            limit = 0
+        elif timeout == -1:
+            limit = None
+        else:
+            limit = timeout
         if self._is_locked and not current().wait(lambda: not self._is_locked, limit):
             return False
         self._is_locked = True
@@ -32,7 +37,8 @@ class Lock:
         if is_alive():
             self.release()
 
-    __enter__, _at_fork_reinit = acquire, __init__
+    __enter__ = acquire
+    _at_fork_reinit = __init__
 
 
 class RLock:
@@ -40,10 +46,16 @@ class RLock:
         self._owner = self._count = 0
 
     def acquire(self, blocking: bool = True, timeout: Any = -1) -> bool:
-        limit = 0 if not blocking else None if timeout == -1 else timeout
+        if not blocking:
+            limit = 0
+        elif timeout == -1:
+            limit = None
+        else:
+            limit = timeout
         if self._count and not self._is_owned() and not current().wait(lambda: not self._count, limit):
             return False
-        self._owner, self._count = get_ident(), self._count + 1
+        self._owner = get_ident()
+        self._count = self._count + 1
         return True
 
     def release(self) -> None:
@@ -59,21 +71,25 @@ class RLock:
         return self._owner == get_ident()
 
     def _release_save(self) -> int:
-        count, self._owner, self._count = self._count, 0, 0
+        count = self._count
+        self._owner = 0
+        self._count = 0
         return count
 
     def _acquire_restore(self, count: int) -> None:
         self.acquire()
         self._count = count
 
-    __enter__, __exit__ = acquire, Lock.__exit__
+    __enter__ = acquire
+    __exit__ = Lock.__exit__
 
 
 class Handle:
     """Says whether a thread has ended, from Python 3.13 on."""
 
     def __init__(self, ident: int = 0) -> None:
-        self.ident, self._is_done = ident, False
+        self.ident = ident
+        self._is_done = False
 
     def is_done(self) -> bool:
         return self._is_done
@@ -98,7 +114,11 @@ class Local:
 
     def __getattribute__(self, name: str) -> Any:
         values = _values_of(self)
-        return values if name == "__dict__" else values[name] if name in values else object.__getattribute__(self, name)
+        if name == "__dict__":
+            return values
+        if name in values:
+            return values[name]
+        return object.__getattribute__(self, name)
 
     def __setattr__(self, name: str, value: Any) -> None:
         if hasattr(getattr(type(self), name, None), "__set__"):

@@ -62,9 +62,11 @@ class _Client(FakeSocket):
     def __init__(self, server: FakeServer, session: Session) -> None:
         super().__init__(server, session.database, client_class=FakeStrictRedis, client_info={"resp": session.protocol})
         self.replies: list[Any] = []
-        self.refused, self.attempt = "", "first"
+        self.refused = ""
+        self.attempt = "first"
         self.timeout: int | None = None
-        self._watches, self._watch_notified = {(key, server.dbs[k]) for k, key in session.watched}, session.is_dirty
+        self._watches = {(key, server.dbs[k]) for k, key in session.watched}
+        self._watch_notified = session.is_dirty
         for key, database in self._watches:
             database.add_watch(key, self)
         self.queued: list[Command] = []
@@ -90,7 +92,8 @@ class _Client(FakeSocket):
         return result
 
     def _run_command(self, func: Any, sig: Any, args: list[Any], from_script: bool) -> Any:
-        name, options = sig.name, {word.upper() for word in args[2 if sig.name == "set" else 1 :]}
+        name = sig.name
+        options = {word.upper() for word in args[2 if sig.name == "set" else 1 :]}
         is_known = _GROUPS.search(getattr(func, "__module__", "")) or _OTHERS.fullmatch(name)
         has_date = name in ("set", "getex", "msetex", "increx") and options & {b"EXAT", b"PXAT"}
         if not is_known or has_date or _REFUSED.fullmatch(name) or _REFUSED_IN_HASHES.fullmatch(name):
@@ -118,8 +121,10 @@ def execute(data: Data, caller: Hashable, command: Command, attempt: str) -> tup
     attempt: "first", or for a command that has waited, "again" or "last".
     """
     server = FakeServer(version=(7,))
-    server.dbs, server.script_cache = defaultdict(lambda: _StoppedDatabase(server.lock)), dict(data.scripts)
-    loader, ttl = _Client(server, Session()), dict(data.ttl)
+    server.dbs = defaultdict(lambda: _StoppedDatabase(server.lock))
+    server.script_cache = dict(data.scripts)
+    loader = _Client(server, Session())
+    ttl = dict(data.ttl)
     for key, value in data.keys:
         number, name = key if isinstance(key, tuple) else (0, key)
         loader.select(number)
@@ -136,7 +141,8 @@ def execute(data: Data, caller: Hashable, command: Command, attempt: str) -> tup
     ttl = {}
     for number, database in sorted(server.dbs.items()):
         for name, item in sorted(database.items()):
-            key, (verb, read) = (number, name) if number else name, _READERS.get(_type(item.value), (b"", bytes))
+            key = (number, name) if number else name
+            (verb, read) = _READERS.get(_type(item.value), (b"", bytes))
             keys[key] = (verb, *read(item.value)) if verb else item.value
             ttl |= {} if item.expireat is None else {key: round(item.expireat * 1000)}
     sessions = sorted((who, session) for who, one in clients.items() if (session := one.session()) != Session())
@@ -146,11 +152,16 @@ def execute(data: Data, caller: Hashable, command: Command, attempt: str) -> tup
 
 
 def _type(value: Any) -> bytes:
-    return b"list" if isinstance(value, list) else b"string" if isinstance(value, bytes) else value.model_type()
+    if isinstance(value, list):
+        return b"list"
+    if isinstance(value, bytes):
+        return b"string"
+    return value.model_type()
 
 
 def _reply(client: _Client, command: Command, value: Any) -> bytes:
-    is_resp3, name = client._client_info.protocol_version == 3, command[0].lower()
+    is_resp3 = client._client_info.protocol_version == 3
+    name = command[0].lower()
     if value is None and not is_resp3 and name in (b"exec", b"blpop", b"brpop", b"bzpopmin", b"bzpopmax"):
         return b"*-1\r\n"
     is_push = is_resp3 and isinstance(value, list) and (client._pubsub or name.endswith(b"subscribe"))

@@ -57,13 +57,20 @@ class RedisServer(Server):
         """Execute the complete commands of a connection until one waits. Then try those that wait in others."""
         has_run = False
         while parsed := _first_command(self._unread.get(connection, b"")):
-            attempt = "first" if connection not in self._blocked else "last" if gives_up else "again"
+            if connection not in self._blocked:
+                attempt = "first"
+            elif gives_up:
+                attempt = "last"
+            else:
+                attempt = "again"
             timeout = self._execute(connection, parsed[0], attempt)
             if timeout is not None:
                 self._blocked.setdefault(connection, timeout or None)
                 break
             self._blocked.pop(connection, None)
-            self._unread[connection], has_run, gives_up = parsed[1], True, False
+            self._unread[connection] = parsed[1]
+            has_run = True
+            gives_up = False
         self._unread = {who: rest for who, rest in self._unread.items() if rest}
         for other in list(self._blocked) if has_run else ():
             self._serve(other)
@@ -84,7 +91,8 @@ def _first_command(data: bytes) -> tuple[tuple[bytes, ...], bytes] | None:
     if not (header := _HEADER.match(data)):
         line, end, rest = data.partition(b"\n")
         return (tuple(line.split()), rest) if end else None
-    words, at = [], header.end()
+    words = []
+    at = header.end()
     for _ in range(int(header[1])):
         if not (size := _HEADER.match(data, at)) or (at := size.end() + int(size[1]) + 2) > len(data):
             return None

@@ -137,7 +137,12 @@ def _assign_coordinates(layers: list[list[_Box]]) -> None:
         for layer in layers if sweep % 2 == 0 else reversed(layers):
             barycenters = {}
             for box in layer:
-                neighbors = [*box.above, *box.below] if is_order_fixed else box.above if sweep % 2 == 0 else box.below
+                if is_order_fixed:
+                    neighbors = [*box.above, *box.below]
+                elif sweep % 2 == 0:
+                    neighbors = box.above
+                else:
+                    neighbors = box.below
                 barycenters[box] = sum(neighbor.x for neighbor in neighbors) / len(neighbors) if neighbors else box.x
             if not is_order_fixed:
                 layer.sort(key=lambda box: barycenters[box])
@@ -147,7 +152,8 @@ def _assign_coordinates(layers: list[list[_Box]]) -> None:
     for layer in layers:
         height = max(box.height for box in layer)
         for box in layer:
-            box.x, box.y = box.x - left, y + height / 2
+            box.x = box.x - left
+            box.y = y + height / 2
         y += height + _LAYER_GAP
 
 
@@ -158,10 +164,12 @@ def _separate(layer: list[_Box], targets: list[float]) -> None:
         offsets.append(offsets[-1] + (box.width + next_box.width) / 2 + _GAP)
     blocks: list[tuple[float, int]] = []  # Sum of targets and size of each block of touching boxes.
     for target, offset in zip(targets, offsets, strict=True):
-        total, count = target - offset, 1
+        total = target - offset
+        count = 1
         while blocks and blocks[-1][0] / blocks[-1][1] > total / count:
             block_total, block_count = blocks.pop()
-            total, count = total + block_total, count + block_count
+            total = total + block_total
+            count = count + block_count
         blocks.append((total, count))
     starts = [total / count for total, count in blocks for _ in range(count)]
     for box, start, offset in zip(layer, starts, offsets, strict=True):
@@ -171,7 +179,8 @@ def _separate(layer: list[_Box], targets: list[float]) -> None:
 def _route(chain: list[_Box], is_upwards: bool) -> EdgeRoute:
     """Route an edge along the left of its label. Upward edges attach to the right of the vertices' centers."""
     shift = chain[0].width / 4 if is_upwards else 0.0
-    top, bottom = chain[0], chain[-1]
+    top = chain[0]
+    bottom = chain[-1]
     label_center = next(((box.x + 3, box.y) for box in chain[1:-1] if box.width), None)
     anchors = [(top.x + shift, top.y + top.height / 2)]
     for box in chain[1:-1]:
@@ -191,7 +200,8 @@ def _route(chain: list[_Box], is_upwards: bool) -> EdgeRoute:
 
 def _self_loop(box: _Box) -> EdgeRoute:
     """Route a self-loop around a corner of its vertex, without a label."""
-    right, top = box.x + box.width / 2, box.y - box.height / 2
+    right = box.x + box.width / 2
+    top = box.y - box.height / 2
     points = ((right - 8, top), (right - 6, top - 10), (right + 12, box.y - 4), (right + _ARROWHEAD_LENGTH, box.y))
     return EdgeRoute(points, (right, box.y))
 
@@ -200,7 +210,8 @@ def layout_graph(graph: SmallGraph, sizes: BoxSizes) -> GraphLayout:
     """Return a top-to-bottom layout in which no vertices or labels overlap, by ``dot`` unless it fails or is slow."""
     if graph.vertices and (program := shutil.which("dot")):
         with suppress(OSError, subprocess.SubprocessError, ValueError, KeyError):
-            source, command = _dot_input(graph, sizes), [program, "-Tjson0"]
+            source = _dot_input(graph, sizes)
+            command = [program, "-Tjson0"]
             process = subprocess.run(
                 command, input=source, capture_output=True, text=True, timeout=_DOT_TIMEOUT_SECONDS, check=True
             )
@@ -232,7 +243,8 @@ def _parse_layout(output: dict[str, object], graph: SmallGraph) -> GraphLayout:
         x, y = text.split(",")
         return float(x), height - float(y)
 
-    objects, edges = output["objects"], output.get("edges", [])
+    objects = output["objects"]
+    edges = output.get("edges", [])
     assert isinstance(objects, list) and isinstance(edges, list)
     centers = {int(vertex["name"]): point(vertex["pos"]) for vertex in objects if re.fullmatch(r"\d+", vertex["name"])}
     routes = {}

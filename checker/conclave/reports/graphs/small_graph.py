@@ -83,8 +83,10 @@ def reachable_graph(model: Model, title: str = "", max_states: int = 2000) -> Sm
     """
     interpreter = Interpreter(model)
     states = list(dict.fromkeys(model.initial_states()))
-    numbers, initial = {state: k for k, state in enumerate(states)}, len(states)
-    rules, edges = {rule.name: rule for rule in model.rules}, []
+    numbers = {state: k for k, state in enumerate(states)}
+    initial = len(states)
+    rules = {rule.name: rule for rule in model.rules}
+    edges = []
     for source, state in enumerate(states):  # the list grows
         for outcome in interpreter.outcomes(state):
             if outcome.state is None:
@@ -118,7 +120,8 @@ def fold_graph(graph: SmallGraph, key: Callable[[GraphVertex], str] = lambda ver
         count = sum(vertex.count for vertex in members)
         tooltip = f"{name or 'all states'}\n{plural(count, 'state')}"
         group = members[0].group if len({vertex.group for vertex in members}) == 1 else ""
-        is_initial, is_terminal = any(v.is_initial for v in members), all(v.is_terminal for v in members)
+        is_initial = any(v.is_initial for v in members)
+        is_terminal = all(v.is_terminal for v in members)
         vertices.append(GraphVertex(tooltip, group, name or "all", count, is_initial, is_terminal))
     merged: dict[tuple[int, int], list[GraphEdge]] = {}
     for edge in graph.edges:
@@ -193,7 +196,8 @@ def to_aldebaran(graph: SmallGraph) -> str:
 
     The format allows one initial state. If there are several, a new root has an internal step ``i`` to each.
     """
-    initial, states = [k for k, vertex in enumerate(graph.vertices) if vertex.is_initial], len(graph.vertices)
+    initial = [k for k, vertex in enumerate(graph.vertices) if vertex.is_initial]
+    states = len(graph.vertices)
     lines = [f"({states}, i, {target})" for target in initial if len(initial) != 1]
     for edge in graph.edges:
         label = edge.text.replace('"', "'").replace("\n", " ")

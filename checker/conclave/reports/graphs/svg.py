@@ -30,7 +30,8 @@ def small_graph_svg(graph: SmallGraph) -> str:
     groups = {vertex.group for vertex in shown.vertices}
     names = sorted(groups, key=lambda name: (name != "nobody leads", len(name), name))
     colors = {name: f"g{k % _COLORS}" for k, name in enumerate(names)}
-    size, has_labels = _vertex_size(shown), len(shown.vertices) <= _MAX_LABELED_VERTICES
+    size = _vertex_size(shown)
+    has_labels = len(shown.vertices) <= _MAX_LABELED_VERTICES
     labels = [truncate(edge.label, _MAX_EDGE_CHARS) if has_labels else "" for edge in shown.edges]
     label_sizes = [(len(text) * _LABEL_CHAR_WIDTH + 6, 13.0) if text else (0.0, 0.0) for text in labels]
     layout = layout_graph(shown, BoxSizes(size, label_sizes))
@@ -65,8 +66,10 @@ def _vertex_label(vertex: GraphVertex) -> str:
 
 def _draw_edge(edge: GraphEdge, route: EdgeRoute) -> Markup:
     start, *rest = (f"{x:g},{y:g}" for x, y in route.points)
-    (x1, y1), (x2, y2) = route.points[-1], route.tip
-    across, along = (y2 - y1) / 2, (x2 - x1) / 2
+    (x1, y1) = route.points[-1]
+    (x2, y2) = route.tip
+    across = (y2 - y1) / 2
+    along = (x2 - x1) / 2
     title = element("title", f"{edge.text}\n{plural(edge.count, 'step')}" if edge.count > 1 else edge.text)
     shaft = element("path", class_="shaft", d=f"M{start} C{' '.join(rest)}")
     tip = f"M{x2:g},{y2:g} L{x1 + across:g},{y1 - along:g} {x1 - across:g},{y1 + along:g} Z"

@@ -38,9 +38,11 @@ class LiveServer(ThreadingHTTPServer):
 
 class _Handler(BaseHTTPRequestHandler):
     server: LiveServer
-    server_version, sys_version = "Conclave", ""
+    server_version = "Conclave"
+    sys_version = ""
     protocol_version = "HTTP/1.1"
-    error_message_format, error_content_type = "%(code)d %(message)s\n", "text/plain; charset=utf-8"
+    error_message_format = "%(code)d %(message)s\n"
+    error_content_type = "text/plain; charset=utf-8"
     timeout = 60
     """Seconds to wait for an idle client."""
 
@@ -56,7 +58,8 @@ class _Handler(BaseHTTPRequestHandler):
             self.close_connection = True  # The start of the next request is unknown.
             self._refuse(length)
             return
-        body, endpoint = self.rfile.read(length), self._endpoint()
+        body = self.rfile.read(length)
+        endpoint = self._endpoint()
         if endpoint is None or endpoint not in self.server.session.endpoints:
             self._refuse(HTTPStatus.NOT_FOUND)
             return

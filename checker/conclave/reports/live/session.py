@@ -70,7 +70,8 @@ class ExplorerSession:
         with self._lock:
             trace = self._trace(request)
             flow = message_flow(trace)
-            caption, width = self._caption(trace), request.get("room")
+            caption = self._caption(trace)
+            width = request.get("room")
             max_width = width if isinstance(width, int) else DESKTOP_WIDTH
             drawing = draw_sequence(flow, caption, caption.startswith("✗"), max_width=max_width)
             return {"picture": f"{drawing.head}{drawing.body}", "data": trace_data(flow, is_whole=True)}
@@ -81,7 +82,8 @@ class ExplorerSession:
             trace = self._trace(request)
             if trace.fault is not None:
                 return {"possible": [], "true": [], "violated": [], "election": None}
-            state, election = trace.states[-1], None
+            state = trace.states[-1]
+            election = None
             if hasattr(type(self.model), "is_leader"):
                 election = self._look_ahead(state, new_leader_goal(self._simulator, state), _HINT_SECONDS)
             return {
@@ -117,7 +119,8 @@ class ExplorerSession:
         return {"verdicts": entries, "warnings": warnings}
 
     def _trace(self, request: Mapping[str, Any]) -> Trace:
-        initial, steps = request.get("initial", 0), request.get("steps", [])
+        initial = request.get("initial", 0)
+        steps = request.get("steps", [])
         if type(initial) is not int or not isinstance(steps, list) or not all(isinstance(s, str) for s in steps):
             raise UsageError("a run is the number of an initial state and a list of steps")
         if len(steps) > _MAX_TRACE_STEPS:
@@ -132,7 +135,8 @@ class ExplorerSession:
 
     def _has_value(self, name: str, value: bool, state: State) -> bool:
         """A property has no value outside its scope. Agreement, for example, applies only to quiescent states."""
-        simulator, prop = self._simulator, self._properties.get(name)
+        simulator = self._simulator
+        prop = self._properties.get(name)
         applies = prop is None or all(is_checked_if_enabled(s.rule, prop.scope) for s in simulator.enabled_steps(state))
         return applies and simulator.has_value(self.predicates[name], value, state)
 
@@ -150,7 +154,9 @@ class ExplorerSession:
                 raise UsageError(f"there is no predicate {name}")
             return lambda candidate: self._has_value(name, bool(request.get("value", True)), candidate)
         if kind == "cell":
-            table, cell, text = StateTable(self.model), request.get("place"), request.get("text")
+            table = StateTable(self.model)
+            cell = request.get("place")
+            text = request.get("text")
             if type(cell) is not int or not isinstance(text, str) or not 0 <= cell < len(table.paths()):
                 raise UsageError("say which variable is to hold what")
             return lambda candidate: table.cells(candidate)[cell] == text

@@ -45,7 +45,8 @@ class StepSimulator:
         """Describe each initial state by the variables that have several initial values."""
         values = self.model.initial_values
         varying = [name for name, v in values.items() if v.kind is not InitialKind.LISTED or len(v.listed) > 1]
-        types, descriptions = self.model.variables, []
+        types = self.model.variables
+        descriptions = []
         for state in self.initial:
             by_name = dict(zip(types, state, strict=True))
             parts = [f"{name}: {format_variable(types[name], by_name[name])}" for name in varying]
@@ -64,7 +65,8 @@ class StepSimulator:
         if not 0 <= initial < len(self.initial):
             raise UsageError(f"there is no initial state {initial}; there are {len(self.initial)}")
         state: State | None = self.initial[initial]
-        steps, states = [], [state]
+        steps = []
+        states = [state]
         for number, name in enumerate(names, start=1):
             if state is None:
                 raise UsageError(f"step {number}, {name}, comes after a model error")
@@ -133,7 +135,9 @@ def look_ahead(
 ) -> LookaheadResult:
     """Search breadth-first for the nearest goal state other than ``start``."""
     deadline = time.monotonic() + seconds
-    seen, queue, depth = {start}, deque([(start, list[str]())]), 0
+    seen = {start}
+    queue = deque([(start, list[str]())])
+    depth = 0
     while queue:
         state, path = queue.popleft()
         depth = len(path)

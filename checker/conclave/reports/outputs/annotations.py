@@ -55,7 +55,8 @@ def _visible_position(position: Position | None, row: SuiteRow) -> Position | No
 
 def _workspace_path(position: Position) -> str:
     """Return the file's path relative to the workflow's workspace, or "" if it is not in one."""
-    file, workspace = Path(position.file).resolve(), os.environ.get(_WORKSPACE)
+    file = Path(position.file).resolve()
+    workspace = os.environ.get(_WORKSPACE)
     root = Path(workspace).resolve() if workspace else None
     return file.relative_to(root).as_posix() if root is not None and file.is_relative_to(root) else ""
 

@@ -37,7 +37,8 @@ def trace_itf(trace: Trace) -> str:
     loop = trace.loop_start
     if loop is not None and loop < len(trace):
         del states[-1], actions[-1]
-    name, parameters = type(trace.model).__name__, trace.model.parameters
+    name = type(trace.model).__name__
+    parameters = trace.model.parameters
     meta: dict[str, Any] = {
         "format": "ITF",
         "format-description": _FORMAT_URL,

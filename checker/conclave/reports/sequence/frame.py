@@ -52,7 +52,10 @@ class StepBox:
 
     @property
     def area(self) -> Rect:
-        x, y, width, height = self.center.x, self.center.y, self.width / 2, self.height / 2
+        x = self.center.x
+        y = self.center.y
+        width = self.width / 2
+        height = self.height / 2
         return Rect(x - width, y - height, x + width, y + height)
 
 
@@ -104,7 +107,11 @@ class SequenceLayout:
 
 def row_height(number: int, folded: frozenset[int]) -> float:
     """Return the height of a row before it grows to fit labels."""
-    return FOLDED_ROW_HEIGHT if number in folded else ROW_HEIGHT if number else INITIAL_ROW_HEIGHT
+    if number in folded:
+        return FOLDED_ROW_HEIGHT
+    if number:
+        return ROW_HEIGHT
+    return INITIAL_ROW_HEIGHT
 
 
 def step_box(layout: SequenceLayout, step: TraceStep, center: Point) -> StepBox:
@@ -179,7 +186,8 @@ def duplication_point(layout: SequenceLayout, copy: Arrow, lines: Iterable[Arrow
 
 def arrow_direction(layout: SequenceLayout, arrow: Arrow) -> float:
     """Return 1 for a message that goes right or to its own sender, and -1 for one that goes left."""
-    source, target = layout.flow.lane(arrow.message.source), layout.flow.lane(arrow.message.target)
+    source = layout.flow.lane(arrow.message.source)
+    target = layout.flow.lane(arrow.message.target)
     return 1.0 if target >= source else -1.0
 
 
@@ -198,7 +206,8 @@ def _path(layout: SequenceLayout, arrow: Arrow, start: Point) -> tuple[Point, ..
     """Return the path from ``start`` to the receiving step. The path of a lost message stops short."""
     assert arrow.end is not None
     sign = arrow_direction(layout, arrow)
-    x, y = layout.lane_x(layout.flow.lane(arrow.message.target)), layout.row_y(arrow.end)
+    x = layout.lane_x(layout.flow.lane(arrow.message.target))
+    y = layout.row_y(arrow.end)
     box = layout.boxes.get(arrow.end)
     half_width = DOT_SIZE / 2 if box is None else box.width / 2
     if arrow.message.source == arrow.message.target:
@@ -260,7 +269,8 @@ def _detour(start: Point, end: Point, boxes: Sequence[Rect], budget: int) -> tup
 
 def _detour_corners(start: Point, end: Point, box: Rect) -> list[Point]:
     """Return the corners on the side of the box that needs the smaller detour, in order of travel."""
-    dx, dy = end.x - start.x, end.y - start.y
+    dx = end.x - start.x
+    dy = end.y - start.y
     corners = [Point(x, y) for x in (box.left, box.right) for y in (box.top, box.bottom)]
     offsets = {corner: dx * (corner.y - start.y) - dy * (corner.x - start.x) for corner in corners}
     sides = [[c for c in corners if offsets[c] > 0], [c for c in corners if offsets[c] <= 0]]

@@ -17,8 +17,10 @@ from conclave.runs.arrows import Arrow
 CHAR_WIDTH = 6.7
 """Character width in the 11-pixel monospaced font of labels."""
 LINE_HEIGHT = 13.0
-_ASCENT, _DESCENT = 9.0, 2.0
-_OFFSET_X, _OFFSET_Y = 7.0, 4.0
+_ASCENT = 9.0
+_DESCENT = 2.0
+_OFFSET_X = 7.0
+_OFFSET_Y = 4.0
 """Offset of a label from its arrow."""
 _MARGIN = 2.5
 """Minimum distance from a label to any other element."""
@@ -58,14 +60,16 @@ class Rect:
 
     def is_crossed(self, start: Point, end: Point) -> bool:
         """Return whether a line segment passes through the interior (Liang-Barsky clipping)."""
-        first, last = 0.0, 1.0
+        first = 0.0
+        last = 1.0
         for a, b, low, high in ((start.x, end.x, self.left, self.right), (start.y, end.y, self.top, self.bottom)):
             if a == b:
                 if not low < a < high:
                     return False
                 continue
             enters, leaves = sorted(((low - a) / (b - a), (high - a) / (b - a)))
-            first, last = max(first, enters), min(last, leaves)
+            first = max(first, enters)
+            last = min(last, leaves)
         return first < last
 
 
@@ -187,7 +191,8 @@ def labels_along(path: tuple[Point, ...], text: str, width: float) -> Iterator[L
     for wrapped in _wrappings(text, width):
         extra_height = wrapped.count("\n") * LINE_HEIGHT
         for at, falls_right in _sample_path(path):
-            before, after = (-_OFFSET_X, "end"), (_OFFSET_X, "start")
+            before = (-_OFFSET_X, "end")
+            after = (_OFFSET_X, "start")
             (below_dx, below_anchor), (above_dx, above_anchor) = (before, after) if falls_right else (after, before)
             yield Label(wrapped, Point(at.x + below_dx, at.y + _OFFSET_Y + 9), below_anchor)
             yield Label(wrapped, Point(at.x + above_dx, at.y - _OFFSET_Y - 2 - extra_height), above_anchor)
@@ -214,7 +219,8 @@ def _wrappings(text: str, width: float) -> Iterable[str]:
 def _sample_path(path: tuple[Point, ...]) -> Iterator[tuple[Point, bool]]:
     """Yield points from the end of a path backward, each with whether the path descends to the right there."""
     for b, a in pairwise(reversed(path)):
-        dx, dy = a.x - b.x, a.y - b.y
+        dx = a.x - b.x
+        dy = a.y - b.y
         steps = max(int((dx * dx + dy * dy) ** 0.5 / _CANDIDATE_SPACING), 1)
         for k in range(steps):
             yield Point(b.x + dx * k / steps, b.y + dy * k / steps), dx * dy > 0 or (dy == 0 and dx < 0)

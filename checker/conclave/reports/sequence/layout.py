@@ -40,7 +40,8 @@ from conclave.runs.trace_text import format_content, short_node_name
 DESKTOP_WIDTH = 860.0
 """Pixels available for a diagram next to the state panel."""
 PHONE_WIDTH = 368.0
-_MIN_SPACING, _MAX_SPACING = 76.0, 320.0
+_MIN_SPACING = 76.0
+_MAX_SPACING = 320.0
 _MAX_ROW_GROWTHS = 3
 _TRUNCATED_CHARS = 12
 """Length to which a label is truncated if it fits nowhere."""
@@ -67,7 +68,10 @@ def layout_sequence(
     for retries in range(_MAX_ROW_GROWTHS, -1, -1):
         tops = tuple(accumulate(heights, initial=0.0))
         layout = SequenceLayout(flow, spacing, right + margin, tops[-1] + TAIL_HEIGHT + FOOTER_HEIGHT)
-        layout.folded, layout.tops, layout.partitions, layout.partition_x = folded, tops, spans, right
+        layout.folded = folded
+        layout.tops = tops
+        layout.partitions = spans
+        layout.partition_x = right
         layout.visible_width = min(layout.width, max(max_width, GUTTER + 2 * _MIN_SPACING))
         crowded = set(_place_all(layout, may_hide=retries == 0))
         if not crowded:
@@ -108,7 +112,8 @@ def _initial_occupancy(layout: SequenceLayout, lines: list[ArrowLine]) -> Occupa
     for box in layout.boxes.values():
         occupancy.occupy(box.area)
     for span in layout.flow.leading:
-        x, (top, bottom) = layout.lane_x(span.lane), layout.extent(span.first, span.last)
+        x = layout.lane_x(span.lane)
+        (top, bottom) = layout.extent(span.first, span.last)
         occupancy.occupy(Rect(x - BAND_WIDTH / 2, top, x + BAND_WIDTH / 2, bottom))
     for line in lines:
         occupancy.add_line(line.path)
@@ -134,7 +139,8 @@ def _arrow_text(layout: SequenceLayout, arrow: Arrow) -> str:
 
 def _label_candidates(layout: SequenceLayout, line: ArrowLine, text: str) -> Iterator[Label]:
     """Yield positions for a message label: along its arrow, then next to the receiving box."""
-    arrow, width = line.arrows[0], layout.spacing - 10
+    arrow = line.arrows[0]
+    width = layout.spacing - 10
     yield from labels_along(line.path, text, width)
     if arrow.outcome is MessageOutcome.RECEIVED and arrow.end in layout.boxes:
         yield from labels_beside(layout.boxes[arrow.end].area, text, width, arrow_direction(layout, arrow))
@@ -154,7 +160,8 @@ def _label_global_steps(layout: SequenceLayout, placer: LabelPlacer) -> Iterator
     right = layout.lane_x(len(layout.flow.lanes) - 1) + layout.spacing / 2
     for step in layout.flow.trace:
         if layout.flow.is_global(step):
-            y, text = layout.row_y(step.number), box_text(step, 19)
+            y = layout.row_y(step.number)
+            text = box_text(step, 19)
             between = [layout.lane_x(k) + layout.spacing / 2 for k in range(len(layout.flow.lanes) - 1)]
             anywhere = [GUTTER + k * 20 for k in range(int((right - GUTTER) / 20))]
             label = placer.place_first(Label(text, Point(x, y + 4), "middle") for x in [*between, *anywhere])

@@ -86,7 +86,8 @@ def draw_sequence(
 def sequence_svg(trace: Trace, caption: str = "", is_light: bool = False) -> str:
     """Return a standalone SVG that follows the viewer's dark mode setting, unless ``is_light``."""
     drawing = draw_sequence(message_flow(trace), caption, is_violation=bool(caption) and not caption.startswith("✓"))
-    width, height = drawing.width, _HEADER_HEIGHT + drawing.height
+    width = drawing.width
+    height = _HEADER_HEIGHT + drawing.height
     colors = ("colors.css",) if is_light else ("colors.css", "dark.css")
     body = element("g", drawing.body, transform=f"translate(0 {_HEADER_HEIGHT:g})")
     return svg_image(width, height, "sequence", (*colors, "sequence/sequence.css"), drawing.head, body)
@@ -115,7 +116,8 @@ def _gutter(layout: SequenceLayout, bracket: list[Markup]) -> Markup:
 
 
 def _draw_arrow(layout: SequenceLayout, line: ArrowLine) -> Markup:
-    arrow, end = line.arrows[0], line.end
+    arrow = line.arrows[0]
+    end = line.end
     parts = [element("title", "\n".join(arrow_tooltip(layout.flow, member) for member in line.arrows))]
     path = _rounded_path(line.path)
     parts += [element("path", class_="hit", d=path), element("path", class_="shaft", d=path)]
@@ -157,22 +159,30 @@ def _coordinates(point: Point) -> str:
 
 def _corner_offset(start: Point, end: Point) -> Point:
     """Return the point one corner radius from ``start`` toward ``end``, at most halfway."""
-    dx, dy = end.x - start.x, end.y - start.y
+    dx = end.x - start.x
+    dy = end.y - start.y
     fraction = min(_CORNER_RADIUS / max((dx * dx + dy * dy) ** 0.5, 1e-6), 0.5)
     return Point(start.x + dx * fraction, start.y + dy * fraction)
 
 
 def _arrowhead(before: Point, tip: Point) -> str:
-    dx, dy = tip.x - before.x, tip.y - before.y
+    dx = tip.x - before.x
+    dy = tip.y - before.y
     length = max((dx * dx + dy * dy) ** 0.5, 1e-6)
-    ux, uy = dx / length, dy / length
-    bx, by = tip.x - 9 * ux, tip.y - 9 * uy
+    ux = dx / length
+    uy = dy / length
+    bx = tip.x - 9 * ux
+    by = tip.y - 9 * uy
     return f"M{_coordinates(tip)} L{bx - 4 * uy:.1f},{by + 4 * ux:.1f} {bx + 4 * uy:.1f},{by - 4 * ux:.1f} Z"
 
 
 def _draw_box(layout: SequenceLayout, box: StepBox) -> Markup:
-    step, flow = box.step, layout.flow
-    x, y, width, height = box.center.x, box.center.y, box.width, box.height
+    step = box.step
+    flow = layout.flow
+    x = box.center.x
+    y = box.center.y
+    width = box.width
+    height = box.height
     icon = step_icon(flow, step)
     radius = 5 if box.text else height / 2
     rect = element("rect", x=x - width / 2, y=y - height / 2, width=width, height=height, rx=radius)
@@ -193,7 +203,8 @@ def _draw_box(layout: SequenceLayout, box: StepBox) -> Markup:
 def _draw_folded_steps(layout: SequenceLayout) -> Iterator[Markup]:
     for step in layout.flow.trace:
         if step.number in layout.folded and (lane := layout.flow.lane_of(step)) is not None:
-            x, y = layout.lane_x(lane), layout.row_y(step.number)
+            x = layout.lane_x(lane)
+            y = layout.row_y(step.number)
             title = element("title", format_step(layout.flow.trace.model, step))
             yield element("circle", title, class_="box folded", cx=x, cy=y, r=4.5, data_step=step.number)
 
@@ -217,7 +228,8 @@ def _draw_lanes(layout: SequenceLayout) -> Iterator[Markup]:
         for span in (span for span in flow.down if span.lane == k):
             yield from (line(style, k, *layout.extent(span.first, span.last)) for style in ("lane-cut", "lane-down"))
     for span in flow.leading:
-        x, name = layout.lane_x(span.lane) - BAND_WIDTH / 2, flow.lane_names[span.lane]
+        x = layout.lane_x(span.lane) - BAND_WIDTH / 2
+        name = flow.lane_names[span.lane]
         for k, (first, last) in enumerate([(span.first, span.last), *flow.rivalries(span)]):
             top, bottom = layout.extent(first, last)
             style, remark = ("band rivals", ", and so does another") if k else ("band", "")
@@ -231,7 +243,8 @@ def _draw_loop(layout: SequenceLayout) -> list[Markup]:
     trace = layout.flow.trace
     if trace.loop_start is None or trace.loop_start == len(trace):
         return []
-    top, bottom = layout.tops[trace.loop_start + 1] + 4, layout.tops[-1] - 4
+    top = layout.tops[trace.loop_start + 1] + 4
+    bottom = layout.tops[-1] - 4
     shade = element("rect", class_="loop-shade", x=2.0, y=top, width=layout.width - 4, height=bottom - top, rx=6)
     bracket = element("path", class_="loop", d=f"M24,{bottom:g} H12 V{top:g} H22")
     tip = element("path", class_="loop-tip", d=f"M28,{top:g} l-9,-4.5 v9 Z")
@@ -242,8 +255,11 @@ def _draw_loop(layout: SequenceLayout) -> list[Markup]:
 
 
 def _draw_label(label: Label, css_class: str) -> Markup:
-    at, area, anchor = label.at, label.area, None if label.anchor == "start" else label.anchor
-    width, height = area.right - area.left, area.bottom - area.top
+    at = label.at
+    area = label.area
+    anchor = None if label.anchor == "start" else label.anchor
+    width = area.right - area.left
+    height = area.bottom - area.top
     plate = element("rect", class_="plate", x=area.left, y=area.top, width=width, height=height)
     lines = [
         element("text", line, class_=css_class, x=round(at.x), y=round(at.y + k * LINE_HEIGHT), text_anchor=anchor)
@@ -255,15 +271,18 @@ def _draw_label(label: Label, css_class: str) -> Markup:
 def _draw_global_steps(layout: SequenceLayout) -> Iterator[Markup]:
     """Draw a labeled line across all lanes for each step that concerns no party."""
     for number, label in layout.global_labels.items():
-        step, y = layout.flow.trace[number - 1], layout.row_y(number)
+        step = layout.flow.trace[number - 1]
+        y = layout.row_y(number)
         title = element("title", format_step(layout.flow.trace.model, step))
-        line, style = element("line", x1=GUTTER, x2=layout.partition_x, y1=y, y2=y), f"across {step.rule.kind.value}"
+        line = element("line", x1=GUTTER, x2=layout.partition_x, y1=y, y2=y)
+        style = f"across {step.rule.kind.value}"
         yield element("g", title, line, _draw_label(label, "message"), class_=style, data_step=number)
 
 
 def _draw_partitions(layout: SequenceLayout) -> Iterator[Markup]:
     for span, lines in layout.partitions.items():
-        x, (top, bottom) = layout.partition_x + 3, layout.extent(span.first, span.last)
+        x = layout.partition_x + 3
+        (top, bottom) = layout.extent(span.first, span.last)
         line = element("line", class_="cut", x1=x, x2=x, y1=top + 3, y2=bottom - 3)
         label = _draw_label(Label("\n".join(lines), Point(x + 8, top + 14), "start"), "cut-words")
         yield element("g", element("title", f"cut off: {span.label}"), line, label)
@@ -283,6 +302,7 @@ def _draw_footer(layout: SequenceLayout, caption: list[str], is_violation: bool)
             style = "foot-words wrong" if status.is_wrong else "foot-words"
             parts.append(element("text", text, class_=style, x=x, y=y + 22))
     for k, text in enumerate(caption):
-        style, baseline = "ending bad" if is_violation else "ending", y + FOOTER_HEIGHT + 12 + k * _CAPTION_LINE_HEIGHT
+        style = "ending bad" if is_violation else "ending"
+        baseline = y + FOOTER_HEIGHT + 12 + k * _CAPTION_LINE_HEIGHT
         parts.append(element("text", text, class_=style, x=layout.visible_width / 2, y=baseline))
     return element("g", *parts, class_="end-of-run")

@@ -25,7 +25,8 @@ from conclave.runs.arrows import Arrow, MessageOutcome
 from conclave.runs.trace import Trace, TraceStep
 from conclave.runs.trace_text import describe_loop, format_content, format_step, printable, short_node_name
 
-_MIN_LANE_WIDTH, _MAX_LANE_WIDTH = 7, 30
+_MIN_LANE_WIDTH = 7
+_MAX_LANE_WIDTH = 30
 
 
 def diagram_text(trace: Trace, width: int = 80, folded: frozenset[int] = frozenset()) -> str:
@@ -51,9 +52,12 @@ class _TextDiagram:
     def __init__(
         self, flow: MessageFlow, gutter: int, lane_width: int, partitions: dict[PartitionSpan, list[str]]
     ) -> None:
-        self.flow, self.gutter, self.lane_width = flow, gutter, lane_width
+        self.flow = flow
+        self.gutter = gutter
+        self.lane_width = lane_width
         self.pending_labels = {span: iter(lines) for span, lines in partitions.items()}
-        self.model, self.width = flow.trace.model, gutter + lane_width * len(flow.lanes)
+        self.model = flow.trace.model
+        self.width = gutter + lane_width * len(flow.lanes)
 
     def lines(self, folded: frozenset[int]) -> Iterator[list[str]]:
         """Yield each line as a list with one string per column."""
@@ -96,7 +100,12 @@ class _TextDiagram:
         line = [" "] * self.width
         leaders = {span.lane for span in self.flow.leading if span.first <= number <= span.last}
         for k in range(len(self.flow.lanes)):
-            line[self._x(k)] = "┃" if k in leaders else "┊" if self.flow.is_down(k, number) else "│"
+            if k in leaders:
+                line[self._x(k)] = "┃"
+            elif self.flow.is_down(k, number):
+                line[self._x(k)] = "┊"
+            else:
+                line[self._x(k)] = "│"
         for span, labels in self.pending_labels.items():
             if span.first <= number <= span.last:
                 line += f"╎ {next(labels, '')}"
@@ -198,8 +207,10 @@ class _TextDiagram:
 
     def _put_arrow(self, line: list[str], arrow: Arrow, step: TraceStep, box: tuple[int, int] | None = None) -> str:
         """Draw a message to its lane or box, stopping short if it is lost. Return the label if it did not fit."""
-        source, target = self.flow.lane(arrow.message.source), self.flow.lane(arrow.message.target)
-        text, is_lost = self._message_label(arrow, step), arrow.outcome is not MessageOutcome.RECEIVED
+        source = self.flow.lane(arrow.message.source)
+        target = self.flow.lane(arrow.message.target)
+        text = self._message_label(arrow, step)
+        is_lost = arrow.outcome is not MessageOutcome.RECEIVED
         if source == target:
             end = box[1] if box else self._x(target) + 2
             icon = "✗" if is_lost else "↺"
@@ -208,15 +219,31 @@ class _TextDiagram:
             return "" if fits else text
         rightward = target > source
         start = self._x(source) + (1 if rightward else -1)
-        edge = self._x(target) if box is None else (box[0] if rightward else box[1] - 1)
+        if box is None:
+            edge = self._x(target)
+        elif rightward:
+            edge = box[0]
+        else:
+            edge = box[1] - 1
         gap = 3 if is_lost else 1
         tip = edge - gap if rightward else edge + gap
-        low, high = min(start, tip), max(start, tip)
+        low = min(start, tip)
+        high = max(start, tip)
         for x in range(low, high + 1):
             is_lane = any(self._x(k) == x for k in range(len(self.flow.lanes)))
-            line[x] = "┼" if is_lane else "╌" if is_lost else "─"
+            if is_lane:
+                line[x] = "┼"
+            elif is_lost:
+                line[x] = "╌"
+            else:
+                line[x] = "─"
         line[self._x(source)] = "├" if rightward else "┤"
-        line[tip] = "✗" if is_lost else ("▶" if rightward else "◀")
+        if is_lost:
+            line[tip] = "✗"
+        elif rightward:
+            line[tip] = "▶"
+        else:
+            line[tip] = "◀"
         label = f" {text} "
         if cell_len(label) > high - low:
             return text
@@ -230,7 +257,12 @@ class _TextDiagram:
             self._put(line, self.gutter - 1 - len(number), number)
         loop = self.flow.trace.loop_start
         if loop is not None and step.number > loop:
-            char = "╭" if step.number == loop + 1 and is_first else "╰" if step.number == len(self.flow.trace) else "│"
+            if step.number == loop + 1 and is_first:
+                char = "╭"
+            elif step.number == len(self.flow.trace):
+                char = "╰"
+            else:
+                char = "│"
             line[0] = char
         return line
 

@@ -16,7 +16,8 @@ from conclave.native.step import cheap_first, split_guard
 from conclave.transitions.expr import Expr, Op, Sort, Terms, postorder
 from conclave.transitions.system import Instance, Predicate, TransitionSystem
 
-_INT32_LIMIT, _SAFE_INT_LIMIT = 1 << 31, 1 << 53
+_INT32_LIMIT = 1 << 31
+_SAFE_INT_LIMIT = 1 << 53
 _TEMPLATES = {
     Op.NOT: "!{}",
     Op.LT: "({}<{})",
@@ -138,7 +139,8 @@ class _FunctionBody:
         return [self.named.get(root) or inlined[root][0] for root in roots]
 
     def _translate_node(self, expr: Expr, args: list[str]) -> str:
-        op, data = expr.op, expr.data
+        op = expr.op
+        data = expr.data
         if expr.kind is Sort.INT and max(-expr.low, expr.high) >= _SAFE_INT_LIMIT:
             raise UsageError("numbers of this model are too large for a page: messages hold more than 53 bits")
         integers = [term for term in (expr, *expr.args) if term.kind is Sort.INT]
@@ -194,7 +196,8 @@ class _FunctionBody:
         return f"({queue}>={1 << min(bits * (bound + (expr.op is Op.LT)), 31)})"
 
     def _pick(self, expr: Expr, args: list[str]) -> str:
-        index, items = args[0], expr.args[1:]
+        index = args[0]
+        items = expr.args[1:]
         if all(item.is_const for item in items):
             return f"{self.printer.table([item.data for item in items])}[{index}]"
         if all(item.op is Op.CELL for item in items):
@@ -209,7 +212,8 @@ class _FunctionBody:
         return chain
 
     def _concat(self, expr: Expr, args: list[str], fits_int32: bool) -> str:
-        parts, offset = [], 0
+        parts = []
+        offset = 0
         for arg, text, width in zip(expr.args, args, expr.data, strict=True):
             if not (arg.low >= 0 and arg.high < 1 << width):
                 text = f"({text}&{(1 << width) - 1})" if width < 31 else f"modulo({text},{1 << width})"
@@ -253,8 +257,18 @@ def packing_functions(system: TransitionSystem) -> str:
     word_terms: list[list[str]] = []
     unpack_lines = []
     for bits, low, k in sorted(sizes, reverse=True):
-        subtract_low = f"-{low}" if low > 0 else f"+{-low}" if low else ""
-        add_low = f"+{low}" if low > 0 else str(low) if low else ""
+        if low > 0:
+            subtract_low = f"-{low}"
+        elif low:
+            subtract_low = f"+{-low}"
+        else:
+            subtract_low = ""
+        if low > 0:
+            add_low = f"+{low}"
+        elif low:
+            add_low = str(low)
+        else:
+            add_low = ""
         if bits > 32:
             word_terms += [[f"o[{k}]%4294967296"], [f"Math.floor(o[{k}]/4294967296)"]]
             unpack_lines.append(f"s[{k}]=(w[a+{len(free)}]>>>0)+w[a+{len(free) + 1}]*4294967296")

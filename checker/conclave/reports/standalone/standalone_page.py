@@ -66,10 +66,12 @@ def standalone_page(
         and all properties if the page omits some initial states.
     limit: the maximum number of rule instances (default ``MAX_INSTANCES``). Exceeding it raises ``UsageError``.
     """
-    unclaimed, title = unclaimed_properties(type(model)), title_of(name, model)
+    unclaimed = unclaimed_properties(type(model))
+    title = title_of(name, model)
     properties = [prop for prop in state_properties(model) if prop.name not in unclaimed]
     model = subject_of(model).for_page([prop.name for prop in properties], check_with_open_sizes)
-    system, limit = compile_model(model, properties), limit or MAX_INSTANCES
+    system = compile_model(model, properties)
+    limit = limit or MAX_INSTANCES
     if len(system.instances) > limit:
         raise UsageError(
             f"{title} has {len(system.instances)} different steps; a page can hold {limit}. Use fewer nodes, or "

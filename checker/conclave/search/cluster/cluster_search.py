@@ -60,7 +60,9 @@ class ClusterSearch(ExternalSearch):
     ) -> None:
         properties = max(problem.always, problem.quiescent, problem.terminal).bit_length()
         super().__init__(problem, properties, decided_after is not None)
-        self.workers, self.words, self._decided_after = workers, problem.words, decided_after or 0
+        self.workers = workers
+        self.words = problem.words
+        self._decided_after = decided_after or 0
         rules = len(problem.situation_of) + 1
         self._resumed_from = progress or LevelStart(0, Counts(0, 0, 0, *np.zeros((3, rules), np.int64)))
         self._reports: list[PartitionReport] = []
@@ -161,7 +163,8 @@ class ClusterSearch(ExternalSearch):
         errors = [report.error for report in reports if report.error is not None]
         is_level_over = not any(report.unexpanded for report in reports)
         if errors:
-            self._error, self._status = self._record(errors[0]), SearchStatus.MODEL_ERROR
+            self._error = self._record(errors[0])
+            self._status = SearchStatus.MODEL_ERROR
         elif any(report.status is SearchStatus.OUT_OF_MEMORY for report in reports):
             self._status = SearchStatus.OUT_OF_MEMORY
         elif is_level_over and not any(report.next_level_size or report.sent for report in reports):

@@ -40,12 +40,17 @@ class FaultTolerantSearch:
         every: float,
         decided_after: int | None,
     ) -> None:
-        self._problem, self._start_workers, self._decided_after = problem, start_workers, decided_after
-        self._checkpoint, self._is_kept_for_user, self._every = checkpoint, is_kept_for_user, every
+        self._problem = problem
+        self._start_workers = start_workers
+        self._decided_after = decided_after
+        self._checkpoint = checkpoint
+        self._is_kept_for_user = is_kept_for_user
+        self._every = every
         self._levels: list[RowFile] = []
         self._progress: LevelStart | None = None
         self._attempts = 0
-        self.directory, self.notes = checkpoint.directory, checkpoint.notes
+        self.directory = checkpoint.directory
+        self.notes = checkpoint.notes
         self._save_seconds = 0.0
         self.resources = ExitStack()
         self.save_error = ""
@@ -128,7 +133,9 @@ class FaultTolerantSearch:
             for level in range(len(levels), progress.depth + 1):
                 levels.append(self._checkpoint.store.write(search.words, search.level_blocks(level)))
             self._checkpoint.commit_levels(levels, progress.as_dict())
-            self._levels, self._progress, self._attempts = levels, progress, 0
+            self._levels = levels
+            self._progress = progress
+            self._attempts = 0
         except OSError as error:
             self.save_error = str(error)
         self._saved_at = time.perf_counter()

@@ -55,7 +55,8 @@ class Partition(MemorySearch):
     def __init__(
         self, problem: SearchProblem, index: int, partitions: int, memory: int, footprints: Sequence[Footprint]
     ) -> None:
-        self._index, self._partitions = index, partitions
+        self._index = index
+        self._partitions = partitions
         self._scale = max(1, partitions // SCALE_UP_PARTITIONS)
         self._max_rows = MAX_OUTGOING_ROWS * self._scale
         super().__init__(problem, memory, threads=1, footprints=lambda: footprints)
@@ -83,7 +84,8 @@ class Partition(MemorySearch):
 
     def parent(self, child: Words, level: int) -> tuple[Words, int] | None:
         """Return a predecessor of ``child`` in ``level`` and the label of the step, or None if there is none here."""
-        starts, label = self.numbering().starts, np.zeros(1, np.int64)
+        starts = self.numbering().starts
+        label = np.zeros(1, np.int64)
         for shard in range(SHARDS):
             begin, end = map(int, starts[level : level + 2, shard])
             state = self.kernels.find_parent(self.control, self.scratch.fields, shard, begin, end, child, label)

@@ -74,14 +74,16 @@ class RayWorkers:
     def __init__(
         self, machines: RayCluster, problem: RemoteProblem, max_workers: int | None, memory: int, deadline: Deadline
     ) -> None:
-        self._machines, self._ray = machines, machines.ray
+        self._machines = machines
+        self._ray = machines.ray
         free = max(1, machines.free)
         actor = self._ray.remote(num_cpus=1)(Worker)
         self._workers = [actor.remote() for _ in range(min(max_workers or free, free))]
         self._pending: list[Any] = []
         try:
             self._start(self._ray.put(pickle.dumps(problem)), deadline)
-            self.size, share = len(self._workers), machines.memory(memory)
+            self.size = len(self._workers)
+            share = machines.memory(memory)
             self._results([worker.assign.remote(k, self.size, share) for k, worker in enumerate(self._workers)])
         except BaseException:
             self.close()

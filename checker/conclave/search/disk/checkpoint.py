@@ -51,7 +51,8 @@ class Checkpoint:
     """
 
     def __init__(self, directory: Path, identity: Identity) -> None:
-        self.directory, self._identity = directory, {"format": FORMAT, **identity}
+        self.directory = directory
+        self._identity = {"format": FORMAT, **identity}
         try:
             is_new = not directory.exists()
             directory.mkdir(parents=True, exist_ok=True)
@@ -114,7 +115,8 @@ class Checkpoint:
 
     def require_confirmation(self, sizes: Sequence[int]) -> None:
         """Restart the search, and keep this checkpoint until the search has reproduced these level sizes."""
-        self.content, self._unconfirmed = None, list(sizes)
+        self.content = None
+        self._unconfirmed = list(sizes)
 
     @property
     def is_unconfirmed(self) -> bool:

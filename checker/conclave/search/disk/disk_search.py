@@ -52,9 +52,14 @@ class DiskSearch(ExternalSearch):
         stop_when_decided: bool = False,
     ) -> None:
         self._kernels = load_kernels()
-        self._problem, self._store, self._footprints = problem, store, footprints
-        words, fanout, rules = problem.words, problem.fanout, len(problem.situation_of)
-        self._words, self._rules = words, rules
+        self._problem = problem
+        self._store = store
+        self._footprints = footprints
+        words = problem.words
+        fanout = problem.fanout
+        rules = len(problem.situation_of)
+        self._words = words
+        self._rules = rules
         batch = fanout + BATCH
         self._situation_of = np.ascontiguousarray(problem.situation_of, np.uint8)
         self._kinds = LabelKinds(problem.rule_start)
@@ -225,7 +230,8 @@ class DiskSearch(ExternalSearch):
                 return
 
     def _expand_level(self) -> Iterator[None]:
-        level, depth = self._levels[-1], self.depth
+        level = self._levels[-1]
+        depth = self.depth
         is_long = self.transitions >= threshold(SLEEP_SETS_AFTER, low=0)
         if self._footprints is not None and is_long and not self._kinds.has_groups:
             self._kinds.learn(self._footprints())
@@ -294,8 +300,10 @@ class DiskSearch(ExternalSearch):
         else:
             blocks = [self._candidates.sorted_rows()]
         depth = self.depth + 1
-        states, masks = self._store.writer(self._words), self._store.writer(1)
-        total, resources = 0, ExitStack()
+        states = self._store.writer(self._words)
+        masks = self._store.writer(1)
+        total = 0
+        resources = ExitStack()
         try:
             visited = [VisitedFile(self._kernels, file, self._block, resources) for file in self._visited if is_new]
             for block in blocks:
@@ -319,7 +327,8 @@ class DiskSearch(ExternalSearch):
             resources.close()
         for file in (*self._spilled, *([self._masks] if self._masks is not None else [])):
             self._store.drop(file)
-        self._spilled, self._masks = [], None
+        self._spilled = []
+        self._masks = None
         self._candidates.free()
         self._position = 0
         if not total:
@@ -358,7 +367,9 @@ class DiskSearch(ExternalSearch):
     def _resume_from(self, progress: LevelStart) -> None:
         counts = progress.counts
         self._fields.set(transitions=counts.transitions, terminal=counts.terminal, quiescent=counts.quiescent)
-        self._taken[:], self._enabled[:], self._fresh[:] = counts.taken, counts.enabled, counts.fresh
+        self._taken[:] = counts.taken
+        self._enabled[:] = counts.enabled
+        self._fresh[:] = counts.fresh
         for prop, state in progress.violations.items():
             self._violations[prop] = self._record(state)
             self._violated.record(prop, 0)

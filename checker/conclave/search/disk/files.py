@@ -84,7 +84,9 @@ class RowWriter:
     """Writes a ``RowFile``. A ``durable`` file is hashed, and synced when it is finished."""
 
     def __init__(self, path: Path, width: int, durable: bool) -> None:
-        self.path, self.width, self._durable = path, width, durable
+        self.path = path
+        self.width = width
+        self._durable = durable
         self._file = path.open("wb", buffering=0)
         self._digest = hashlib.blake2b(digest_size=16)
         self._rows = 0
@@ -119,7 +121,8 @@ class RowWriter:
 def load_verified(directory: Path, entry: dict[str, Any]) -> RowFile:
     """Index the file of a manifest entry. Raises ``UsageError`` if it is missing or damaged."""
     file = RowFile(directory / entry["name"], entry["rows"], entry["width"], np.zeros(0, np.uint64), entry["digest"])
-    digest, index = hashlib.blake2b(digest_size=16), []
+    digest = hashlib.blake2b(digest_size=16)
+    index = []
     with suppress(OSError):
         for block in file.blocks():
             digest.update(_bytes(block))
@@ -133,7 +136,8 @@ class FileStore:
     """A directory of row files. If it is ``durable``, dropped files remain until the next manifest is written."""
 
     def __init__(self, directory: Path, durable: bool) -> None:
-        self.directory, self.durable = directory, durable
+        self.directory = directory
+        self.durable = durable
         self._next = 0
         self._dropped: list[RowFile] = []
         self._sizes: dict[Path, int] = {}

@@ -86,7 +86,8 @@ class ExternalSearch(Search):
     """
 
     def __init__(self, problem: SearchProblem, properties: int, stop_when_decided: bool) -> None:
-        self._properties, self._status = properties, SearchStatus.RUNNING
+        self._properties = properties
+        self._status = SearchStatus.RUNNING
         mask = problem.always | problem.quiescent | problem.terminal if stop_when_decided else 0
         self._to_decide = {k for k in range(mask.bit_length()) if mask >> k & 1}
         self._recorded: list[RecordedState] = []
@@ -145,7 +146,8 @@ class ExternalSearch(Search):
         return self._recorded[index].level
 
     def path(self, index: int) -> tuple[Words, NDArray[np.uint32]]:
-        states, labels = [self.state(index)], []
+        states = [self.state(index)]
+        labels = []
         for level in reversed(range(self.level(index))):
             parent = self._parent(states[-1], level)
             if parent is None:

@@ -27,8 +27,11 @@ class Candidates:
     """
 
     def __init__(self, kernels: Kernels, fields: DiskControl, words: int, batch: int, limit: int) -> None:
-        self._kernels, self._fields = kernels, fields
-        self._width, self._batch, self.limit = words + 1, batch, limit
+        self._kernels = kernels
+        self._fields = fields
+        self._width = words + 1
+        self._batch = batch
+        self.limit = limit
         self._overflow_rows = batch + 1
         """Rows after the last slot, which guarantee that any batch fits in an empty table."""
         self._min_slots = int(2 * batch / _MAX_LOAD)
@@ -62,10 +65,12 @@ class Candidates:
         new_size = min(_GROWTH * size, self._slots_fitting(self.limit - self._table.nbytes))
         if new_size < _MIN_GROWTH * size:
             return False
-        old, fields = self._table, self._fields.copy()
+        old = self._table
+        fields = self._fields.copy()
         self._allocate(new_size)
         if self._kernels.collect_rows(self._fields, old, len(old)) < len(old):
-            self._table, self._fields.memory[:] = old, fields.memory
+            self._table = old
+            self._fields.memory[:] = fields.memory
             return False
         return True
 
@@ -102,7 +107,8 @@ class _MergeInput:
         self.buffer[:remaining] = self.buffer[self.begin : self.end]
         count = len(self.file.read(self._read, self.buffer[remaining:]))
         self._read += count
-        self.begin, self.end = 0, remaining + count
+        self.begin = 0
+        self.end = remaining + count
 
 
 def merge_files(kernels: Kernels, files: Sequence[RowFile], words: int, memory: int) -> Iterator[Words]:
@@ -146,12 +152,18 @@ class VisitedFile:
     """An open file of visited states, which ``resources`` closes. ``buffer`` holds one block."""
 
     def __init__(self, kernels: Kernels, file: RowFile, buffer: Words, resources: ExitStack) -> None:
-        self._kernels, self._file, self._buffer = kernels, file, buffer
-        self._stream, self._index = resources.enter_context(file.open()), file.index.tolist()
+        self._kernels = kernels
+        self._file = file
+        self._buffer = buffer
+        self._stream = resources.enter_context(file.open())
+        self._index = file.index.tolist()
 
     def drop_duplicates(self, rows: Words) -> Iterator[None]:
         """Clear the tags of the sorted ``rows`` that occur in the file, yielding after each block read."""
-        address, words, row, block = rows.ctypes.data, self._file.width, 0, 0
+        address = rows.ctypes.data
+        words = self._file.width
+        row = 0
+        block = 0
         while row < len(rows):
             # A match is in the block before the first one that starts with this word, or later.
             block = max(block, bisect_left(self._index, int(rows[row, 0])) - 1)

@@ -47,7 +47,8 @@ class FirstViolations:
             part.violated = 0
 
     def record(self, prop: int, state: int) -> None:
-        part, bit = self._parts[prop // PER_CHECK], prop % PER_CHECK
+        part = self._parts[prop // PER_CHECK]
+        bit = prop % PER_CHECK
         part.violated |= 1 << bit
         part.first[bit] = state
 

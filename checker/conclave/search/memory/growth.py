@@ -141,7 +141,8 @@ def rehash(search: MemorySearch, end: float) -> None:
                 search.kernels.clear_buckets(search.control, k)
                 shard.filled = 0
             while shard.filled < shard.states:
-                begin, stop = shard.filled, min(shard.filled + REHASH_CHUNK, shard.states)
+                begin = shard.filled
+                stop = min(shard.filled + REHASH_CHUNK, shard.states)
                 shard.invalidate_buckets()  # after an interrupt, start over, so that no state is inserted twice
                 search.kernels.rehash_states(search.control, k, begin, stop)
                 shard.filled = stop
@@ -157,7 +158,8 @@ def reshape(search: MemorySearch, waste: int, is_early: bool) -> Maintenance:
 
     is_early: the search may still turn out small, so shrinking the roots is not worth the time.
     """
-    states, free = search.states, search.limit - search.memory
+    states = search.states
+    free = search.limit - search.memory
     if search.tree.memory >= waste * states and free >= (waste + ROOT_BITS // 8) * states:
         sample = _sample(search, row_headroom(search))
         shape = best_shape(sample)
@@ -292,7 +294,8 @@ def migrate(search: MemorySearch, shape: TreeShape, headroom: int = 0) -> Mainte
             shard.scratch.invalidate()
             shard.roots = new_roots[k]
             shard.fields.set(roots=shard.roots)
-            (roots, views), queued = queues[k], new_roots[len(search.shards) + k]
+            (roots, views) = queues[k]
+            queued = new_roots[len(search.shards) + k]
             shard.requeue(views, _resized(search, queued, roots.size, shape.root_nibbles, _QUEUED_NIBBLES))
             shard.invalidate_buckets()
     return True

@@ -124,7 +124,9 @@ class MemorySearch(Search):
         self._reshape_at = threshold(RESHAPE_EARLY, low=10)
         self._maintenance: Maintenance | None = None  # must finish before the search continues
         self._restored = [0] * SHARDS  # by shard: the restored states, which have no record of their round
-        always, quiescent, terminal = problem.always, problem.quiescent, problem.terminal
+        always = problem.always
+        quiescent = problem.quiescent
+        terminal = problem.terminal
         to_decide = always | quiescent | terminal if decided_after is not None else 0
         self._checks = PropertyChecks(problem.check, always, quiescent, terminal, to_decide)
         self._reserve(len(problem.situation_of))
@@ -143,7 +145,8 @@ class MemorySearch(Search):
 
     def drop_log(self) -> None:
         """Discard the transition log and stop logging."""
-        log, self.log = self.log, None
+        log = self.log
+        self.log = None
         if log is not None:
             log.close()
 
@@ -285,8 +288,10 @@ class MemorySearch(Search):
 
     def path(self, index: int) -> tuple[NDArray[np.uint64], NDArray[np.uint32]]:
         shard, state = self.numbering().locate(index)
-        states, labels = [self._read(shard, state)], []
-        after_initial, scratch = self.numbering().starts[1], self.scratch.fields
+        states = [self._read(shard, state)]
+        labels = []
+        after_initial = self.numbering().starts[1]
+        scratch = self.scratch.fields
         while state >= after_initial[shard]:
             check_deadlines()
             label = np.zeros(1, np.int64)
@@ -344,7 +349,8 @@ class MemorySearch(Search):
                 if max_states < 1 << 16:
                     raise
                 max_states //= 2
-        self.max_states, self.max_rounds = max_states, max_states // states_per_round
+        self.max_states = max_states
+        self.max_rounds = max_states // states_per_round
         self.buckets = Buckets(self.limit)
         self.scratch = self.new_scratch()
         per_shard = scratch_bytes(self.words, self.tree.shape.nodes, self.fanout)

@@ -52,7 +52,8 @@ class ScratchBuffers:
             "jobs": (batch * nodes + 1) * structs.Lookup.size,
         }
         arrays = reserve_words([*lengths.values(), *[(batch + queue) * structs.QueueEntry.size] * structs.MAX_SHARDS])
-        self._arrays, self.queues = dict(zip(lengths, arrays, strict=False)), arrays[len(lengths) :]
+        self._arrays = dict(zip(lengths, arrays, strict=False))
+        self.queues = arrays[len(lengths) :]
         fields.set(**self._arrays)
         for k, entries in enumerate(self.queues):
             fields.queues[k] = entries.ctypes.data

@@ -66,8 +66,10 @@ class Footprint:
         """Return a footprint that covers these labels and the following ones of ``other``."""
         no_push = (self.reads | self.writes) & ~self.pushes | (other.reads | other.writes) & ~other.pushes
         no_pop = (self.reads | self.writes) & ~self.pops | (other.reads | other.writes) & ~other.pops
-        reads, writes = self.reads | other.reads, self.writes | other.writes
-        pushes, pops = (self.pushes | other.pushes) & ~no_push, (self.pops | other.pops) & ~no_pop
+        reads = self.reads | other.reads
+        writes = self.writes | other.writes
+        pushes = (self.pushes | other.pushes) & ~no_push
+        pops = (self.pops | other.pops) & ~no_pop
         return Footprint(self.first, other.first + other.count - self.first, reads, writes, pushes, pops)
 
 
@@ -159,7 +161,9 @@ def _inspected_queues(roots: Iterable[Expr], subterms: Iterable[Expr]) -> set[in
 
     subterms: all subterms of ``roots``, and the new values of the popped queues.
     """
-    fifo, length, pop = Op.FIFO_CELL, Op.LENGTH, Op.POP  # enum lookups are slow
+    fifo = Op.FIFO_CELL
+    length = Op.LENGTH
+    pop = Op.POP  # enum lookups are slow
     uses = [(expr, k) for expr in subterms for k, arg in enumerate(expr.args) if arg.op in (fifo, length, pop)]
     cells = {_queue_in(root) for root in roots}
     cells.update(_queue_in(expr.args[k]) for expr, k in uses if not _is_harmless(expr, k))

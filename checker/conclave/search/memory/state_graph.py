@@ -76,9 +76,11 @@ def build_graph(
     """
     if not has_expanded(search, levels):
         raise ValueError("only a search that is done has a whole graph")
-    transitions, numbering = search.transitions, search.numbering()
+    transitions = search.transitions
+    numbering = search.numbering()
     states = search.states if levels is None else int(numbering.starts[levels + 1].sum())
-    starts, shifts = np.ascontiguousarray(numbering.starts), np.ascontiguousarray(numbering.shifts)
+    starts = np.ascontiguousarray(numbering.starts)
+    shifts = np.ascontiguousarray(numbering.shifts)
 
     has_log = search.log is not None and search.log.is_complete and search.status is SearchStatus.DONE
     max_edges = min(transitions, _CHUNK * search.fanout)
@@ -97,9 +99,12 @@ def build_graph(
         for chunk in chunks:
             if link_range(graph, chunk.level, *chunk.span):
                 raise RuntimeError("the steps of a state differ from those that the search saw")
-            ends, edges = chunk.end - chunk.begin + 1, int(offsets[chunk.end - chunk.begin])
+            ends = chunk.end - chunk.begin + 1
+            edges = int(offsets[chunk.end - chunk.begin])
             results.append(_EdgeArrays(offsets[:ends], targets[:edges], labels[:edges]))
-            offsets, targets, labels = offsets[ends:], targets[edges:], labels[edges:]
+            offsets = offsets[ends:]
+            targets = targets[edges:]
+            labels = labels[edges:]
         return results
 
     offsets = np.zeros(states + 1, np.int64)
@@ -112,7 +117,8 @@ def build_graph(
             if end > transitions:
                 raise RuntimeError("there are more steps than the search saw")
             offsets[chunk.first + 1 : chunk.first + edges.offsets.size] = total + edges.offsets[1:]
-            targets[total:end], labels[total:end] = edges.targets, edges.labels
+            targets[total:end] = edges.targets
+            labels[total:end] = edges.labels
             total = end
         if report is not None:
             report(chunks[-1].first + chunks[-1].end - chunks[-1].begin, total)
@@ -159,7 +165,9 @@ def weigh(
     offsets = np.ascontiguousarray(offsets, np.int64)
 
     def weigh_ranges(scratch: ScratchBuffers, chunks: Sequence[_StateRange]) -> None:
-        target, size, start = weights.ctypes.data, weights.itemsize, offsets.ctypes.data
+        target = weights.ctypes.data
+        size = weights.itemsize
+        start = offsets.ctypes.data
         for chunk in chunks:
             arguments = *chunk.span, start + 8 * chunk.first, target, size
             if search.kernels.weigh_states(search.control, scratch.fields, address, *arguments) >= 0:
@@ -211,7 +219,8 @@ def _batches(search: MemorySearch, levels: int | None) -> Iterator[Sequence[_Sta
     batch: list[_StateRange] = []
     for level, starts in enumerate(numbering.starts[:-1].tolist()[:levels]):
         for shard, start in enumerate(starts):
-            stop, shift = int(numbering.starts[level + 1, shard]), int(numbering.shifts[level, shard])
+            stop = int(numbering.starts[level + 1, shard])
+            shift = int(numbering.shifts[level, shard])
             for begin in range(start, stop, _CHUNK):
                 end = min(begin + _CHUNK, stop)
                 if batch and end + shift - batch[0].first > _CHUNK:

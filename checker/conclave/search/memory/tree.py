@@ -74,9 +74,11 @@ class CompressionTree:
             else:
                 left, right = shape.pairs[node - len(shape.leaves)]
                 members.append(members[left] | members[right])
-                fields.left, fields.right = left, right
+                fields.left = left
+                fields.right = right
                 fields.members = members[node]
-                fields.stride, fields.split = _PAIR_BYTES, 4 * _PAIR_BYTES
+                fields.stride = _PAIR_BYTES
+                fields.split = 4 * _PAIR_BYTES
                 fields.reach = 7
             self._rows.append(reserve(max(limit // 8, 1 << 16), np.uint64))
             fields.set(rows=self._rows[node])
@@ -122,7 +124,8 @@ class CompressionTree:
         for k, (node, bits) in enumerate(tops):
             fields = self.nodes[node]
             moves[k] = fields.shift, fields.mask, shift
-            fields.shift, fields.mask = shift, (1 << bits) - 1
+            fields.shift = shift
+            fields.mask = (1 << bits) - 1
             fields.limit = min(fields.limit, 1 << bits)  # until it grows
             shift += bits
         return moves
@@ -150,7 +153,8 @@ class CompressionTree:
 
     def _grow_table(self, node: int, entries: int) -> None:
         """Rehash a node into a table of ``entries`` entries. An interrupt leaves the old table in place."""
-        fields, old = self.nodes[node], self._tables[node]
+        fields = self.nodes[node]
+        old = self._tables[node]
         table: NDArray[np.uint32] = reserve(entries, np.uint32, dense=True)
         larger = fields.copy()
         _attach_table(larger, table)
@@ -184,10 +188,12 @@ class CompressionTree:
         if extra <= free:
             new_split = min(right_needs + (8 * wider - left_needs - right_needs) // 2, MAX_ID_BITS)
             moves = np.array([(0, (1 << split) - 1, 0), (split, (1 << left_bits) - 1, new_split)], np.uint64)
-            rows, count = self._rows[pair], self.nodes[pair].count
+            rows = self._rows[pair]
+            count = self.nodes[pair].count
             with uninterrupted():
                 self._kernels.repack(rows, 2 * stride, count, moves, len(moves), 2 * wider)
-                fields.stride, fields.split = wider, new_split
+                fields.stride = wider
+                fields.split = new_split
         return extra
 
     def _set_limits(self, headroom: int, free: int, must_fit_root: bool) -> bool:

@@ -216,7 +216,8 @@ def _merge_cheapest(clusters: Sequence[WordCluster], sample: TreeSample, leaves_
     """Merge the two clusters with the lowest cost per root bit saved."""
 
     def price(pair: tuple[WordCluster, WordCluster]) -> float:
-        (a, b), merged = pair, sample.merge(*pair, leaves_only)
+        (a, b) = pair
+        merged = sample.merge(*pair, leaves_only)
         return max(merged.cost - a.cost - b.cost, 0.0) / max(a.bits + b.bits - merged.bits, 0.25)
 
     best = min(((a, b) for i, a in enumerate(clusters) for b in clusters[:i]), key=price)

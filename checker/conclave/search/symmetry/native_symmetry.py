@@ -51,8 +51,10 @@ class NativeSymmetry:
 
     def __init__(self, native: NativeSystem, node: Domain[Any], group: SymmetryGroup) -> None:
         self.kernels = load_kernels()
-        system, layout = native.system, native.layout
-        terms, module = Terms(), ModuleBuilder()
+        system = native.system
+        layout = native.layout
+        terms = Terms()
+        module = ModuleBuilder()
         cells = cells_of(terms, system)
         permutations = [*group.transpositions.values(), *group.generators]
         names = {permutation: f"rename{k}" for k, permutation in enumerate(permutations)}
@@ -76,7 +78,8 @@ class NativeSymmetry:
         for name in ("canonical_step", "names_step"):
             _add_step(module, name, self.kernels.slot(name), self.fields.address)
         self._code = JitModule(module.text(), optimized=True)
-        self.group, self.concrete_step = group, native.unpruned_step
+        self.group = group
+        self.concrete_step = native.unpruned_step
         self.step = self._code.address("canonical_step")
         self.names_step = self._code.address("names_step")
         self._renamings = {permutation: self._code.address(name) for permutation, name in names.items()}
@@ -104,7 +107,8 @@ class NativeSymmetry:
 
     def canonicalize(self, states: NDArray[np.uint64]) -> tuple[NDArray[np.uint64], NDArray[np.uint64]]:
         """Return the representatives of packed states and, for each, the packed old names of its nodes."""
-        representatives, names = np.array(states, np.uint64, order="C"), np.empty(len(states), np.uint64)
+        representatives = np.array(states, np.uint64, order="C")
+        names = np.empty(len(states), np.uint64)
         buffer = np.empty(self.fields.words + self.fields.nodes, np.uint64)
         chunk_size = max(1, _PERMUTATIONS_PER_CHUNK // self.group.size)
         for begin in range(0, len(representatives), chunk_size):
@@ -169,7 +173,8 @@ class _NodeKeys:
     """
 
     def __init__(self, terms: Terms, system: TransitionSystem, node: Domain[Any], nodes: int) -> None:
-        self.terms, self.node = terms, node
+        self.terms = terms
+        self.node = node
         self.keys = [terms.int(0)] * nodes
         cells = cells_of(terms, system)
         for name, (value_type, numbers) in system.places.items():
@@ -190,7 +195,8 @@ class _NodeKeys:
                 self._add(leaf, 0, [[], [fact]], is_present)
         elif isinstance(value_type, types.MapType):
             is_network = isinstance(declared, Network)
-            width, inner = len(value_type.element_type.leaves), declared if is_network else declared.of
+            width = len(value_type.element_type.leaves)
+            inner = declared if is_network else declared.of
             for k in range(len(value_type.keys)):
                 if is_network:
                     key = self._endpoint_fact(declared, k, prefix)

@@ -41,7 +41,8 @@ class NormalTerms(Terms):
         """Flatten and sort a sum, with the constant last."""
         if b.is_const and _is_table(a):
             return self.pick(a.args[0], [self.int(item.data + b.data) for item in a.args[1:]])
-        parts, constant = [], 0
+        parts = []
+        constant = 0
         stack = [a, b]
         while stack:
             part = stack.pop()
@@ -144,7 +145,8 @@ class NormalTerms(Terms):
         """Concatenate bit fields. Consecutive slices that cover one number collapse to that number."""
         parts = [(part, width) for part, width in parts if width]
         if parts and parts[0][0].op is Op.EXTRACT:
-            whole, offset = parts[0][0].args[0], 0
+            whole = parts[0][0].args[0]
+            offset = 0
             for part, width in parts:
                 if part.op is not Op.EXTRACT or part.args[0] is not whole or part.data != (offset, width):
                     break
@@ -159,7 +161,8 @@ class NormalTerms(Terms):
         if condition.op in (Op.LT, Op.LE) and {a, b} == set(condition.args):
             return self._min_or_max(a is condition.args[0], a, b)
         if a.kind is Sort.INT and not (a.is_const or b.is_const):
-            (a_base, a_offset), (b_base, b_offset) = _split_constant(a), _split_constant(b)
+            (a_base, a_offset) = _split_constant(a)
+            (b_base, b_offset) = _split_constant(b)
             if a_base is b_base and a_offset != b_offset:
                 return self.add(a_base, self.ite(condition, self.int(a_offset), self.int(b_offset)))
         if a.kind is Sort.INT and a is not b and not condition.is_const:
@@ -191,7 +194,8 @@ class NormalTerms(Terms):
         return result
 
     def _ite_by_field(self, condition: Expr, a: Expr, b: Expr, widths: Sequence[builtins.int]) -> Expr:
-        parts, offset = [], 0
+        parts = []
+        offset = 0
         for width in widths:
             parts.append((self.ite(condition, self.extract(a, offset, width), self.extract(b, offset, width)), width))
             offset += width

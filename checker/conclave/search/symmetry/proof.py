@@ -38,7 +38,9 @@ from conclave.transitions.system import Instance, Predicate, TransitionSystem
 if TYPE_CHECKING:
     from conclave.search.symmetry.step_matching import StepMatcher, StepSummary
 
-MIN_SAMPLE, MAX_SAMPLE, TERMS_PER_STATE = 25, 100, 150
+MIN_SAMPLE = 25
+MAX_SAMPLE = 100
+TERMS_PER_STATE = 150
 """The more ``terms`` a proof would compare, the larger the sample: a tie between nodes may show in few states."""
 
 
@@ -64,7 +66,8 @@ class SymmetryProver:
         is_refuted: Callable[[Permutation], bool] = lambda permutation: False,
     ) -> None:
         self._is_refuted = is_refuted
-        self.system, self.node = system, node
+        self.system = system
+        self.node = node
         self._terms = NormalTerms()
         self._cells = cells_of(self._terms, system)
         self._cache: dict[Expr, Expr] = {}
@@ -116,7 +119,8 @@ class SymmetryProver:
 
     def maps_to(self, source: Predicate, target: Predicate, permutation: Sequence[int]) -> bool:
         """Return whether ``target`` in the permuted state equals ``source`` in the original, for a proved symmetry."""
-        proved, terms = self.proved[tuple(permutation)], self._terms
+        proved = self.proved[tuple(permutation)]
+        terms = self._terms
         pairs = (source.error, target.error), (source.value, target.value)
         renamed = [(self._normalize(a), terms.rebuild(b, proved.renamed, proved.cache)) for a, b in pairs]
         return self._matcher.are_equal(renamed)
@@ -149,7 +153,8 @@ class SymmetryProver:
         return True
 
     def _preserves(self, predicate: Predicate, renamed: Cells, cache: dict[Expr, Expr]) -> bool:
-        error, value = self._normalize(predicate.error), self._normalize(predicate.value)
+        error = self._normalize(predicate.error)
+        value = self._normalize(predicate.value)
         if not self._matcher.are_equal([(error, self._terms.rebuild(predicate.error, renamed, cache))]):
             return False
         image = self._terms.rebuild(predicate.value, renamed, cache)
@@ -178,7 +183,8 @@ class SymmetryProver:
         if message is not None:
             network = self.system.rules[instance.rule].network
             assert network is not None
-            declared, links = self.system.model.declared_variables[network], self.system.model.networks[network]
+            declared = self.system.model.declared_variables[network]
+            links = self.system.model.networks[network]
             message = renaming.message(declared, links.carries, self._normalize(message))
         return _summarize(instance, self._normalize, message, after)
 
@@ -213,7 +219,9 @@ class SampledStates:
     """
 
     def __init__(self, native: NativeSystem, node: Domain[Any], search: MemorySearch, terms: int = 0) -> None:
-        self._native, self._node, self._search = native, node, search
+        self._native = native
+        self._node = node
+        self._search = search
         self._rule_start = np.array(native.system.rule_start)
         self._predicates = [expr for pred in native.system.predicates for expr in (pred.value, pred.error)]
         size = min(max(MIN_SAMPLE, terms // TERMS_PER_STATE), MAX_SAMPLE, search.states)
@@ -229,10 +237,12 @@ class SampledStates:
 
     def _differs(self, renaming: Renaming, state: Words) -> bool:
         permuted = self._renamed(renaming, state)
-        before, after = self._successors(state), self._successors(permuted)
+        before = self._successors(state)
+        after = self._successors(permuted)
         if before is None or after is None:
             return before is not after
-        (states, rules), (permuted_states, permuted_rules) = before, after
+        (states, rules) = before
+        (permuted_states, permuted_rules) = after
         if not np.array_equal(np.sort(rules), np.sort(permuted_rules)):
             return True
         unpack = self._native.layout.unpack
@@ -243,7 +253,8 @@ class SampledStates:
         return Counter(expected) != Counter(actual)
 
     def _renamed(self, renaming: Renaming, state: Words) -> Words:
-        system, layout = self._native.system, self._native.layout
+        system = self._native.system
+        layout = self._native.layout
         declared = system.model.declared_variables
         values = system.decode(layout.unpack(state))
         renamed = tuple(

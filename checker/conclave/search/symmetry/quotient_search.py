@@ -36,7 +36,10 @@ class QuotientSearch(Search):
         before: MemorySearch | None = None,
     ) -> None:
         """``initial`` holds the concrete initial states. ``before`` is an unreduced search that found violations."""
-        self.symmetry, self.prover, self.quotient, self.before = symmetry, prover, quotient, before
+        self.symmetry = symmetry
+        self.prover = prover
+        self.quotient = quotient
+        self.before = before
         self.runs = ConcreteRuns(symmetry, quotient, initial)
         self._paths: dict[tuple[int, int], tuple[NDArray[np.uint64], NDArray[np.uint32]]] = {}
         self._rules = quotient.control.rules
@@ -74,13 +77,16 @@ class QuotientSearch(Search):
 
     def _weigh(self) -> None:
         """Add the orbits of the representatives that were stored or expanded since the last call."""
-        search, symmetry = self.quotient, self.symmetry.fields
+        search = self.quotient
+        symmetry = self.symmetry.fields
         threads = search.useful_threads
 
         def weigh(thread: int) -> int:
-            scratch, kernels = self._scratches[thread].fields, search.kernels
+            scratch = self._scratches[thread].fields
+            kernels = search.kernels
             for k in range(thread, SHARDS, threads):
-                (expanded, stored), shard = self._weighed[k], search.shards[k]
+                (expanded, stored) = self._weighed[k]
+                shard = search.shards[k]
                 current = shard.fields.expanded, shard.states
                 kernels.weigh_orbits(search.control, scratch, symmetry, k, expanded, current[0], self._statistics[k])
                 kernels.count_orbits(search.control, scratch, symmetry, k, stored, current[1], self._state_counts[k])
@@ -185,12 +191,15 @@ class ConcreteRuns:
     """
 
     def __init__(self, symmetry: NativeSymmetry, quotient: MemorySearch, initial: Words) -> None:
-        self._symmetry, self._quotient, self._initial = symmetry, quotient, initial
+        self._symmetry = symmetry
+        self._quotient = quotient
+        self._initial = initial
 
     def lift(self, representatives: Words) -> tuple[Words, NDArray[np.uint32]]:
         """Return the states and labels of a concrete run through the orbits of ``representatives``."""
         start = self._index_in_orbit(self._initial, representatives[0])
-        states, labels = [self._initial[start]], []
+        states = [self._initial[start]]
+        labels = []
         for representative in representatives[1:]:
             check_deadlines()
             successors, edge_labels = self.successors(states[-1])

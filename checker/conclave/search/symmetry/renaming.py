@@ -42,7 +42,10 @@ class Renaming:
         permutation: Sequence[int],
         simplify: Callable[[Expr], Expr] = lambda expr: expr,
     ) -> None:
-        self.terms, self.node, self.permutation, self._simplify = terms, node, tuple(permutation), simplify
+        self.terms = terms
+        self.node = node
+        self.permutation = tuple(permutation)
+        self._simplify = simplify
 
     def state(self, system: TransitionSystem, cells: Mapping[int, Expr], names: Iterable[str]) -> Cells:
         """Return the cells of the variables ``names`` after the renaming, in terms of ``cells``."""
@@ -175,7 +178,8 @@ class Renaming:
             contents = [self._packed(declared, value_type.element_type, slot_content(terms, slot)) for slot in leaves]
             if all(new is old for new, old in contents):
                 return list(leaves)
-            none, one = terms.int(0), terms.int(1)
+            none = terms.int(0)
+            one = terms.int(1)
             filled = [terms.add(new, one) for new, _ in contents]
             slots = [terms.ite(terms.eq(old, none), none, new) for old, new in zip(leaves, filled, strict=True)]
             return _sort_descending(terms, [self._simplify(slot) for slot in slots])
@@ -196,7 +200,8 @@ class Renaming:
 
     def _packed(self, declared: Any, value_type: Type, packed: Expr) -> tuple[Expr, Expr]:
         """Return a packed element renamed, and repacked without renaming. They are identical if it holds no node."""
-        terms, value = self.terms, unpack(self.terms, value_type, packed)
+        terms = self.terms
+        value = unpack(self.terms, value_type, packed)
         renamed = Value(value_type, tuple(self.leaves(declared, value_type, value.leaves)))
         return pack(terms, renamed), pack(terms, value)
 
@@ -254,6 +259,7 @@ def _sort_descending(terms: Terms, slots: Sequence[Expr]) -> list[Expr]:
     for carry in slots:
         for k, slot in enumerate(result):
             is_smaller = terms.lt(slot, carry)
-            result[k], carry = terms.ite(is_smaller, carry, slot), terms.ite(is_smaller, slot, carry)
+            result[k] = terms.ite(is_smaller, carry, slot)
+            carry = terms.ite(is_smaller, slot, carry)
         result.append(carry)
     return result

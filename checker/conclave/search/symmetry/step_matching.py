@@ -46,7 +46,8 @@ class StepMatcher:
     """Matches the steps of one system. Z3 is consulted only for expressions that are not identical."""
 
     def __init__(self, system: TransitionSystem, terms: NormalTerms) -> None:
-        self._system, self._terms = system, terms
+        self._system = system
+        self._terms = terms
 
     def images(self, lhs: Sequence[StepSummary], rhs: Sequence[StepSummary], renamed: Cells) -> list[int] | None:
         """Return a bijection that maps each step in ``lhs`` to an equivalent one in ``rhs``, or None.
@@ -94,9 +95,11 @@ class StepMatcher:
 
     def _agree(self, a: StepSummary, b: StepSummary, condition: Expr, renamed: Cells) -> bool:
         """Return whether two steps are equivalent whenever ``condition`` holds."""
-        (guard, error, *rest), (b_guard, b_error, *b_rest) = a.observables, b.observables
+        (guard, error, *rest) = a.observables
+        (b_guard, b_error, *b_rest) = b.observables
         no_error = self._terms.not_(error)
-        a_cells, b_cells = dict(a.after), dict(b.after)
+        a_cells = dict(a.after)
+        b_cells = dict(b.after)
         cells = {**a_cells, **b_cells}
         after = [(a_cells.get(cell, renamed[cell]), b_cells.get(cell, renamed[cell])) for cell in cells]
         return (
@@ -124,7 +127,8 @@ class StepMatcher:
     @cached_property
     def _z3(self) -> tuple[Any, Translator]:
         """A solver that ranges over all well-typed states, and the translator to its terms."""
-        state, solver = state_vector(self._system), Limits().solver()
+        state = state_vector(self._system)
+        solver = Limits().solver()
         solver.add(well_typed(state))
         solver.set("rlimit", RESOURCE_LIMIT)
         return solver, Translator(state.values)
@@ -139,7 +143,8 @@ def _by_link(steps: Sequence[StepSummary], indices: Sequence[int]) -> list[list[
 
 
 def _equal(translator: Translator, a: Expr, b: Expr) -> Term:
-    lhs, rhs = translator.value(a), translator.value(b)
+    lhs = translator.value(a)
+    rhs = translator.value(b)
     if a.kind is Sort.INT:
         return numbers.equal(lhs, rhs)
     if a.kind is Sort.FIFO:

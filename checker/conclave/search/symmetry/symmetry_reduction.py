@@ -53,9 +53,13 @@ class SymmetryReduction:
         decided_after: int | None = None,
         for_graph: bool = False,
     ) -> None:
-        self._request, self._native, self._problem = request, native, problem
-        self._decided_after, self._for_graph = decided_after, for_graph
-        self._should_detect, self._started = True, time.thread_time()
+        self._request = request
+        self._native = native
+        self._problem = problem
+        self._decided_after = decided_after
+        self._for_graph = for_graph
+        self._should_detect = True
+        self._started = time.thread_time()
         self._last_limit = self._spent = 0.0
         formulas = request.selection.temporal if native.system.model.counting else ()
         self._detect_after = DETECT_AFTER * (
@@ -71,7 +75,8 @@ class SymmetryReduction:
         if self._should_detect and self.current.transitions >= threshold(self._detect_after, low=0):
             self._detect_if_affordable()
         if self._reduced is not None and self._reduced.costs_more_than_it_saves:
-            self.current, self._reduced = self._reduced.before or self._new_search(), None
+            self.current = self._reduced.before or self._new_search()
+            self._reduced = None
             self.current.replace_code(self._problem.step, self._problem.check)
         return self.current.advance(seconds)
 
@@ -85,8 +90,11 @@ class SymmetryReduction:
         return len(subterms([expr for step in steps for expr in (step.guard, step.error, *step.updates.values())]))
 
     def _detect_if_affordable(self) -> None:
-        model, deadline, budget = self._native.system.model, self._request.deadline, self._request.budget
-        node, started = node_domain(model), deadline.elapsed
+        model = self._native.system.model
+        deadline = self._request.deadline
+        budget = self._request.budget
+        node = node_domain(model)
+        started = deadline.elapsed
         if node is None:
             return
         nodes = node.resolve(model.parameters, model).size
@@ -97,7 +105,8 @@ class SymmetryReduction:
         needed = PROOF_SECONDS_PER_TERM * self._terms * (nodes - 1)
         if needed > min(limit, earned) or limit < RETRY_FACTOR * self._last_limit:
             return
-        self._should_detect, self._last_limit = False, limit
+        self._should_detect = False
+        self._last_limit = limit
         limit = limit if deadline.remaining is None else min(limit, deadline.remaining / 2)  # time to report
         try:
             with interruptible(Deadline(limit)):
@@ -110,14 +119,17 @@ class SymmetryReduction:
         except MemoryError:  # continue without reduction
             pass
         cost = deadline.elapsed - started
-        self._spent, budget.spent = self._spent + cost, budget.spent + cost
+        self._spent = self._spent + cost
+        budget.spent = budget.spent + cost
 
     def _quotient(self, node: Domain[Any], nodes: int) -> QuotientSearch | None:
         """Start a search of representatives, or return None if the symmetry group is trivial."""
         from conclave.search.symmetry.group import find_group
         from conclave.search.symmetry.proof import SampledStates, SymmetryProver
 
-        system, request, unreduced = self._native.system, self._request, self.current.unreduced
+        system = self._native.system
+        request = self._request
+        unreduced = self.current.unreduced
         samples = None if unreduced is None else SampledStates(self._native, node, unreduced, self._terms)
         prover = SymmetryProver(system, node, lambda permutation: samples is not None and samples.refutes(permutation))
         group = find_group(nodes, prover.is_symmetry)

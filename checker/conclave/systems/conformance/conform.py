@@ -47,7 +47,8 @@ def conform(setup: ConformanceSetup, name: str, steps: int, runs: int) -> Confor
     """Test a system against the model called ``name``. Return the coverage, or a shrunk failing run."""
     if runs and find_spec("hypothesis") is None:
         raise UsageError("random runs take Hypothesis: pip install hypothesis. Or have none: runs=0")
-    model, title = setup.model, title_of(name, setup.model)
+    model = setup.model
+    title = title_of(name, setup.model)
     cover = TransitionCover(setup, steps)
     cover.explore()
     difference = cover.difference or (check_random_runs(setup, runs, title) if runs else None)
@@ -63,7 +64,8 @@ def shrink(setup: ConformanceSetup, difference: Difference) -> Difference:
     """Shrink a failing run by deleting ever smaller chunks of steps. The difference found may change."""
     size = 0 if difference.is_timeout else len(difference.path) // 2
     while size:
-        old_length, first = len(difference.path), 0
+        old_length = len(difference.path)
+        first = 0
         while first < len(difference.path):
             remaining = [*difference.path[:first], *difference.path[first + size :]]
             shorter = replay_steps(setup, difference.start, remaining)
@@ -97,7 +99,9 @@ class TransitionCover:
     """
 
     def __init__(self, setup: ConformanceSetup, max_steps: int) -> None:
-        self.setup, self._max_steps, self._step_limit = setup, max_steps, setup.steps + max_steps
+        self.setup = setup
+        self._max_steps = max_steps
+        self._step_limit = setup.steps + max_steps
         self.difference: Difference | None = None
         self.taken: Counter[str] = Counter()
         """Number of covered transitions per rule."""
@@ -134,7 +138,8 @@ class TransitionCover:
         return self.uncovered[state]
 
     def _run_from(self, state: PackedState) -> None:
-        start, path = state, list[GraphEdge]()
+        start = state
+        path = list[GraphEdge]()
         while (parent := self._parents[start]) is not None:
             start, edge = parent
             path.insert(0, edge)
@@ -148,7 +153,8 @@ class TransitionCover:
                     self.taken[edge.step.rule] += 1
                     run.take(edge)
         except Difference as difference:
-            self.difference, self._step_limit = difference, self.setup.steps + self._max_steps
+            self.difference = difference
+            self._step_limit = self.setup.steps + self._max_steps
             if len(difference.path) <= len(path):  # the system fails before it reaches this state
                 self.uncovered[state] = []
 
@@ -182,7 +188,8 @@ def check_random_runs(setup: ConformanceSetup, runs: int, title: str) -> Differe
     test_key = f"{title} {getattr(setup.start, '__qualname__', '')}"
     # as pytest does to distinguish test cases
     follow._hypothesis_internal_add_digest = test_key.encode()  # type: ignore[attr-defined]
-    phases, every = [Phase.reuse, Phase.generate], list(HealthCheck)
+    phases = [Phase.reuse, Phase.generate]
+    every = list(HealthCheck)
     configure = settings(max_examples=runs, phases=phases, deadline=None, suppress_health_check=every, print_blob=False)
     try:
         configure(given(st.data())(follow))()

@@ -18,7 +18,8 @@ WIDTH = 100
 
 def failure_text(setup: ConformanceSetup, difference: Difference, name: str, is_class: bool) -> str:
     """Format the message. ``name`` is the model's name, or the name of its class if ``is_class``."""
-    trace, title = difference.trace, title_of(name, setup.model)
+    trace = difference.trace
+    title = title_of(name, setup.model)
     count = len(trace)
     position = f"after {plural(count, 'step')}" if count else "before any step"
     lines = [f"the system is not as {title}, {position}:", textwrap.indent(difference.description, "  ")]

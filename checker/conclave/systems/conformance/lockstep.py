@@ -36,7 +36,10 @@ class Difference(Exception):
 
     def __init__(self, description: str, trace: Trace, start: PackedState, path: Sequence[Step]) -> None:
         super().__init__(description)
-        self.description, self.trace, self.start, self.path = description, trace, start, tuple(path)
+        self.description = description
+        self.trace = trace
+        self.start = start
+        self.path = tuple(path)
 
     @property
     def is_timeout(self) -> bool:
@@ -59,7 +62,9 @@ def start_lockstep(setup: ConformanceSetup, initial: PackedState) -> Iterator[Lo
 
 class Lockstep:
     def __init__(self, setup: ConformanceSetup, packed: PackedState) -> None:
-        self.setup, self.start, self.packed = setup, packed, packed
+        self.setup = setup
+        self.start = packed
+        self.packed = packed
         self.initial = self.state = setup.graph.state(packed)
         self.path: list[Step] = []
         self._outcomes: list[tuple[State, StepOutcome]] = []
@@ -69,7 +74,8 @@ class Lockstep:
 
     def take(self, edge: GraphEdge) -> None:
         """Take a step in both. Raise ``Difference`` if the system then differs from the model."""
-        setup, before = self.setup, self.state
+        setup = self.setup
+        before = self.state
         outcome = setup.outcome(before, edge.step)
         assert outcome.state is not None
         self.path.append(edge.step)
@@ -83,7 +89,8 @@ class Lockstep:
         except Exception as error:
             text = error if isinstance(error, CallTimeout) else f"raises {error!r}"
             raise self._difference([f"the system {text}"]) from error
-        self.packed, self.state = edge.target, outcome.state
+        self.packed = edge.target
+        self.state = outcome.state
         self.compare(outcome.sent, before)
 
     def _step_system(self, rule: Rule, step: Step) -> None:
@@ -129,7 +136,8 @@ class Lockstep:
                 yield from self._slot_difference(slot, value) if slot else self._query_difference(party, name, value)
 
     def _slot_difference(self, slot: VariableSlot, value: Any) -> Iterator[str]:
-        expected, var_type = slot.read(self.state), slot.type
+        expected = slot.read(self.state)
+        var_type = slot.type
         try:
             actual = to_model_value(var_type, value, expected)
         except TypeMismatch as error:
@@ -156,7 +164,8 @@ class Lockstep:
         if not self.driver.has_method("wants"):
             return
         enabled = [edge.step for edge in self.setup.graph.edges_from(self.packed)]
-        live, rules = self.setup.live_parties(self.state), self.setup.rules
+        live = self.setup.live_parties(self.state)
+        rules = self.setup.rules
         requests = [(party, request) for party in live for request in self.driver.call("wants", party)]
         for party, request in requests:
             rule, *arguments = (request,) if isinstance(request, str) else request
@@ -210,7 +219,8 @@ class MessageTracker:
         """
         unmatched = list(sent)
         self._unsent = {}
-        outbox, self._outbox = self._outbox, []
+        outbox = self._outbox
+        self._outbox = []
         for source, target, message, value in outbox:
             between = [wanted for wanted in unmatched if (wanted.source, wanted.target) == (source, target)]
             match = next((wanted for wanted in between if self._matches(wanted, value)), None)

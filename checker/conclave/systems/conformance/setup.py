@@ -41,13 +41,15 @@ class LazyStateGraph:
 
     def __init__(self, model: Model, size_warning: str = "") -> None:
         self._native = compile_native(compile_model(model, []))
-        self.model, self._size_warning = self._native.system.model, size_warning
+        self.model = self._native.system.model
+        self._size_warning = size_warning
         self._kinds = np.zeros(self._native.system.labels + 1, np.uint32)
         self.edges_from = cache(self._expand)
         self.initial: list[PackedState] = [row.tobytes() for row in self._native.initial]
 
     def state(self, packed: PackedState) -> State:
-        system, layout = self._native.system, self._native.layout
+        system = self._native.system
+        layout = self._native.layout
         return system.decode(layout.unpack(np.frombuffer(packed, np.uint64)))
 
     def _describe_error(self, state: State) -> str:
@@ -61,7 +63,8 @@ class LazyStateGraph:
 
     def _expand(self, packed: PackedState) -> tuple[GraphEdge, ...]:
         """Return all enabled steps. Raise ``UsageError`` on a model error."""
-        native, words = self._native, np.frombuffer(packed, np.uint64)
+        native = self._native
+        words = np.frombuffer(packed, np.uint64)
         expansion = successors(native.step, words, native.fanout, self._kinds.ctypes.data)
         if expansion is None:
             raise UsageError(self._describe_error(self.state(packed)))
@@ -88,7 +91,8 @@ class ConformanceSetup:
     """Data shared by all runs. ``size_warning`` explains why the model's inferred open sizes may be too small."""
 
     def __init__(self, model: Model, start: Callable[..., Any], size_warning: str = "") -> None:
-        self.start, self.graph = start, LazyStateGraph(model, size_warning)
+        self.start = start
+        self.graph = LazyStateGraph(model, size_warning)
         self.model = self.graph.model
         self.concrete = absolute_model(model) if model.counting else model
         """The model with absolute counter values; states of ``model`` are normalized."""

@@ -103,8 +103,11 @@ def _logged_attempts(node: str, acts: Sequence[Act]) -> Iterator[_Attempt]:
             if current is None or not current.is_pre_vote or act.is_pre_vote or current.term != act.term:
                 current = _Attempt(node, act.line, act.term)
                 yield current
-            current.is_pre_vote, current.granted, current.refusals = act.is_pre_vote, {node}, {}
-            current.votes, current.voters = (1 if act.is_whole else act.votes), max(current.voters, act.voters)
+            current.is_pre_vote = act.is_pre_vote
+            current.granted = {node}
+            current.refusals = {}
+            current.votes = 1 if act.is_whole else act.votes
+            current.voters = max(current.voters, act.voters)
         elif act.kind is ActKind.FAIL and current is None:
             yield _Attempt(node, act.line, None, was_candidate=False, reasons=[act.why])
         elif current is not None:
@@ -140,7 +143,8 @@ def _update_attempt(attempt: _Attempt, act: Act) -> None:
     elif act.kind is ActKind.WIN:
         attempt.has_won = not act.is_pre_vote
     if act.kind in (ActKind.MISS, ActKind.FAIL, ActKind.WIN):
-        attempt.voters, attempt.needed = max(attempt.voters, act.voters), max(attempt.needed, act.needed)
+        attempt.voters = max(attempt.voters, act.voters)
+        attempt.needed = max(attempt.needed, act.needed)
 
 
 def _add_voters(evidence: Evidence, attempts: dict[str, list[_Attempt]]) -> None:

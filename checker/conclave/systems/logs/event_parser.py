@@ -44,7 +44,8 @@ class EventParser:
 
     def read(self, entries: Sequence[LogEntry]) -> None:
         for entry, next_name in zip(entries, [*(later.name for later in entries[1:]), ""], strict=False):
-            self.entry, self.next_name = entry, next_name
+            self.entry = entry
+            self.next_name = next_name
             self.dispatch(entry)
 
     def dispatch(self, entry: LogEntry) -> None:
@@ -149,7 +150,8 @@ class RaftParser(EventParser):
     def hear_term(self, term: int, sender: str | None = None) -> Event:
         """Begin a step in which the member learns of a later term, from any other member if no line names one."""
         sender = sender or next((name for name in self.names if name != self.name), self.name)
-        self.term, self.role = term, "FOLLOWER"
+        self.term = term
+        self.role = "FOLLOWER"
         return self.receive(sender, "APP_RESP", term, unlogged=True)
 
     def time_out(self, **extra: Any) -> Event:

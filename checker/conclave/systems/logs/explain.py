@@ -55,10 +55,12 @@ LONG_LOG_EVENTS = 100
 
 MAX_INITIAL_STATES = 1_000
 
-CLOCK_OFFSETS, MAX_SHIFTED_EVENTS = (0.5, 1, 2, 5, 10, 20, 50), 500
+CLOCK_OFFSETS = (0.5, 1, 2, 5, 10, 20, 50)
+MAX_SHIFTED_EVENTS = 500
 """Offsets in seconds to try for the clock of one node, and the largest log for which they are tried."""
 
-MAX_SHOWN_LINES, MAX_LINE_LENGTH = 5, 100
+MAX_SHOWN_LINES = 5
+MAX_LINE_LENGTH = 100
 
 UNEXPLAINED = (
     "the model does not explain the line {place}, but no rule of the protocol is broken. Lines may be missing (try "

@@ -39,7 +39,8 @@ class _LogFile:
         for number, text in self.reader.lines(keywords, to_end):
             self._parse(unwrap(self.reader.file, number, text))
             if self.format is not None and len(self.candidates) > 1:
-                self.candidates, keywords[:] = (self.format,), self.format.keywords
+                self.candidates = (self.format,)
+                keywords[:] = self.format.keywords
 
     def _parse(self, line: Line) -> None:
         is_known = False
@@ -70,7 +71,8 @@ class LogFiles:
     def __init__(
         self, names: Sequence[str], group: str = "", models: Collection[str] = (), size: int | None = None
     ) -> None:
-        self.group, self.size = group, size
+        self.group = group
+        self.size = size
         candidates = [known for known in formats() if not models or not known.model or known.model in models]
         self.files = {name: _LogFile(LineReader(name), candidates) for name in names}
 

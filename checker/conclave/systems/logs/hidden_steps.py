@@ -43,7 +43,8 @@ HiddenPath = tuple[list[MatchedStep], State]
 
 class HiddenSteps:
     def __init__(self, matcher: StepMatcher, logs: Logs) -> None:
-        self.matcher, self.logs = matcher, list(logs.nodes.values())
+        self.matcher = matcher
+        self.logs = list(logs.nodes.values())
         model = matcher.model
         shared = matcher.environment | {timer.variable for timer in model._timers}
         shared |= {f"{name}_{fault}_left" for name in model.networks for fault in ("losses", "duplicates")}
@@ -78,7 +79,8 @@ class HiddenSteps:
         If ``faults``, they consist of steps of the environment, otherwise of steps that send messages.
         """
         yield start
-        visited, level = {start[1]}, [start]
+        visited = {start[1]}
+        level = [start]
         for _ in range(1 if faults else MAX_HIDDEN_SENDS):
             next_level: list[HiddenPath] = []
             for moves, before in level:
@@ -128,7 +130,8 @@ class HiddenSteps:
             if step.rule in self.silent_rules and self.matcher.actor(step) == self.matcher.names.nodes[event.node]:
                 move = self._take(state, step, self.links)
                 if move and any(self._needs_copy(message, 0, state, positions) for message in move.outcome.sent):
-                    moves, state = [*moves, move], move.after
+                    moves = [*moves, move]
+                    state = move.after
         return moves, state
 
     def duplicate(self, state: State, event: Event, positions: Sequence[int]) -> HiddenPath:
@@ -141,7 +144,8 @@ class HiddenSteps:
             matches = matches and self.matcher.is_message(event, message.source, carries, message.content)
             is_needed = matches and self._needs_copy(message, 1, state, positions)
             if is_needed and (move := self._take(state, step, self.environment | self.links)):
-                moves, state = [*moves, move], move.after
+                moves = [*moves, move]
+                state = move.after
         return moves, state
 
     def _needs_copy(self, message: Message, copies: int, state: State, positions: Sequence[int]) -> bool:
@@ -163,7 +167,8 @@ class HiddenSteps:
             rule = self.matcher.rules[step.rule]
             is_repair = rule.name in self.faults and rule.kind is RuleKind.RULE and rule.timing is not Timing.TICK
             if is_repair and (move := self._take(state, step, self.environment)):
-                taken, state = [*taken, move], move.after
+                taken = [*taken, move]
+                state = move.after
         return taken, state
 
     def _take(self, state: State, step: Step, allowed: frozenset[int]) -> MatchedStep | None:
@@ -182,7 +187,8 @@ class HiddenSteps:
             move = next(filter(None, (self._take(state, s, self.environment | self.links) for s in unneeded)), None)
             if move is None:
                 return taken, state
-            taken, state = [*taken, move], move.after
+            taken = [*taken, move]
+            state = move.after
 
     def is_needed(self, message: Message, positions: Sequence[int]) -> bool:
         """Return whether a later event may receive ``message``."""

@@ -45,7 +45,8 @@ class LineReader:
             if end:
                 yield from self._matching_lines(complete + end, keywords)
         if to_end and self._partial:
-            rest, self._partial = self._partial, b""
+            rest = self._partial
+            self._partial = b""
             yield from self._matching_lines(rest, keywords)
 
     def _matching_lines(self, text: bytes, keywords: Sequence[str]) -> Iterator[tuple[int, str]]:

@@ -65,7 +65,8 @@ def _labels(files: Iterable[str]) -> dict[str, str]:
         folders.setdefault(stem(file), set()).add(Path(file).parent)
     labels = {}
     for file in files:
-        siblings, folder = folders[stem(file)], Path(file).parent
+        siblings = folders[stem(file)]
+        folder = Path(file).parent
         parts = [part for part in folder.parts if not all(part in sibling.parts for sibling in siblings)]
         labels[file] = "/".join(parts) or stem(file)
     return labels
@@ -152,7 +153,9 @@ def read_all_members(log_format: LogFormat, members: MemberLogs, chosen: int | N
     named = len({*logs.nodes, *logs.missing})
     sizes = [act for _, act in logs.evidence.all_acts if act.kind is ActKind.SIZE]
     largest = max(sizes, key=_min_size, default=None)
-    size, notes, reason = named, logs.notes, f"the logs name {plural(named, 'member')}"
+    size = named
+    notes = logs.notes
+    reason = f"the logs name {plural(named, 'member')}"
     if largest is not None and _min_size(largest) > named:
         size = min(_min_size(largest), MAX_IMPLIED_SIZE)
         reason = f"{largest.line.location} implies at least {plural(_min_size(largest), 'member')}"

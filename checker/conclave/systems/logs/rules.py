@@ -19,7 +19,8 @@ from conclave.systems.logs.event import Line
 CLOCK_SKEW_SECONDS = 10.0
 """Allowed skew, in addition to the offsets between the beginnings and the ends of the logs."""
 
-ZONE_SECONDS, ZONE_TOLERANCE = 900.0, 120.0
+ZONE_SECONDS = 900.0
+ZONE_TOLERANCE = 120.0
 """Time zones differ by multiples of 15 minutes, so an overlap close to such a multiple proves nothing."""
 
 WITHOUT_QUORUM = "a leader without a quorum"
@@ -77,7 +78,9 @@ def disputed(evidence: Evidence) -> Iterator[tuple[str, Act]]:
 
 class _RuleChecker:
     def __init__(self, evidence: Evidence, quorum: int) -> None:
-        self.evidence, self.quorum, self.term = evidence, quorum, evidence.term
+        self.evidence = evidence
+        self.quorum = quorum
+        self.term = evidence.term
         self.acts = evidence.all_acts
         identified = {node: acts for node, acts in evidence.acts.items() if node not in evidence.ambiguous}
         self.coverage = {node: _TermCoverage(acts) for node, acts in identified.items()}
@@ -96,7 +99,8 @@ class _RuleChecker:
                 yield node, act.term, act.other, act
 
     def differ(self, a: str, b: str) -> bool:
-        logs, ambiguous = self.evidence.acts, self.evidence.ambiguous
+        logs = self.evidence.acts
+        ambiguous = self.evidence.ambiguous
         return a != b and ((a in logs and b in logs) or (a not in ambiguous and b not in ambiguous))
 
     def two_leaders(self) -> Iterator[Breach]:
@@ -171,7 +175,8 @@ class _RuleChecker:
             voters: set[str | None] = set()
             for act in acts:
                 if act.kind in (ActKind.STAND, ActKind.START, ActKind.RESET):
-                    candidacy, voters = (act if act.kind is ActKind.STAND else None), {node}
+                    candidacy = act if act.kind is ActKind.STAND else None
+                    voters = {node}
                 elif act.kind is ActKind.COUNT:
                     voters.add(act.other)
                 elif act.kind is ActKind.WIN:
@@ -180,7 +185,12 @@ class _RuleChecker:
                     votes = len(voters) if act.votes is None and is_countable else act.votes
                     needed = self.quorum or max(act.needed, act.voters // 2 + 1)
                     if votes is not None and votes < needed:
-                        verb = f"elects {act.other}" if act.other else "wins a pre-vote" if act.is_pre_vote else "wins"
+                        if act.other:
+                            verb = f"elects {act.other}"
+                        elif act.is_pre_vote:
+                            verb = "wins a pre-vote"
+                        else:
+                            verb = "wins"
                         quorum = f"{plural(needed, 'vote')} that {agreeing(needed, 'is', 'are')} needed"
                         text = f"{node} {verb} with {votes} of the {quorum}"
                         yield Breach(WITHOUT_QUORUM, text, (*([candidacy.line] if candidacy else []), act.line))
@@ -207,7 +217,9 @@ class _RuleChecker:
             last: dict[str | None, Line] = {}
             for act in acts:
                 if act.kind is ActKind.START:
-                    start, heard, last = act, set(), {}
+                    start = act
+                    heard = set()
+                    last = {}
                 elif act.kind is ActKind.HEAR:
                     heard.add((act.other, act.ballot))
                     last[act.other] = act.line
@@ -265,7 +277,8 @@ class _RuleChecker:
         for hold in holds:
             if longest is not None and hold.node not in (longest.node, longest.after):
                 shifts = [acts[longest.node][k].line.time - acts[hold.node][k].line.time for k in (0, -1)]
-                late, early = longest.last.time - hold.first.time, hold.last.time - longest.first.time
+                late = longest.last.time - hold.first.time
+                early = hold.last.time - longest.first.time
                 is_near_multiple = (late + ZONE_TOLERANCE) % ZONE_SECONDS < 2 * ZONE_TOLERANCE
                 is_zone = late > ZONE_SECONDS - ZONE_TOLERANCE and is_near_multiple
                 # No clock offset explains a hold inside the other member's only hold.
@@ -296,7 +309,9 @@ class _Hold:
 
 def _holds(node: str, acts: Sequence[Act]) -> list[_Hold]:
     holds: list[_Hold] = []
-    followed, closed, is_held = None, 0, False
+    followed = None
+    closed = 0
+    is_held = False
     for act in acts:
         if act.kind is ActKind.HOLD and is_held and act.is_whole:
             holds[-1].last = act.line
@@ -305,7 +320,8 @@ def _holds(node: str, acts: Sequence[Act]) -> list[_Hold]:
         elif act.kind is ActKind.FOLLOW:
             for hold in holds[closed:]:
                 hold.after = act.other
-            followed, closed = act.other, len(holds)
+            followed = act.other
+            closed = len(holds)
         is_released = act.kind in (ActKind.DROP, ActKind.FOLLOW, ActKind.START)
         is_held = act.kind is ActKind.HOLD or (is_held and not is_released)
     return holds

@@ -66,7 +66,10 @@ class TraceSearch:
     """Searches for a run that matches the logs, and gives up after ``budget`` steps without progress."""
 
     def __init__(self, matcher: StepMatcher, logs: Logs, budget: int, order: Interleaving, missing: int = 0) -> None:
-        self.matcher, self.logs, self.budget, self.missing = matcher, list(logs.nodes.values()), budget, missing
+        self.matcher = matcher
+        self.logs = list(logs.nodes.values())
+        self.budget = budget
+        self.missing = missing
         self.hidden = None if logs.complete else HiddenSteps(matcher, logs)
         self.sent = SentMessages(matcher)
         self.order = order
@@ -161,7 +164,8 @@ class TraceSearch:
 
     def _successors(self, point: SearchPoint) -> Iterator[SearchPoint]:
         """Yield the points that explain one more event, or else those after a step whose line may be missing."""
-        pending, has_match = self.pending(point), False
+        pending = self.pending(point)
+        has_match = False
         for matches in self._attempts(point, pending):
             for after in matches:
                 has_match = True
@@ -183,7 +187,8 @@ class TraceSearch:
                 if (first := next(matches, None)) is not None and self._glued_can_follow(first, k, event):
                     yield chain([first], matches)
             return
-        lost, is_greedy = self.hidden.lose_unneeded(point.state, point.positions), self.order is Interleaving.GREEDY
+        lost = self.hidden.lose_unneeded(point.state, point.positions)
+        is_greedy = self.order is Interleaving.GREEDY
         if is_greedy:
             for k, event in pending[:1] if pending[0][1].time else pending:
                 yield self._match(point, k, event, *lost)

@@ -108,7 +108,8 @@ class SentMessages:
             links: Any = self.networks[name]
             table: list[list[Plain]] = [[()] * links.node.size for _ in links.node]
             for message in (message for message in messages if message.network == name):
-                row, column = table[links.node.index(message.source)], links.node.index(message.target)
+                row = table[links.node.index(message.source)]
+                column = links.node.index(message.target)
                 row[column] = links.link.canonical([*row[column], message.content])
             values[position] = tuple(map(tuple, table))
         return tuple(values)

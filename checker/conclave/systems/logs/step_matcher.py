@@ -48,7 +48,8 @@ class StuckEvent:
 
 class StepMatcher:
     def __init__(self, model: Model, names: NodeNames) -> None:
-        self.model, self.names = model, names
+        self.model = model
+        self.names = names
         self.interpreter = Interpreter(model)
         self.rules = {rule.name: rule for rule in model.rules}
         self.tried = 0
@@ -180,9 +181,11 @@ class StepMatcher:
                 if not self.names.result_matches(result, value):
                     texts.append(f"{name}({event.node}) = {result}, not {_format(value)}")
                 continue
-            label, actual = name, self.model._state[name]
+            label = name
+            actual = self.model._state[name]
             if isinstance(value_type, MapType) and value_type.domain == self.names.type:
-                label, actual = f"{name}[{event.node}]", actual[value_type.keys.index(node)]
+                label = f"{name}[{event.node}]"
+                actual = actual[value_type.keys.index(node)]
                 value_type = value_type.element_type
             if not self.names.matches(value_type, actual, value):
                 texts.append(f"{label} = {self.format_value(value_type, actual)}, not {_format(value)}")
@@ -201,7 +204,8 @@ class StepMatcher:
         if not steps:
             reason = "no such message was sent, or it was lost" if self.may_receive(event) else "there is no such step"
             return Obstacle(reason, awaits_message=True)
-        reasons, disabled = [], []
+        reasons = []
+        disabled = []
         for step in steps:
             outcome = self.perform(state, step, event)
             if outcome is None:
@@ -228,4 +232,8 @@ class StepMatcher:
 def _format(logged: Any) -> str:
     if isinstance(logged, Mapping):
         return f"({', '.join(f'{name}={_format(value)}' for name, value in logged.items())})"
-    return "none" if logged is None else str(logged).lower() if isinstance(logged, bool) else str(logged)
+    if logged is None:
+        return "none"
+    if isinstance(logged, bool):
+        return str(logged).lower()
+    return str(logged)

@@ -59,10 +59,12 @@ def unwrap(file: str, number: int, text: str) -> Line:
     if message is not None and not fields.keys() & PROGRAM_KEYS:
         inner = unwrap(file, number, message.rstrip("\r\n"))  # a line inside of an object
         if inner.clock or not clock:
-            seconds, clock = inner.time, inner.clock
+            seconds = inner.time
+            clock = inner.clock
         return replace(inner, text=text, time=seconds, clock=clock, origin=inner.origin or origin)
     if not clock:
-        seconds, clock = outer_time, outer_clock
+        seconds = outer_time
+        clock = outer_clock
     return Line(file, number, text, message or text, seconds, clock, origin, fields)
 
 

@@ -88,7 +88,8 @@ class Portfolio:
     """Runs the explorer in this process and other engines in workers, and merges their verdicts."""
 
     def __init__(self, request: Request) -> None:
-        self._request, self._deadline = request, Deadline(request.deadline.seconds, request.deadline.started)
+        self._request = request
+        self._deadline = Deadline(request.deadline.seconds, request.deadline.started)
         self._progress = Progress(request.title, 0, 0, 0, 0, 0, request.memory, 0, 0)
         self._statuses = {
             name: EngineStatus(engine.role, can_finish=engine.can_finish(request))
@@ -99,10 +100,12 @@ class Portfolio:
         self._workers: dict[str, PortfolioWorker] = {}
         self._received: list[WorkerVerdict] = []
         self._decoded: list[Verdict | None] = []
-        self._stop, self._search_started = ALL_DECIDED, _MAX_COMPILE_SECONDS
+        self._stop = ALL_DECIDED
+        self._search_started = _MAX_COMPILE_SECONDS
 
     def check(self, explorer: Engine) -> Run:
-        request, is_over = self._request, threading.Event()
+        request = self._request
+        is_over = threading.Event()
         partial_results: list[Run] = []
         if has_low_thresholds():
             self._give_head_start()
@@ -143,13 +146,18 @@ class Portfolio:
 
         The scheduler's clock runs at the ``pace`` at which the explorer gets a core, so a busy machine changes nothing.
         """
-        last, last_work, budget = time.perf_counter(), time.process_time(), self._request.budget
+        last = time.perf_counter()
+        last_work = time.process_time()
+        budget = self._request.budget
         work = wall = 0.0
         while not is_over.wait(_TICK_SECONDS):
-            interval, last = time.perf_counter() - last, time.perf_counter()
+            interval = time.perf_counter() - last
+            last = time.perf_counter()
             if not self._schedule.explorer_waits:
-                work, wall = work + min(interval, time.process_time() - last_work), wall + interval
-            last_work, pace = time.process_time(), max(_MIN_PACE, work / wall)
+                work = work + min(interval, time.process_time() - last_work)
+                wall = wall + interval
+            last_work = time.process_time()
+            pace = max(_MIN_PACE, work / wall)
             for name, worker in self._workers.items():
                 status = advanced(self._statuses[name], name in self._schedule.running, pace * interval)
                 is_promising = worker.progress is not None and worker.progress.is_promising
@@ -165,7 +173,8 @@ class Portfolio:
             self._stop_if_decided()
 
     def _apply(self, new: Schedule) -> None:
-        old, self._schedule = self._schedule, new
+        old = self._schedule
+        self._schedule = new
         for name in new.running - self._workers.keys():
             role = self._statuses[name].role
             request = replace(self._request, options=role.options)
@@ -182,7 +191,8 @@ class Portfolio:
             if self._request.on_progress is not None:
                 self._request.on_progress(progress)
             return
-        known, self._search_started = self._progress, min(self._search_started, progress.seconds)
+        known = self._progress
+        self._search_started = min(self._search_started, progress.seconds)
         if progress.has_all_states:  # the graph is being built; these reports have no forecast and no violations
             progress = replace(progress, expected_seconds=known.expected_seconds, violated=known.violated)
         self._progress = progress
@@ -205,7 +215,9 @@ class Portfolio:
 
     def _stop_if_decided(self) -> None:
         """Stop the explorer once it can decide nothing more in the available memory."""
-        chosen, progress, received = self._request.selection, self._progress, list(self._received)
+        chosen = self._request.selection
+        progress = self._progress
+        received = list(self._received)
         temporal = {prop.name for prop, _ in chosen.temporal}
         requested = temporal | {prop.name for prop in (*chosen.states, *([NO_MODEL_ERROR] if chosen.errors else ()))}
         if requested <= {*progress.violated}:

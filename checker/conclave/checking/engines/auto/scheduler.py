@@ -78,7 +78,8 @@ def _is_in_the_way(explorer: Progress, role: PortfolioRole) -> bool:
 
 def _may_try(explorer: Progress, status: EngineStatus, credit: float) -> bool:
     """Return whether an engine that has shown no progress gets time."""
-    role, slice_seconds = status.role, 0.0 if status.is_running else MIN_SLICE_SECONDS
+    role = status.role
+    slice_seconds = 0.0 if status.is_running else MIN_SLICE_SECONDS
     if explorer.seconds < role.start_seconds or status.idle_seconds >= role.max_idle_seconds:
         return False
     if not explorer.will_fit:

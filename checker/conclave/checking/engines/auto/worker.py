@@ -120,7 +120,8 @@ def make_job(request: Request, engine: str, memory: int) -> WorkerJob | None:
         model = pickle.dumps((name, request.model.parameters, dict(request.options)))
     except (pickle.PicklingError, AttributeError, ImportError):  # a local class
         return None
-    properties, seconds = tuple(request.properties), request.deadline.remaining
+    properties = tuple(request.properties)
+    seconds = request.deadline.remaining
     return WorkerJob(model, sys.path, loaded_from(model_class), engine, request.name, properties, memory, seconds)
 
 

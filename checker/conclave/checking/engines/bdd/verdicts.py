@@ -52,7 +52,9 @@ class BddCheck:
     """Runs the BDD prover on one request, and writes the proof to ``certificate`` if that is given."""
 
     def __init__(self, request: Request, certificate: Path | None) -> None:
-        self._request, self._certificate, chosen = request, certificate, request.selection
+        self._request = request
+        self._certificate = certificate
+        chosen = request.selection
         self._errors = [NO_MODEL_ERROR] if chosen.errors else []
         props: list[Property | TemporalProperty] = [*self._errors, *chosen.states, *(p for p, _ in chosen.temporal)]
         self._properties = {prop.name: prop for prop in props}
@@ -64,17 +66,21 @@ class BddCheck:
         self._verdicts: dict[str, Verdict] = {}
         self._notes: list[str] = []
         self._left_out = frozenset[str]()
-        self._phase, self._reported_at = "", 0.0
+        self._phase = ""
+        self._reported_at = 0.0
 
     def check(self) -> Run:
-        request, stopped = self._request, None
+        request = self._request
+        stopped = None
         try:
             with interruptible(request.deadline):
                 subjects = list(self._subjects())
         except GaveUp as problem:
             return compilation_stopped(request, BDD, problem)
-        system, chosen = subjects[-1].system, request.selection
-        self._model, left_out = system.model, {**chosen.left_out, **inapplicable_properties(chosen.states, system)}
+        system = subjects[-1].system
+        chosen = request.selection
+        self._model = system.model
+        left_out = {**chosen.left_out, **inapplicable_properties(chosen.states, system)}
         self._left_out = frozenset(left_out)
         names = [name for name, p in self._properties.items() if name not in left_out and getattr(p, "is_plain", True)]
         self._audit = RandomRunAudit(system, chosen.states)
@@ -103,7 +109,8 @@ class BddCheck:
 
     def _subjects(self) -> Iterator[ProofSubject]:
         """Yield the model once per encoding of links. The last encoding is exact, as in the explorer."""
-        model, chosen = self._request.model, self._request.selection
+        model = self._request.model
+        chosen = self._request.selection
         capacity = counter_limit_for(model) if model.counting else None
         encodings = [(True, capacity)] if any(links.order is Order.FIFO for links in model.networks.values()) else []
         for has_sets, limit in [*encodings, *([(False, capacity)] if capacity else [])]:
@@ -127,9 +134,12 @@ class BddCheck:
         self._report_progress(f"decision diagrams, {'links as sets' if has_sets else 'exact'}", is_compact, nodes)
 
     def _report_progress(self, phase: str, is_promising: bool, nodes: int) -> None:
-        request, seconds = self._request, self._request.deadline.elapsed
+        request = self._request
+        seconds = self._request.deadline.elapsed
         if request.on_progress and (phase != self._phase or seconds > self._reported_at + _PROGRESS_SECONDS):
-            self._phase, self._reported_at, memory = phase, seconds, nodes * BYTES_PER_NODE
+            self._phase = phase
+            self._reported_at = seconds
+            memory = nodes * BYTES_PER_NODE
             progress = Progress(request.title, 0, 0, 0, 0, memory, request.memory, 0, seconds, activity=phase)
             request.on_progress(replace(progress, left_out=self._left_out, is_promising=is_promising))
 
@@ -181,7 +191,8 @@ class BddCheck:
 
     def _confirmation_limits(self, prover: BddProver, names: list[str]) -> Limits:
         """Return Z3's limits, which leave time to report the proof of ``names`` and to find the other proofs."""
-        remaining, seconds = self._request.deadline.remaining, CONFIRM_SECONDS
+        remaining = self._request.deadline.remaining
+        seconds = CONFIRM_SECONDS
         if remaining is not None:
             is_last = set(prover.open) <= {*names, *prover.given_up()}
             seconds = max(remaining / 2, min(0.9 * remaining, remaining - _REPORT_SECONDS) if is_last else 0)

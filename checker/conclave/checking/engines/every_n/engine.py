@@ -166,7 +166,8 @@ def _prove_invariant(
     from conclave.every_n.prover import LemmasNeeded
     from conclave.every_n.validation.errors import NotCovered, TranslationMismatch
 
-    started, path = time.perf_counter(), request.option(CERTIFICATE)
+    started = time.perf_counter()
+    path = request.option(CERTIFICATE)
     try:
         proof = prover.prove(prop.function)
     except LemmasNeeded:

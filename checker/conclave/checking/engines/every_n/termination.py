@@ -27,7 +27,9 @@ class TerminationVerdicts:
     """Decides properties by proving termination. ``bug_notice`` is appended if a proof fails its validation."""
 
     def __init__(self, request: Request, builder: VerdictBuilder, bug_notice: str) -> None:
-        self._request, self._builder, self._bug_notice = request, builder, bug_notice
+        self._request = request
+        self._builder = builder
+        self._bug_notice = bug_notice
 
     @cached_property
     def _termination(self) -> TerminationProver:
@@ -40,7 +42,8 @@ class TerminationVerdicts:
 
         Raise ``ModelMistake`` or ``UsageError`` if a rule or a measure cannot be translated.
         """
-        model, started = self._request.model, time.perf_counter()
+        model = self._request.model
+        started = time.perf_counter()
 
         def unknown(
             reason: str, position: Position | None = None, cause: Cause = Cause.UNSUPPORTED

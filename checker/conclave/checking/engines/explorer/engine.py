@@ -71,7 +71,9 @@ class ExplorerEngine(Engine):
         from conclave.frontend.class_body import unchecked_predicates
         from conclave.search.exploration import explore
 
-        chosen, bounds, chances = request.selection, request.option(BOUNDS), request.option(CHANCES)
+        chosen = request.selection
+        bounds = request.option(BOUNDS)
+        chances = request.option(CHANCES)
         if not chances and (request.option(UNTIL) or request.option(UMB)):
             raise UsageError("--until NAME and --umb FILE go with --chances")
         needs_all = bool(request.option(EXHAUSTIVE) or bounds or chances or chosen.errors or chosen.temporal)
@@ -94,7 +96,8 @@ class ExplorerEngine(Engine):
         except GaveUp as problem:
             return compilation_stopped(request, self.name, problem)
         except MemoryError as problem:
-            text, remedy = f"out of memory before the search could begin: {problem}", "go on with --disk DIR"
+            text = f"out of memory before the search could begin: {problem}"
+            remedy = "go on with --disk DIR"
             return all_unknown(request, self.name, stop_with_remedy(Cause.MEMORY, text, f"{remedy}, or {SMALLER}"))
         from conclave.audit.by_coverage import audit_search
 
@@ -133,7 +136,8 @@ def _probability_query(request: Request) -> Callable[[RunGraph], Chances]:
 
 def _persistence(request: Request) -> Persistence | OnCluster | None:
     """Return where the search stores its states, if not only in local memory. Raise ``UsageError`` on a conflict."""
-    disk, checkpoint = request.option(DISK), request.option(CHECKPOINT)
+    disk = request.option(DISK)
+    checkpoint = request.option(CHECKPOINT)
     every = request.option(CHECKPOINT_EVERY)
     source = SourceInfo()
     if checkpoint is not None:

@@ -32,12 +32,14 @@ def analyze_graph(
     ``get_chances`` computes the probabilities, or is None. Anything that an incomplete search, the memory limit, the
     deadline or Ctrl-C prevents is reported as unknown.
     """
-    builder, temporal = verdict_builder_for(exploration), exploration.request.selection.temporal
+    builder = verdict_builder_for(exploration)
+    temporal = exploration.request.selection.temporal
     verdicts: dict[str, Verdict] = {}
     costs: tuple[Cost, ...] = ()
     chances: Chances | None = None
     notes: list[str] = []
-    interrupted, so_far = result.interrupted, ""
+    interrupted = result.interrupted
+    so_far = ""
     first = result.verdicts[0]  # on model errors; its advice takes time, which may be up
     stopped = Stop(first.cause, first.reason) if first.cause else stop_reason(exploration)
     stopped = stopped or (_stop_reason(exploration) if interrupted else None)
@@ -50,12 +52,14 @@ def analyze_graph(
                     exploration = _explore_unreduced(exploration)
                     notes.append(f"all states were searched one by one for {' and '.join(remaining)}")
                     interrupted = exploration.interrupted
-                    builder, stopped = verdict_builder_for(exploration), stop_reason(exploration)
+                    builder = verdict_builder_for(exploration)
+                    stopped = stop_reason(exploration)
             elif exploration.search.is_remote:
                 exploration = _explore_unreduced(exploration)
                 notes.append("what runs do was decided on this machine, which searched all states again")
                 interrupted = exploration.interrupted
-                builder, stopped = verdict_builder_for(exploration), stop_reason(exploration)
+                builder = verdict_builder_for(exploration)
+                stopped = stop_reason(exploration)
             pending = [(p, formula) for p, formula in temporal if p.name not in verdicts]
             if (pending or bounds or get_chances is not None) and not stopped:
                 runs = RunGraph(exploration)
@@ -87,7 +91,8 @@ def analyze_graph(
                 raise
             stopped = _stop_reason(exploration)
         except (KeyboardInterrupt, Unfinished) as end:
-            interrupted, so_far = not exploration.is_out_of_time, str(end)
+            interrupted = not exploration.is_out_of_time
+            so_far = str(end)
             stopped = _stop_reason(exploration)
     if exploration.is_out_of_time:
         cancel_alarm()  # what is decided must get out
@@ -130,7 +135,8 @@ def _decide_on_quotient(exploration: Exploration, builder: VerdictBuilder, verdi
 
 def _explore_unreduced(exploration: Exploration) -> Exploration:
     """Search again, locally and without symmetry. Raise ``MemoryError`` at once if the graph will not fit."""
-    search, request = exploration.search, exploration.request
+    search = exploration.search
+    request = exploration.request
     memory_after_graph(search.states, search.transitions, search.memory, request.memory)
     in_use = 0 if search.is_remote else search.memory
     return explore(replace(request, memory=request.memory - in_use), for_graph=True)

@@ -54,7 +54,8 @@ class PartialOrderEngine(Engine):
         if not left or has_error or reduced.interrupted or request.option(REDUCED_ONLY):
             return reduced
         options = {name: value for name, value in request.options.items() if name == NO_SYMMETRY.name}
-        request, explorer = replace(request, options=options), engines()[EXPLORER]
+        request = replace(request, options=options)
+        explorer = engines()[EXPLORER]
         if reduced.figures is None:
             result = explorer.check(request)
             return replace(result, notes=(*result.notes, f"all states were searched: {reduced_check.obstacle}"))

@@ -50,14 +50,17 @@ def temporal_verdicts(exploration: Exploration, builder: VerdictBuilder) -> Iter
 
 def _verdict(runs: RunGraph, prop: TemporalProperty, formula: Formula, builder: VerdictBuilder) -> Verdict:
     """Raise ``NeedsFullGraph`` unless there is a counterexample, or the property holds and not just vacuously."""
-    graph, valuation = runs.graph, valuation_of(runs, formula)
+    graph = runs.graph
+    valuation = valuation_of(runs, formula)
     if any(runs.values(atom).error_state >= 0 for atom in atoms_of(formula).values()):
         raise NeedsFullGraph
-    holds, ends = builder.build(prop, Outcome.HOLDS), np.flatnonzero(graph.terminal)
+    holds = builder.build(prop, Outcome.HOLDS)
+    ends = np.flatnonzero(graph.terminal)
     if (met := initially_met_goal(graph, formula, valuation)) is not None and _is_symmetric(runs, formula):
         return replace(holds, vacuous=f"{met} {TRUE_INITIALLY}")  # initial states are stored as they are
     if is_ctl(formula):
-        goal, premise = reachability_goal(formula), premise_of(formula)
+        goal = reachability_goal(formula)
+        premise = premise_of(formula)
         if goal is None or (premise is None and isinstance(formula.parts[0], Implies)):
             raise NeedsFullGraph
         suspects = ends[~valuation.states(Implies(TRUE if premise is None else premise, goal), graph.states)[ends]]

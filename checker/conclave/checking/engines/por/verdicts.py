@@ -58,7 +58,9 @@ class ReducedCheck:
     """
 
     def __init__(self, request: Request, may_use_symmetry: bool, is_alone: bool) -> None:
-        self._request, self._may_use_symmetry, self._is_alone = request, may_use_symmetry, is_alone
+        self._request = request
+        self._may_use_symmetry = may_use_symmetry
+        self._is_alone = is_alone
         model = request.model
         self._is_compiled = subject_of(model).has_compiled_steps
         self._has_open_links = any(size.name in fifo_networks(model) for size in open_sizes(model))
@@ -104,7 +106,8 @@ class ReducedCheck:
         return replace(result, figures=replace(result.figures, total=request.deadline.elapsed))
 
     def _explore(self) -> Exploration:
-        request, chosen = self._request, self._request.selection
+        request = self._request
+        chosen = self._request.selection
         return explore(
             replace(request, on_progress=self._on_progress),
             self._states,
@@ -136,13 +139,15 @@ class ReducedCheck:
         return replace(system, reduction=reduction)
 
     def _prove(self, system: TransitionSystem) -> Reduction:
-        proved, open_links = system, frozenset[int]()
+        proved = system
+        open_links = frozenset[int]()
         if self._has_open_links:
             try:
                 subject = proof_subject(self._request.model, self._states, {}, True, None)
             except ModelMistake:  # an unbounded length does not fit into a type
                 raise Unsupported(LENGTH_UNSUPPORTED) from None
-            proved, open_links = subject.system, subject.open_links
+            proved = subject.system
+            open_links = subject.open_links
             if len(proved.cells) != len(system.cells):  # it has resized those links, too
                 raise Unsupported("some links without a capacity keep their order, and others do not")
             if _forgotten_counters(proved) != _forgotten_counters(system):  # they would be normalized differently
@@ -177,7 +182,8 @@ class ReducedCheck:
 
     def _questions(self, system: TransitionSystem) -> tuple[list[Expr], list[Expr]]:
         """Return the conditions that an eager step must not make false, and all that is asked of a state."""
-        formulas, visible = StateFormulas(system), list[Expr]()
+        formulas = StateFormulas(system)
+        visible = list[Expr]()
         for prop, predicate in zip(self._states, system.predicates, strict=True):
             if prop.scope is Scope.ALWAYS:
                 visible.append(formulas.terms.or_(predicate.error, formulas.terms.not_(predicate.value)))
@@ -199,7 +205,8 @@ class ReducedCheck:
     # Verdicts
 
     def _builder(self, exploration: Exploration) -> VerdictBuilder:
-        search, system = exploration.search, exploration.system
+        search = exploration.search
+        system = exploration.system
         stored = search.representatives or search.states
         details = ["with partial-order reduction" + " and symmetry" * exploration.is_reduced, "counting stored states"]
         details += ["in runs without a full link"] * self._hides_full_link
@@ -212,7 +219,9 @@ class ReducedCheck:
         from conclave.search.eager_runs import with_eager_steps
         from conclave.search.shrinking import replay_labels, shrink
 
-        search, native, builder = exploration.search, exploration.native, self._builder(exploration)
+        search = exploration.search
+        native = exploration.native
+        builder = self._builder(exploration)
         prop = NO_MODEL_ERROR if k is None else self._states[k]
         states, labels = search.path(search.error_state if k is None else search.first_violation[k])
         cells = [native.layout.unpack(state) for state in states]
@@ -232,8 +241,11 @@ class ReducedCheck:
             vacuity_reason,
         )
 
-        request, search, builder = self._request, exploration.search, self._builder(exploration)
-        stopped, left_out = stop_reason(exploration), inapplicable_properties(self._states, exploration.system)
+        request = self._request
+        search = exploration.search
+        builder = self._builder(exploration)
+        stopped = stop_reason(exploration)
+        left_out = inapplicable_properties(self._states, exploration.system)
         is_audited = stopped is None and self._is_compiled
         if is_audited:
             audit_search(exploration)
@@ -272,8 +284,11 @@ class ReducedCheck:
     def _with_temporal_results(self, exploration: Exploration, result: Run) -> Run:
         from conclave.checking.verdicts.states import stop_reason
 
-        request, builder = self._request, self._builder(exploration)
-        temporal, stopped, verdicts = request.selection.temporal, stop_reason(exploration), dict[str, Verdict]()
+        request = self._request
+        builder = self._builder(exploration)
+        temporal = request.selection.temporal
+        stopped = stop_reason(exploration)
+        verdicts = dict[str, Verdict]()
         if temporal and stopped is None:
             from conclave.checking.engines.por.temporal import temporal_verdicts
 
@@ -302,7 +317,9 @@ def _may_ignore_steps(exploration: Exploration) -> bool:
     from conclave.liveness.graph.scc import has_cycle
     from conclave.search.memory.state_graph import build_graph, evaluate
 
-    request, search, reduction = exploration.request, exploration.search.all_in_memory, exploration.system.reduction
+    request = exploration.request
+    search = exploration.search.all_in_memory
+    reduction = exploration.system.reduction
     if reduction is None or not reduction.stubborn:
         return False
     if search.memory + _GRAPH_BYTES * (search.states + search.transitions) > request.memory:

@@ -50,15 +50,19 @@ class Simulation:
     """Performs random runs of a model and collects the violations."""
 
     def __init__(self, request: Request, native: NativeSystem) -> None:
-        self.request, self.native, self.properties = request, native, request.selection.states
+        self.request = request
+        self.native = native
+        self.properties = request.selection.states
         self.violations: dict[Property, Verdict] = {}
         self.left_out = inapplicable_properties(self.properties, native.system)
         self.runs = self.longest = 0
-        steps, seed = request.option(STEPS), request.option(SEED)
+        steps = request.option(STEPS)
+        seed = request.option(SEED)
         self._run_text = f"random run{{}} of up to {plural(steps, 'step')}"
         extent = Extent(Method.RANDOM_RUNS, steps=steps, details=(f"seed {seed}",))
         self._builder = VerdictBuilder(SimulateEngine.name, request.model, extent, finds_shortest=False)
-        self._random, self._walker = Random(seed), Walker(native, self.properties, steps, self._on_pause)
+        self._random = Random(seed)
+        self._walker = Walker(native, self.properties, steps, self._on_pause)
         self._pack = lru_cache(lambda state: native.layout.pack(native.system.encode(state)))
         self._reported_at = time.perf_counter()
         self._rate = RateMeter(self._reported_at)
@@ -98,7 +102,8 @@ class Simulation:
                 yield f"{rule.name} was never taken: nothing was checked about it"
 
     def _run_once(self) -> None:
-        start, walker = random_initial_state(self.request.model, self._random), self._walker
+        start = random_initial_state(self.request.model, self._random)
+        walker = self._walker
         failed = walker.walk_randomly(self._pack(start), self._random.getrandbits(64))
         self.runs += 1
         self.longest = max(self.longest, walker.length)
@@ -122,10 +127,12 @@ class Simulation:
 
     def _on_pause(self) -> None:
         check_deadlines()
-        now, request = time.perf_counter(), self.request
+        now = time.perf_counter()
+        request = self.request
         if request.on_progress is None or now - self._reported_at < _PROGRESS_SECONDS:
             return
-        self._reported_at, steps = now, sum(self._walker.taken)
+        self._reported_at = now
+        steps = sum(self._walker.taken)
         request.on_progress(
             Progress(
                 f"{request.title}, random run {format_count(self.runs + 1)}",
@@ -154,7 +161,9 @@ class SimulateEngine(Engine):
         from conclave.compiler.compile import compile_model
         from conclave.native.compiled import compile_native
 
-        model, chosen, steps = request.model, request.selection, request.option(STEPS)
+        model = request.model
+        chosen = request.selection
+        steps = request.option(STEPS)
         if _BYTES_PER_STEP * steps > request.memory:
             raise UsageError(f"runs of {plural(steps, 'step')} take more memory than there is: choose fewer --steps")
         try:

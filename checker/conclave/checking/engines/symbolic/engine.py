@@ -115,7 +115,9 @@ class SymbolicEngine(Engine):
     def _check(self, request: Request, solvers: ExitStack) -> Run:
         from conclave.audit.random_runs import RandomRunAudit
 
-        chosen, certificate, states = request.selection, request.option(CERTIFICATE), _state_properties(request)
+        chosen = request.selection
+        certificate = request.option(CERTIFICATE)
+        states = _state_properties(request)
         if certificate is not None and (len(states) != 1 or chosen.temporal):
             names = ", ".join(prop.name for prop in states)
             raise UsageError(f"--certificate is about one property: name it with --property, one of: {names}")
@@ -123,7 +125,9 @@ class SymbolicEngine(Engine):
             query = self.prepare(request)
         except GaveUp as problem:
             return compilation_stopped(request, self.name, problem)
-        engines, growing, system = query.engines, query.growing, query.system
+        engines = query.engines
+        growing = query.growing
+        system = query.system
         for used in (engines, *([] if growing is None else [growing.engines])):
             solvers.callback(used.release)
         formulas = {prop: formula for prop, formula in chosen.temporal if self.supports(formula)}
@@ -169,7 +173,8 @@ def _state_properties(request: Request) -> tuple[Property, ...]:
 
 
 def _full_effort(request: Request) -> Effort:
-    known, depth = request.known_depth, request.option(DEPTH)
+    known = request.known_depth
+    depth = request.option(DEPTH)
     return Effort(
         depth if known is None else max(known, depth),
         memory=request.memory >> 20,
@@ -214,7 +219,8 @@ def _check_state_property(query: SymbolicQuery, k: int, effort: Effort) -> tuple
     """Check property ``k``, first with growing counters. Return the result and the horizon that limits it."""
     from conclave.smt.goal import SymbolicResult
 
-    engines, prop = query.engines, query.states[k]
+    engines = query.engines
+    prop = query.states[k]
     if query.growing is not None:
         started = time.perf_counter()
         result = query.growing.check(k, prop, effort, lambda: engines.goal(engines.system.predicates[k], prop.scope))
@@ -230,7 +236,10 @@ def _check_state_property(query: SymbolicQuery, k: int, effort: Effort) -> tuple
 
 def state_verdict(query: SymbolicQuery, k: int, effort: Effort) -> tuple[Verdict, SymbolicResult]:
     """Decide state property ``k``. The interpreter confirms a counterexample."""
-    started, model, prop, method = time.perf_counter(), query.model, query.states[k], query.method
+    started = time.perf_counter()
+    model = query.model
+    prop = query.states[k]
+    method = query.method
     result, horizon = _check_state_property(query, k, effort)
     by_method = f"by Z3 and a list of {plural(result.listed, 'state')}" if result.listed else "by Z3"
     if result.method and not result.listed and result.outcome is not Outcome.UNKNOWN:
@@ -265,7 +274,9 @@ def lasso_verdict(
     from conclave.liveness.horizon.formulas import away_from_horizon
     from conclave.liveness.resolve import resolve_atoms
 
-    started, model, engines = time.perf_counter(), query.model, query.engines
+    started = time.perf_counter()
+    model = query.model
+    engines = query.engines
     with formula_errors(prop):
         formula = resolve_atoms(model, formula)
         half = effort if effort.seconds is None else replace(effort, seconds=effort.seconds / 2)

@@ -28,7 +28,8 @@ class FinalStateCheck:
     @cached_property
     def predicate(self) -> Predicate:
         """True if no run may end in the state or the state implies the formula. Sufficient, but not necessary."""
-        formulas, rules = StateFormulas(self._system), self._system.rules
+        formulas = StateFormulas(self._system)
+        rules = self._system.rules
         steps = [step for step in self._system.instances if rules[step.rule] not in self._ignored]
         fair_guards = [step.guard for step in steps if rules[step.rule].is_fair]
         value = formulas.terms.or_(*fair_guards, formulas.value(final_condition(self._formula)))

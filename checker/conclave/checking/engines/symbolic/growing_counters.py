@@ -65,7 +65,8 @@ class GrowingCounters:
 
     def _normalize_run(self, result: SymbolicResult) -> SymbolicResult | None:
         """Translate a counterexample to the original model. Return None if it crosses that model's horizon."""
-        model, steps = self._model, []
+        model = self._model
+        steps = []
         assert result.initial is not None
         for taken in replay(self.engines.system.model, result.initial, result.steps):
             model.load(taken.before)

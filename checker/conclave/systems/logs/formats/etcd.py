@@ -78,7 +78,8 @@ def _find(line: Line) -> tuple[str, Fields] | None:
     if name == "start" and fields["voters"]:
         fields = {**fields, "voters": fields["voters"].replace(",", " ")}
     if name == "old_vote":
-        name, fields = "vote", {**fields, "kind": "MsgVoteResp"}
+        name = "vote"
+        fields = {**fields, "kind": "MsgVoteResp"}
     if name == "request" and fields["kind"] == "vote":  # up to 3.0
         fields = {**fields, "kind": "MsgVote"}
     if name == "request" and (fields["kind"] or "MsgVote") not in KINDS:
@@ -110,7 +111,10 @@ class _EtcdParser(RaftParser):
     def set_role(self, role: str, term: int) -> None:
         if self.role == "LEADER" and role != "LEADER":
             self.add_fact(FactKind.ENDS, self.term, self.step_down_reason)
-        self.role, self.term, self.was_refused, self.will_follow = role, term, False, False
+        self.role = role
+        self.term = term
+        self.was_refused = False
+        self.will_follow = False
         if self.first_term is None:
             self.first_term = term
         self.overwrite(role=role)
@@ -146,7 +150,8 @@ class _EtcdParser(RaftParser):
             self.steps.pop()
 
     def on_members(self, fields: Fields) -> None:
-        voters, self.asked = len(fields["voters"].split()), set()
+        voters = len(fields["voters"].split())
+        self.asked = set()
         if voters:
             self.observe().given["voters"] = voters
 
@@ -178,7 +183,9 @@ class _EtcdParser(RaftParser):
 
     def on_higher(self, fields: Fields) -> None:
         """Handle a message with a higher term. For a vote request, the next lines continue this step."""
-        kind, term, sender = KINDS.get(fields["kind"], "APP_RESP"), _term(fields["term"]), fields["sender"]
+        kind = KINDS.get(fields["kind"], "APP_RESP")
+        term = _term(fields["term"])
+        sender = fields["sender"]
         self.receive(sender, kind, term, kind == "APP_RESP" and self.cluster.terms.get(sender, 0) >= term)
         self.before(term=_term(fields["old"]))
         self.first_term = _term(fields["old"]) if self.first_term is None else self.first_term
@@ -191,7 +198,9 @@ class _EtcdParser(RaftParser):
 
     def on_request(self, fields: Fields) -> None:
         """Handle a vote request. A preceding line about its higher term belongs to the same step."""
-        kind, term, vote = KINDS[fields["kind"] or "MsgVote"], _term(fields["term"]), fields["vote"]
+        kind = KINDS[fields["kind"] or "MsgVote"]
+        term = _term(fields["term"])
+        vote = fields["vote"]
         vote = None if vote == "0" else vote
         is_cast = fields["what"] in ("cast", "voted")
         if fields["what"] == "ignored" or (kind == "PRE_VOTE" and not is_cast):
@@ -229,7 +238,8 @@ class _EtcdParser(RaftParser):
     def on_vote(self, fields: Fields) -> None:
         if fields["sender"] == self.name or not self.role:  # its own vote is part of the timeout step
             return
-        is_vote, term = fields["kind"] == "MsgVoteResp", _term(fields["term"])
+        is_vote = fields["kind"] == "MsgVoteResp"
+        term = _term(fields["term"])
         kind = "VOTE_RESP" if is_vote else "PRE_VOTE_RESP"
         event = self.receive(fields["sender"], kind, term if is_vote else term + 1)
         if self.asked and self.role_is_logged:
@@ -240,9 +250,11 @@ class _EtcdParser(RaftParser):
         self.was_refused = True
 
     def on_role(self, fields: Fields) -> None:
-        role, term = fields["role"].upper().replace("-", "_"), _term(fields["term"])
+        role = fields["role"].upper().replace("-", "_")
+        term = _term(fields["term"])
         if self.next_name == "start":
-            self.starts_as, self.setup_line = role, self.entry.line
+            self.starts_as = role
+            self.setup_line = self.entry.line
             return
         if not self.role and not self.will_follow and (not self.steps or self.steps[-1].step != "early_timeout"):
             self.join(role, term)
@@ -256,7 +268,8 @@ class _EtcdParser(RaftParser):
             target_term = term + (role == "PRE_CANDIDATE")
             self.add_fact(FactKind.SEEKS, target_term, f"{self.handed_by} handed over" if self.handed_by else "")
         self.set_role(role, term)
-        self.asked, self.role_is_logged = set(), True
+        self.asked = set()
+        self.role_is_logged = True
         if role == "LEADER":
             self.step_down_reason = ""
             self.add_fact(FactKind.LEADS, term)
@@ -288,7 +301,8 @@ class _EtcdParser(RaftParser):
             self.receive(None, "APP", term)
 
     def on_leader(self, fields: Fields) -> None:
-        leader, term = fields["leader"], _term(fields["term"])
+        leader = fields["leader"]
+        term = _term(fields["term"])
         last = self.steps[-1] if self.steps else self.observe()
         if last.step == "on_answer" and last.sender == leader and last.message["kind"] == "APP_RESP":
             self.known.discard("leader")  # etcd up to 3.2 logs any member with a higher term as the leader
@@ -343,7 +357,8 @@ class _Cluster:
             for entry in entries:
                 if not entry.fields.get("term"):
                     continue
-                term, peer = _term(entry.fields["term"]), entry.fields.get("sender") or entry.fields.get("leader")
+                term = _term(entry.fields["term"])
+                peer = entry.fields.get("sender") or entry.fields.get("leader")
                 self.terms[name] = max(self.terms.get(name, 0), term)
                 if peer not in (None, name):
                     self.heard[peer, term] = min(self.heard.get((peer, term), entry.line.time), entry.line.time)

@@ -27,7 +27,9 @@ def _acts(name: str, entries: Sequence[LogEntry]) -> Iterator[Act]:
     no_leader: tuple[int, str] | None = None
     role = ""
     for entry, following in zip(entries, [*entries[1:], None], strict=True):
-        line, fields, sender = entry.line, entry.fields, entry.fields.get("sender")
+        line = entry.line
+        fields = entry.fields
+        sender = entry.fields.get("sender")
         if entry.name == "members":
             asked &= set(fields["voters"].split())
         elif entry.name == "quorum":
@@ -36,15 +38,22 @@ def _acts(name: str, entries: Sequence[LogEntry]) -> Iterator[Act]:
             yield Act(ActKind.IMPLY, line, why="lost its majority" if entry.name == "lose_quorum" else "handed over")
         if not fields.get("term") or (entry.name == "role" and following is not None and following.name == "start"):
             continue
-        term, is_pre_vote = int(fields["term"]), "PreVote" in (fields.get("kind") or "")
+        term = int(fields["term"])
+        is_pre_vote = "PreVote" in (fields.get("kind") or "")
         if entry.name == "start" or (entry.name == "role" and term == 0):
             yield Act(ActKind.START, line, term)
-            role, voted = "", None
+            role = ""
+            voted = None
             continue
         if entry.name == "higher":
             yield Act(ActKind.TERM, line, int(fields["old"]))
             no_leader = None if fields["kind"] in NAMES_TRUE_LEADER else (term, fields["sender"])
-            verb = "stood" if fields["kind"] == "MsgVote" else "led" if fields["kind"] in NAMES_TRUE_LEADER else "was"
+            if fields["kind"] == "MsgVote":
+                verb = "stood"
+            elif fields["kind"] in NAMES_TRUE_LEADER:
+                verb = "led"
+            else:
+                verb = "was"
             yield Act(ActKind.QUIT, line, other=sender, why=f"{sender} {verb} in term {term}")
         if former := fields.get("former") or (fields["leader"] if entry.name == "no_leader" else None):
             yield Act(ActKind.IMPLY, line, term, former, why="stepped down" if former == name else "")

@@ -67,7 +67,8 @@ class _HashicorpParser(RaftParser):
             is_new = entry.name == "start" and entry.fields["index"] == "0"
             next_terms.append(inf if is_new else _term_before(entry, next_terms[-1]))
         for entry, term in zip(entries, reversed(next_terms), strict=False):
-            self.entry, self.next_term = entry, term
+            self.entry = entry
+            self.next_term = term
             if not self.steps and entry.name not in ("start", "stop"):
                 self.observe()
             self.dispatch(entry)
@@ -77,9 +78,12 @@ class _HashicorpParser(RaftParser):
     def infer(self, sender: str, kind: str, term: int, line: Line) -> Event:
         """Add the unlogged receipt of a message."""
         event = Event(self.name, RULES.get(kind, "on_answer"), sender, {"kind": kind, "term": term}, time=line.time)
-        event.lines, event.is_inferred = [line], True
+        event.lines = [line]
+        event.is_inferred = True
         self.steps.append(event)
-        self.term, self.role, self.leader = term, "FOLLOWER", None
+        self.term = term
+        self.role = "FOLLOWER"
+        self.leader = None
         return event
 
     def vote(self, until: float) -> None:
@@ -94,8 +98,11 @@ class _HashicorpParser(RaftParser):
             self.observe().given.update(term=term, voted_for=None)
         elif term > self.term:
             event = self.hear_term(term)
-            event.unlogged, event.is_inferred, self.leader = self.cluster.has_begun(term), True, None
-        self.term, self.has_raced = term, False
+            event.unlogged = self.cluster.has_begun(term)
+            event.is_inferred = True
+            self.leader = None
+        self.term = term
+        self.has_raced = False
 
     def follow_leader(self, leader: str) -> None:
         if leader == self.leader and self.role == "FOLLOWER":
@@ -131,7 +138,9 @@ class _HashicorpParser(RaftParser):
             self.observe().given.update(term=1, voted_for=None)
             self.term = 1
         self.add_fact(FactKind.STARTS, 0, "" if is_new else "again")
-        self.role, self.leader, self.timed_out = "FOLLOWER", None, False
+        self.role = "FOLLOWER"
+        self.leader = None
+        self.timed_out = False
 
     def on_follow(self, fields: Fields) -> None:
         """Handle stepping down. Unless an earlier line gave a reason, the member saw a higher term."""
@@ -140,19 +149,24 @@ class _HashicorpParser(RaftParser):
         else:
             self.observe()
         self.end_lead(self.step_down_reason or "heard of a later term")
-        self.role, self.leader, self.step_down_reason, self.timed_out = "FOLLOWER", None, "", False
+        self.role = "FOLLOWER"
+        self.leader = None
+        self.step_down_reason = ""
+        self.timed_out = False
         if fields["leader"] not in ("", self.name):
             self.follow_leader(fields["leader"])
         self.add_fact(FactKind.GIVES_UP, self.term)
 
     def on_time_out(self, fields: Fields) -> None:
-        self.last_leader, self.timed_out = fields.get("leader", "") if self.entry.name == "time_out" else "", True
+        self.last_leader = fields.get("leader", "") if self.entry.name == "time_out" else ""
+        self.timed_out = True
 
     on_try_again = on_time_out
 
     def on_stand(self, fields: Fields) -> None:
         """Handle a candidacy, which starts with a pre-vote if enabled, except after a leadership transfer."""
-        term, time = int(fields["term"]), self.entry.line.time
+        term = int(fields["term"])
+        time = self.entry.line.time
         self.add_fact(FactKind.SEEKS, term, "" if self.timed_out else f"{self.cluster.leader_at(time)} handed over")
         if self.last_leader not in ("", self.name):
             self.leader = None  # it may have won again since
@@ -160,10 +174,12 @@ class _HashicorpParser(RaftParser):
         if self.cluster.uses_pre_vote is not False and self.timed_out:
             self.reach(term - 1)
             self.observe().had["term"] = term - 1
-            self.role, self.leader = "FOLLOWER", None
+            self.role = "FOLLOWER"
+            self.leader = None
         else:
             self.become_candidate(term)
-        self.last_leader, self.timed_out = "", False
+        self.last_leader = ""
+        self.timed_out = False
 
     def on_would_win(self, fields: Fields) -> None:
         self.become_candidate(int(fields["term"]))
@@ -173,7 +189,9 @@ class _HashicorpParser(RaftParser):
         win = self.cluster.won.get((self.name, term))
         voters = self.cluster.size if win is None else self.cluster.voters_at(win)
         self.time_out(had={"term": term - 1}, has={"term": term}, given={"voters": voters})
-        self.role, self.term, self.leader = "CANDIDATE", term, None
+        self.role = "CANDIDATE"
+        self.term = term
+        self.leader = None
         self.candidacy_term = term
 
     def on_win(self, fields: Fields) -> None:
@@ -190,12 +208,14 @@ class _HashicorpParser(RaftParser):
             self.receive(voter, "VOTE_RESP", win.term)
         self.extend()
         self.overwrite(role="LEADER", term=win.term)
-        self.role, self.won_term = "LEADER", win.term
+        self.role = "LEADER"
+        self.won_term = win.term
 
     def on_lead(self, fields: Fields) -> None:
         self.join_as_leader()
         self.observe().had["role"] = "LEADER"
-        self.step_down_reason, self.is_leader = "", True
+        self.step_down_reason = ""
+        self.is_leader = True
         self.add_fact(FactKind.LEADS, self.won_term)
 
     def on_refuse(self, fields: Fields) -> None:
@@ -311,7 +331,8 @@ def _wins(name: str, entries: Sequence[LogEntry]) -> Iterator[_Win]:
     for e in entries:
         data = e.fields
         if e.name in ("stand", "would_win"):
-            term, unreachable = int(data["term"]), set()
+            term = int(data["term"])
+            unreachable = set()
         elif e.name == "no_answer" and "connection refused" in data["error"] and int(data.get("term", term)) == term:
             unreachable.add(data["target"])
         elif e.name == "win" and (term := int(data.get("term", term))):

@@ -32,7 +32,8 @@ def _acts(entries: Sequence[LogEntry], uses_pre_vote: bool, logs_candidacies: bo
     addresses: dict[str, str] = {entry.fields["id"]: entry.fields["target"] for entry in entries if entry.name == "ask"}
     denied: set[str] = set()
     for index, entry in enumerate(entries):
-        line, fields = entry.line, entry.fields
+        line = entry.line
+        fields = entry.fields
         term = int(fields["term"]) if fields.get("term") else None
         if entry.name in ("follow", "time_out", "refuse") and fields["leader"]:
             next_terms = [later.fields["term"] for later in entries[index + 1 : index + 2] if later.name == "stand"]
@@ -46,7 +47,8 @@ def _acts(entries: Sequence[LogEntry], uses_pre_vote: bool, logs_candidacies: bo
             case "start":
                 yield Act(ActKind.RESET if fields["index"] == "0" else ActKind.START, line)
                 yield Act(ActKind.YIELD, line)
-                candidacy, voters = None, len(fields["voters"].split())
+                candidacy = None
+                voters = len(fields["voters"].split())
             case "configure":
                 voters = len(fields["voters"].split())
             case "follow":
@@ -73,12 +75,16 @@ def _acts(entries: Sequence[LogEntry], uses_pre_vote: bool, logs_candidacies: bo
                 yield Act(ActKind.TERM, line, term - 1)
                 yield Act(ActKind.YIELD, line)
                 yield Act(ActKind.STAND, line, term, is_pre_vote=uses_pre_vote)
-                candidacy, needed, unreachable, denied = term, 0, set(), set()
+                candidacy = term
+                needed = 0
+                unreachable = set()
+                denied = set()
             case "would_win":
                 needed = int(fields["votesNeeded"])
                 yield Act(ActKind.WIN, line, term, is_pre_vote=True, votes=int(fields["tally"]), needed=needed)
             case "would_lose":
-                votes, needed = int(fields["tally"]), int(fields["votesNeeded"])
+                votes = int(fields["tally"])
+                needed = int(fields["votesNeeded"])
                 yield Act(ActKind.FAIL, line, votes=votes, voters=max(voters, 2 * needed - 1), why="lost the pre-vote")
             case "no_answer" if candidacy is not None:
                 unreachable.add(fields["target"])

@@ -57,13 +57,17 @@ class _MongoParser(RaftParser):
             self.on_restart(fields)
         else:
             self.observe(term=0, role="FOLLOWER", leader=None, voted_for=None)
-            self.first_term, self.term, self.is_starting = -1, 0, True
+            self.first_term = -1
+            self.term = 0
+            self.is_starting = True
             self.add_fact(FactKind.STARTS)
 
     def on_restart(self, fields: Fields) -> None:
         self.join()
         self.restart()
-        self.leader, self.role, self.is_starting = None, "FOLLOWER", True
+        self.leader = None
+        self.role = "FOLLOWER"
+        self.is_starting = True
         self.overwrite(role="FOLLOWER", leader=None)
 
     def on_new(self, fields: Fields) -> None:
@@ -80,7 +84,8 @@ class _MongoParser(RaftParser):
 
     def on_term(self, fields: Fields) -> None:
         """Handle a term change. The term is stored only with a vote or a write, so a restart may lower it."""
-        old, new = fields["old"], max(fields["term"], 0)
+        old = fields["old"]
+        new = max(fields["term"], 0)
         self.join()
         if self.next_name == "stored_term" or (self.is_starting and old <= 0 and new < self.term):
             given = self.observe().given
@@ -91,7 +96,8 @@ class _MongoParser(RaftParser):
         else:
             self.follow_in_term(new)
             self.before(**({} if self.is_starting else {"term": max(old, 0)}))
-        self.term, self.is_starting = new, self.is_starting and not new
+        self.term = new
+        self.is_starting = self.is_starting and not new
 
     def follow_in_term(self, term: int) -> None:
         self.hear_term(term)
@@ -103,7 +109,8 @@ class _MongoParser(RaftParser):
         self.time_out(given={"voters": max(self.voters, 2) if len(self.names) > 1 else 1})
         self.before(term=self.term)
         self.overwrite(role="PRE_CANDIDATE", leader=None)
-        self.leader, self.role = None, "PRE_CANDIDATE"
+        self.leader = None
+        self.role = "PRE_CANDIDATE"
         self.add_fact(FactKind.SEEKS, self.term + 1, self.reason)
         self.reason = ""
 
@@ -123,7 +130,8 @@ class _MongoParser(RaftParser):
         self.term = self.term if self.steps else fields["term"]
         self.join(role="CANDIDATE", leader=None, voted_for=self.name, votes=[self.name])
         self.extend()
-        self.term, self.role = fields["term"], "CANDIDATE"
+        self.term = fields["term"]
+        self.role = "CANDIDATE"
         self.overwrite(role="CANDIDATE", term=self.term, voted_for=self.name)
 
     def on_run_at_once(self, fields: Fields) -> None:
@@ -135,7 +143,8 @@ class _MongoParser(RaftParser):
 
     def on_answer(self, fields: Fields) -> None:
         """Handle a vote response, which may arrive after the election is decided."""
-        term, is_dry = fields["term"], fields["dry"]
+        term = fields["term"]
+        is_dry = fields["dry"]
         role = "PRE_CANDIDATE" if is_dry else "CANDIDATE"
         if not fields["granted"]:
             return
@@ -149,7 +158,8 @@ class _MongoParser(RaftParser):
 
     def on_request(self, fields: Fields) -> None:
         """Handle a vote request. A preceding line about its term belongs to the same step."""
-        term, candidate = fields["term"], fields["sender"]
+        term = fields["term"]
+        candidate = fields["sender"]
         if not fields["granted"]:
             return
         self.join()
@@ -161,7 +171,9 @@ class _MongoParser(RaftParser):
         last = self.steps[-1]
         if last.message == {"kind": "APP_RESP", "term": term}:
             self.extend()
-            last.step, last.sender, last.unlogged = "on_request", candidate, False
+            last.step = "on_request"
+            last.sender = candidate
+            last.unlogged = False
             last.message = {"kind": "VOTE", "term": term}
         else:
             last = self.receive(candidate, "VOTE", term)
@@ -171,18 +183,21 @@ class _MongoParser(RaftParser):
     def on_win(self, fields: Fields) -> None:
         self.join(role="LEADER", leader=self.name, voted_for=self.name)
         self.extend()
-        self.is_leader, self.leader = True, self.name
+        self.is_leader = True
+        self.leader = self.name
         self.overwrite(role="LEADER", leader=self.name, term=fields["term"])
         self.add_fact(FactKind.LEADS, fields["term"])
 
     def on_primary(self, fields: Fields) -> None:
         """Handle a heartbeat that names a primary; repetitions are ignored."""
-        leader, term = fields["sender"], fields["term"]
+        leader = fields["sender"]
+        term = fields["term"]
         self.join()
         if (leader, term) == (self.leader, self.term) or term < self.term:
             return
         self.receive(leader, "APP", term)
-        self.leader, self.term = leader, term
+        self.leader = leader
+        self.term = term
         self.overwrite(leader=leader, term=term, role="FOLLOWER")
 
     def on_higher(self, fields: Fields) -> None:
@@ -197,7 +212,8 @@ class _MongoParser(RaftParser):
 
     def on_own_vote(self, fields: Fields) -> None:
         if len(self.steps) < 3 and self.role != "CANDIDATE":  # the log begins in the middle of its election
-            self.term, self.role = fields["term"], "CANDIDATE"
+            self.term = fields["term"]
+            self.role = "CANDIDATE"
             self.join()
             given = self.observe().given
             given.update(term=self.term, role=self.role, leader=None, voted_for=self.name, votes=[self.name])

@@ -24,10 +24,13 @@ def evidence(members: MemberLogs, ambiguous: frozenset[str]) -> Evidence:
 
 
 def _acts(name: str, entries: Sequence[LogEntry], logs_votes: bool) -> Iterator[Act]:
-    voters, candidacy_term = 0, None
+    voters = 0
+    candidacy_term = None
     asked: set[str] = set()
     for entry, following in zip(entries, [*(entry.name for entry in entries[1:]), ""], strict=False):
-        line, fields, term = entry.line, entry.fields, entry.fields.get("term")
+        line = entry.line
+        fields = entry.fields
+        term = entry.fields.get("term")
         sender = fields.get("sender") or fields.get("target")
         match entry.name:
             case "start" | "restart":
@@ -48,7 +51,8 @@ def _acts(name: str, entries: Sequence[LogEntry], logs_votes: bool) -> Iterator[
             case "run" | "run_at_once":
                 yield Act(ActKind.YIELD, line)
                 yield Act(ActKind.STAND, line, term, is_whole=logs_votes, voters=voters)
-                asked, candidacy_term = set(), term
+                asked = set()
+                candidacy_term = term
             case "own_vote":
                 yield from [] if candidacy_term == term else [Act(ActKind.STAND, line, term)]
                 yield Act(ActKind.VOTE, line, term, name)

@@ -63,7 +63,8 @@ _RESPONSE = re.compile(r'voteGranted: (?P<granted>\w+)(?:, reason: "(?P<why>.*)"
 
 def find(line: Line) -> tuple[str, Fields] | None:
     """Return the pattern name and the fields of a line, or None if a field is missing."""
-    number, attrs = line.fields.get("id"), line.fields.get("attr", {})
+    number = line.fields.get("id")
+    attrs = line.fields.get("attr", {})
     if not isinstance(number, int) or "ctx" not in line.fields or not isinstance(attrs, Mapping):
         return None
     by_prefix = (pattern for start, pattern in PREFIXES.items() if line.message.startswith(start))
@@ -116,7 +117,8 @@ def _extract_fields(name: str, attrs: Mapping[str, Any], message: str) -> Fields
 
 
 def _parse_request(attrs: Mapping[str, Any]) -> Fields:
-    request, response = _REQUEST.search(attrs["request"]), _RESPONSE.search(attrs["response"])
+    request = _REQUEST.search(attrs["request"])
+    response = _RESPONSE.search(attrs["response"])
     if request is None or response is None:
         raise ValueError
     status = attrs.get("replicaSetStatus", "")

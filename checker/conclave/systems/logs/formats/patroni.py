@@ -122,7 +122,9 @@ class _PatroniParser(EventParser):
 
     def win(self) -> None:
         self.after(writes=True)
-        self.is_leader, self.may_own, self.sees = True, True, self.name
+        self.is_leader = True
+        self.may_own = True
+        self.sees = self.name
         is_implied = self.entry.fields.get("is_implied", False)
         self.facts.append(Fact(FactKind.LEADS, self.name, self.entry.line, is_implied=is_implied))
 
@@ -135,7 +137,9 @@ class _PatroniParser(EventParser):
             self.recover()
             self.begin("look", message=None, given={"sees": None})
             self.after(sees=fields["leader"], writes=False)
-        self.is_leader, self.may_own, self.sees = False, False, fields["leader"]
+        self.is_leader = False
+        self.may_own = False
+        self.sees = fields["leader"]
 
     def on_offline(self, fields: Fields) -> None:
         self.step_down(STEPS_DOWN["offline"])
@@ -165,7 +169,8 @@ class _PatroniParser(EventParser):
         if self.may_own and self.recovery_step is None:
             self.begin("hand_over", message=None)
             self.after(writes=False)
-            self.may_own, self.sees = False, None
+            self.may_own = False
+            self.sees = None
         self.end_lead("handed over")
 
 

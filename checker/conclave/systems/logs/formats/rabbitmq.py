@@ -75,7 +75,8 @@ class _RabbitParser(RaftParser):
 
     def read(self, entries: Sequence[LogEntry]) -> None:
         first = next((entry for entry in entries if "term" in entry.fields), entries[0])
-        self.entry, self.term = first, self.cluster.first_terms[self.name]
+        self.entry = first
+        self.term = self.cluster.first_terms[self.name]
         if "term" in first.fields and self.term == 0:
             self.add_fact(FactKind.STARTS)  # the queue is new
         is_leader = first.name in ("hand_over", "resume", "abdicate")
@@ -123,7 +124,9 @@ class _RabbitParser(RaftParser):
         self.end_lead("was deleted")
 
     def on_vote(self, fields: Fields) -> None:
-        term, old, candidate = int(fields["term"]), int(fields["old"]), fields["sender"]
+        term = int(fields["term"])
+        old = int(fields["old"])
+        candidate = fields["sender"]
         self.infer_candidacies(old)
         if self.term < old:
             self.follow_in_term(old)
@@ -155,7 +158,8 @@ class _RabbitParser(RaftParser):
         self.win(term)
 
     def win(self, term: int) -> None:
-        self.is_leader, self.leader = True, self.name
+        self.is_leader = True
+        self.leader = self.name
         self.add_fact(FactKind.LEADS, term)
 
     def on_hand_over(self, fields: Fields) -> None:
@@ -190,7 +194,8 @@ class _RabbitParser(RaftParser):
 
     def on_leader(self, fields: Fields) -> None:
         """Handle a new leader. The line may be stale, and name the node itself or the previous term's leader."""
-        leader, term = fields["sender"], int(fields["term"])
+        leader = fields["sender"]
+        term = int(fields["term"])
         self.infer_candidacies(term - 1)
         if self.next_name != "lost":
             self.add_fact(FactKind.GIVES_UP, term)
@@ -199,7 +204,8 @@ class _RabbitParser(RaftParser):
             return
         self.receive(leader, "APP", term, unlogged=not self.cluster.must_log_win(leader, term))
         self.overwrite(term=term, leader=leader, role="FOLLOWER")
-        self.leader, self.term = leader, term
+        self.leader = leader
+        self.term = term
 
 
 class _Cluster:
@@ -220,7 +226,8 @@ class _Cluster:
                     self.won[name, term] = entry.line.time
                     self.winners.setdefault(term, set()).add(name)
                     self.lost_leaders[name, term] = leader if previous == "lost" else ""
-                leader, previous = (entry.fields["sender"] if entry.name == "leader" else leader), entry.name
+                leader = entry.fields["sender"] if entry.name == "leader" else leader
+                previous = entry.name
                 if entry.name == "vote":
                     self.votes.setdefault((entry.fields["sender"], term), {})[name] = entry.line.time
         self.first_terms = {name: self._first_term(entries) for name, entries in members.entries.items()}
@@ -258,7 +265,8 @@ class _Cluster:
 
     def names_stale_leader(self, name: str, fields: Fields) -> bool:
         """Return whether a node pairs the leader from before its log with a term that another node won."""
-        leader, term = fields["sender"], int(fields["term"])
+        leader = fields["sender"]
+        term = int(fields["term"])
         winners = self.winners.get(term, set())
         return self.first_terms[name] > 0 and bool(winners) and leader not in winners
 
@@ -293,14 +301,17 @@ class _Kill(NamedTuple):
 
 
 def _kills(entries: Sequence[LogEntry]) -> Iterator[_Kill]:
-    term, last, up_at = 0, "stop", None
+    term = 0
+    last = "stop"
+    up_at = None
     for entry in entries:
         up_at = entry.line.time if entry.name == "start" and last != "stop" else up_at
         last = entry.name
         if "term" in entry.fields:
             if up_at is not None:
                 yield _Kill(term, int(entry.fields.get("old") or entry.fields["term"]), up_at)
-            term, up_at = max(term, int(entry.fields["term"])), None
+            term = max(term, int(entry.fields["term"]))
+            up_at = None
     if up_at is not None:
         yield _Kill(term, inf, up_at)
 

@@ -29,7 +29,9 @@ def _acts(name: str, entries: Sequence[LogEntry], declared: float) -> Iterator[A
     leader = ""
     is_stopped = has_term = is_followed = False
     for index, entry in enumerate(entries):
-        line, fields, sender = entry.line, entry.fields, entry.fields.get("sender")
+        line = entry.line
+        fields = entry.fields
+        sender = entry.fields.get("sender")
         term, old = (int(fields[key]) if fields.get(key) else None for key in ("term", "old"))
         if old is not None:
             yield Act(ActKind.TERM, line, old)
@@ -40,7 +42,9 @@ def _acts(name: str, entries: Sequence[LogEntry], declared: float) -> Iterator[A
             case "start":
                 is_new = not has_term and line.time < declared
                 yield Act(ActKind.START, line, 0 if is_new else None, is_whole=is_stopped)
-                leader, is_stopped, is_followed = "", False, True
+                leader = ""
+                is_stopped = False
+                is_followed = True
             case "stop":
                 is_stopped = True
             case "declare":
@@ -62,7 +66,8 @@ def _acts(name: str, entries: Sequence[LogEntry], declared: float) -> Iterator[A
             case "win":
                 yield Act(ActKind.VOTE, line, term, name)
                 yield Act(ActKind.WIN, line, term)
-                leader, is_followed = name, True
+                leader = name
+                is_followed = True
             case "leader":  # a node may pair the previous leader with the new term
                 if is_followed and sender not in (leader, name):
                     yield Act(ActKind.FOLLOW, line, term, sender)
@@ -70,7 +75,8 @@ def _acts(name: str, entries: Sequence[LogEntry], declared: float) -> Iterator[A
                     yield Act(kind, line, term, sender)
                 if sender != name:
                     yield Act(ActKind.IMPLY, line, term, sender)
-                leader, is_followed = fields["sender"], True
+                leader = fields["sender"]
+                is_followed = True
 
 
 def _repeated_leader(entries: Sequence[LogEntry], index: int) -> ActKind | None:
@@ -80,7 +86,8 @@ def _repeated_leader(entries: Sequence[LogEntry], index: int) -> ActKind | None:
     either, the node does follow the leader that it named.
     """
     named = entries[index]
-    term, deadline = int(named.fields["term"]), named.line.time + CORRECTION_SECONDS
+    term = int(named.fields["term"])
+    deadline = named.line.time + CORRECTION_SECONDS
     is_timely = log_continues = False
     for later in (entries[k] for k in range(index + 1, len(entries))):
         is_timely |= later.name != "node" and later.line.time <= deadline

@@ -91,7 +91,8 @@ def _annotate(entries: Sequence[LogEntry]) -> list[LogEntry]:
     last: dict[str, LogEntry] = {}
     causes: dict[tuple[str, str], bool] = {}
     for entry in entries:
-        origin, fields = entry.line.origin, dict(entry.fields)
+        origin = entry.line.origin
+        fields = dict(entry.fields)
         key = origin, fields.get("group", "")
         if entry.name in ("manual", "odown"):
             causes[key] = entry.name == "manual"
@@ -118,7 +119,8 @@ def _vote_requests(entries: Sequence[LogEntry]) -> Iterator[tuple[tuple[str, str
         begun = {e.fields.get("group"): e.name for e in reversed(log) if e.name in ("stand", *UNDER_WAY)}
         groups = {group for group, name in begun.items() if group and name != "stand"}
         for entry in log:
-            me, epoch = entry.fields.get("me") or me, entry.fields["epoch"] if entry.name == "epoch" else epoch
+            me = entry.fields.get("me") or me
+            epoch = entry.fields["epoch"] if entry.name == "epoch" else epoch
             if entry.name == "stand":
                 groups.add(entry.fields["group"])
             elif entry.name in ("abort", "no_replica", "switch", "start"):
@@ -223,12 +225,15 @@ class _SentinelParser(EventParser):
         if self.epoch is not None:
             event.given["epoch"] = max(self.epoch - 1, 0)
             self.after(epoch=self.epoch)
-        self.term, self.granted, self.has_other_votes = self.epoch or self.term + 1, set(), self.epoch is None
+        self.term = self.epoch or self.term + 1
+        self.granted = set()
+        self.has_other_votes = self.epoch is None
         why = "an operator asked for it" if self.is_manual else "the primary is down"
         self.add_fact(FactKind.SEEKS, self.term, why)
 
     def on_vote(self, fields: Fields) -> None:
-        epoch, leader = int(fields["epoch"]), fields["leader"]
+        epoch = int(fields["epoch"])
+        leader = fields["leader"]
         if fields.get("is_shared"):
             return
         if leader == self.name:
@@ -240,7 +245,9 @@ class _SentinelParser(EventParser):
         self.after(voted_for=leader, voted_in=epoch)
 
     def on_answer(self, fields: Fields) -> None:
-        epoch, sender, is_mine = int(fields["epoch"]), fields["sender"], fields["leader"] == self.name
+        epoch = int(fields["epoch"])
+        sender = fields["sender"]
+        is_mine = fields["leader"] == self.name
         is_logged = is_mine and not fields.get("is_shared") and self.cluster.must_log_vote(sender, epoch)
         message = {"kind": "VOTE", "epoch": epoch, "candidate": fields["leader"]}
         self.begin("on_vote", sender, message, unlogged=not is_logged)
@@ -255,7 +262,8 @@ class _SentinelParser(EventParser):
             event = self.begin("win", message=None)
             if self.has_other_votes or (self.granted and self.cluster.may_have_aliases):
                 event.given["votes"] = self.cluster.names  # ``rules.py`` counts them
-        self.is_leader, self.is_manual = True, False
+        self.is_leader = True
+        self.is_manual = False
         self.after(phase="ELECTED")
         self.add_fact(FactKind.LEADS, self.term)
 

@@ -14,7 +14,8 @@ NO_MAJORITY = "had the quorum of {quorum} and still lost: it also needs a majori
 
 def evidence(members: MemberLogs) -> Evidence:
     by_member = members.entries
-    logs_votes, logs_failovers = members.has("answer", "start"), members.has("stand")
+    logs_votes = members.has("answer", "start")
+    logs_failovers = members.has("stand")
     peers = {name: {e.fields["sender"] for e in log if e.name == "sentinel"} for name, log in by_member.items()}
     is_known = all(log[0].name == "start" and peers[name] == set(by_member) - {name} for name, log in by_member.items())
     acts = {name: list(_acts(name, entries, logs_votes, logs_failovers)) for name, entries in by_member.items()}
@@ -36,7 +37,8 @@ def _acts(name: str, log: Sequence[LogEntry], logs_votes: bool, logs_failovers: 
     idle: Line | None = None
     epoch: int | None = None
     failover_epoch: int | None = None
-    quorum, is_manual = 0, False
+    quorum = 0
+    is_manual = False
     peers: set[str] = set()
     """Addresses of the known sentinels. A replaced sentinel keeps its address."""
     up_since: Line | None = None
@@ -46,15 +48,20 @@ def _acts(name: str, log: Sequence[LogEntry], logs_votes: bool, logs_failovers: 
     views = _next_of_kinds(log, ("down", "up", "odown", "switch", "start"))
     ends = _next_of_kinds(log, ("promote", "stand", "start"))
     for entry, view, end in zip(log, views, ends, strict=True):
-        line, fields = entry.line, entry.fields
+        line = entry.line
+        fields = entry.fields
         quorum = int(fields.get("quorum") or quorum)
         peers |= {fields["place"]} if fields.get("place") else set()
         match entry.name:
             case "start":
                 yield Act(ActKind.START, line)
-                epoch, failover_epoch, peers, up_since = None, None, set(), None
+                epoch = None
+                failover_epoch = None
+                peers = set()
+                up_since = None
             case "reset":
-                peers, up_since = set(), None
+                peers = set()
+                up_since = None
             case "monitor" | "switch":
                 up_since = line
                 if entry.name == "switch":
@@ -69,7 +76,8 @@ def _acts(name: str, log: Sequence[LogEntry], logs_votes: bool, logs_failovers: 
                 yield Act(ActKind.TERM, line, epoch - 1)  # at most
                 yield Act(ActKind.TERM, line, epoch)
             case "stand":
-                failover_epoch, is_manual = (epoch if previous == "epoch" else None), fields["is_manual"] is not False
+                failover_epoch = epoch if previous == "epoch" else None
+                is_manual = fields["is_manual"] is not False
                 granted = {name}
                 needed = quorum if end == "promote" and not is_manual else 0
                 yield Act(ActKind.STAND, line, failover_epoch, is_whole=logs_votes and not is_manual, needed=needed)

@@ -30,7 +30,8 @@ def _is_relevant(line: Line) -> bool:
 def _read(members: MemberLogs) -> Logs:
     nodes: dict[Any, list[Event]] = {}
     for entry in members.all_entries:
-        fields, line = entry.fields["step"], entry.line
+        fields = entry.fields["step"]
+        line = entry.line
         if unknown := [key for key in fields if key not in KEYS]:
             raise UsageError(f"{line.location}: {unknown[0]} is none of {', '.join(KEYS)}")
         for key in ("had", "has", "given"):

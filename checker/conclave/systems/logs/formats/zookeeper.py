@@ -107,7 +107,8 @@ class _ZooKeeperParser(EventParser):
             self.begin("crash")
             self.begin("restart")
             self.update_leadership("")
-            self.state, self.round = "DOWN", 0
+            self.state = "DOWN"
+            self.round = 0
             self.queue.clear()
         elif not self.state:
             self.state = "DOWN"
@@ -151,7 +152,8 @@ class _ZooKeeperParser(EventParser):
         self.vote = {"leader": self.name, "zxid": self.cluster.zxids[fields["zxid"]]}
         event.has = {"state": "LOOKING"} | self.take_proposal()
         self.round_start = event
-        self.state, self.in_final_wait = "LOOKING", False
+        self.state = "LOOKING"
+        self.in_final_wait = False
         self.votes.clear()
 
     def on_propose(self, fields: Fields) -> None:
@@ -164,7 +166,8 @@ class _ZooKeeperParser(EventParser):
         """Handle a sent notification, which has a new vote or repeats the current one."""
         if self.state != "LOOKING":
             return
-        round, epoch = parse_hex(fields["round"]), self.cluster.epochs[fields["epoch"]]
+        round = parse_hex(fields["round"])
+        epoch = self.cluster.epochs[fields["epoch"]]
         vote = {"leader": fields["leader"], "zxid": self.cluster.zxids[fields["zxid"]], "epoch": epoch}
         if self.round_start is not None:
             self.round_start.lines.append(self.entry.line)
@@ -176,7 +179,8 @@ class _ZooKeeperParser(EventParser):
             self.on_propose(fields)
         elif (vote, round) != (self.vote, self.round):
             self.observe().had.update(round=round, vote=vote)
-        self.round, self.vote = round, vote
+        self.round = round
+        self.vote = vote
 
     def on_hear(self, fields: Fields) -> None:
         self.heard.append((self.begin(HEARD, fields["sender"], self.cluster.message(fields)), fields))
@@ -217,7 +221,9 @@ class _ZooKeeperParser(EventParser):
         if index is None:  # it was received before the log begins
             index = 0
             self.queue.insert(0, replace(self.entry, fields={**fields, "state": "LOOKING"}))
-        earlier, vote, self.queue = self.queue[:index], self.queue[index], self.queue[index + 1 :]
+        earlier = self.queue[:index]
+        vote = self.queue[index]
+        self.queue = self.queue[index + 1 :]
         for entry in earlier:
             self.process_reply(entry)
         event = self.count(vote.fields)
@@ -263,7 +269,8 @@ class _ZooKeeperParser(EventParser):
             self.cluster.outcomes[self.name] |= {(state, fields["leader"], round) for round in rounds}
         self.adopted.clear()
         self.queue.clear()
-        self.in_final_wait, self.queue_is_complete = False, True
+        self.in_final_wait = False
+        self.queue_is_complete = True
         self.state = state
         self.update_leadership(state)
 
@@ -281,7 +288,8 @@ class _Cluster:
         records = members.all_fields
         ids = {name: members.ids.get(name, name) for name in (*members.entries, *members.missing)}
         self.names = sorted(ids, key=lambda name: int(ids[name]) if ids[name].isdigit() else UNKNOWN)
-        self.zxids, self.epochs = _ranks(records, "zxid"), _ranks(records, "epoch")
+        self.zxids = _ranks(records, "zxid")
+        self.epochs = _ranks(records, "epoch")
         self.sent: dict[str, set[tuple[str, int, str]]] = {}
         """The (leader, round, epoch) triples that each server sent while looking."""
         self.torn: dict[str, set[tuple[str, int]]] = {}
@@ -296,8 +304,10 @@ class _Cluster:
         self.rounds = {name: {round_ for _, round_, _ in sent} for name, sent in self.sent.items()}
 
     def _index_sent(self, name: str, entries: Sequence[LogEntry]) -> None:
-        sent, torn = set(), set()
-        last, is_looking = ("", 0), False
+        sent = set()
+        torn = set()
+        last = ("", 0)
+        is_looking = False
         for entry in entries:
             is_looking = is_looking or entry.name == "look"
             if entry.name == "send" and is_looking:
@@ -311,7 +321,8 @@ class _Cluster:
             if entry.name == "leave" and is_looking:
                 last = entry.fields["leader"], last[1]
                 torn.add(last)  # its leader's epoch differs from that of its vote
-        self.sent[name], self.torn[name] = sent, torn
+        self.sent[name] = sent
+        self.torn[name] = torn
 
     def message(self, note: Fields) -> dict[str, Any]:
         """Convert a notification to the fields of a message of the model."""
@@ -331,7 +342,9 @@ class _Cluster:
 
         That holds for replies of servers that have a leader, and for notifications that mix old and new values.
         """
-        sender, leader, round = note["sender"], note["leader"], parse_hex(note["round"])
+        sender = note["sender"]
+        leader = note["leader"]
+        round = parse_hex(note["round"])
         if sender is None:
             return False
         first = self.first_round.get(sender, (UNKNOWN, UNKNOWN))
@@ -347,7 +360,8 @@ class _Cluster:
 
 
 UNKNOWN = 1 << 62
-NO_LOG, NO_LEADER = "8000000000000000", str(-(1 << 63))
+NO_LOG = "8000000000000000"
+NO_LEADER = str(-(1 << 63))
 """The zxid and the leader that an observer proposes."""
 
 NO_STEPS = ("serve", "no_answer", "observe", "weights")

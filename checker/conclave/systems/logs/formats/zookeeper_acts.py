@@ -27,7 +27,9 @@ class _ElectionTracker:
     """Follows one server through its elections."""
 
     def __init__(self, name: str, entries: Sequence[LogEntry], by_majority: bool) -> None:
-        self.name, self.entries, self.by_majority = name, entries, by_majority
+        self.name = name
+        self.entries = entries
+        self.by_majority = by_majority
         self.logs_leave = any(entry.name == "leave" for entry in entries)
         self.queue_is_complete = False
         """Whether the log contains every notification that the server can process in this election."""
@@ -44,14 +46,17 @@ class _ElectionTracker:
     def acts(self) -> Iterator[Act]:
         leading: Act | None = None  # a notification may be stale, so it only counts if the server then follows
         for entry in self.entries:
-            line, fields = entry.line, entry.fields
+            line = entry.line
+            fields = entry.fields
             match entry.name:
                 case "start":
                     yield Act(ActKind.START, line)
                     self.end()
                 case "look":
                     yield Act(ActKind.STAND, line)
-                    self.is_looking, self.initial_vote, self.vote = True, None, self.name
+                    self.is_looking = True
+                    self.initial_vote = None
+                    self.vote = self.name
                     leading = None
                 case "send" if self.is_looking:
                     yield from self.send(entry)
@@ -81,7 +86,8 @@ class _ElectionTracker:
                     yield Act(ActKind.WIN, line, parse_hex(fields["first"]) >> 32)
         if self.is_looking:
             heard = {sender for senders in self.supporters.values() for sender in senders}
-            votes, voters = len(self.supporters.get(self.vote, set()) | {self.name}), len(self.voters | heard)
+            votes = len(self.supporters.get(self.vote, set()) | {self.name})
+            voters = len(self.voters | heard)
             why = "has no leader when its log ends"
             yield Act(ActKind.FAIL, self.entries[-1].line, votes=votes, voters=voters, why=why)
 
@@ -108,4 +114,6 @@ class _ElectionTracker:
 
     def end(self) -> None:
         self.supporters = {} if self.last is None else {self.last["leader"]: {self.last["sender"]}}
-        self.queue_is_complete, self.is_looking, self.voters = True, False, {self.name}
+        self.queue_is_complete = True
+        self.is_looking = False
+        self.voters = {self.name}

@@ -1,0 +1,84 @@
+"""One statement says one thing, and packages keep out of each other's private attributes."""
+
+import ast
+from collections.abc import Iterator
+from pathlib import Path
+
+import pytest
+
+import conclave
+
+PACKAGE = Path(conclave.__file__).parent
+PACKAGES = sorted({path.parent.name for path in PACKAGE.glob("*/__init__.py")} - {"models", "specs", "examples"})
+
+pytestmark = pytest.mark.quick
+
+
+def nodes_of(package: str) -> Iterator[tuple[str, ast.AST]]:
+    for path in sorted((PACKAGE / package).rglob("*.py")):
+        for node in ast.walk(ast.parse(path.read_text())):
+            yield f"{path.relative_to(PACKAGE)}:{getattr(node, 'lineno', 0)}", node
+
+
+def joins_unrelated_assignments(node: ast.AST) -> bool:
+    """``a, b = x, y`` is fine only if it has to be simultaneous, as in a swap: a later value reads an earlier target."""
+    if not (isinstance(node, ast.Assign) and isinstance(node.value, ast.Tuple)):
+        return False
+    target = node.targets[0]
+    if not isinstance(target, ast.Tuple) or any(isinstance(part, ast.Starred) for part in node.value.elts):
+        return False
+    for k, written in enumerate(target.elts):
+        read_later = {ast.unparse(part) for value in node.value.elts[k + 1 :] for part in ast.walk(value)}
+        if ast.unparse(written) in read_later:
+            return False
+    return True
+
+
+def nests_conditional_expressions(node: ast.AST) -> bool:
+    return isinstance(node, ast.IfExp) and any(isinstance(part, ast.IfExp) for part in ast.iter_child_nodes(node))
+
+
+@pytest.mark.parametrize("package", PACKAGES)
+def test_one_statement_says_one_thing(package: str) -> None:
+    is_squeezed = lambda node: joins_unrelated_assignments(node) or nests_conditional_expressions(node)  # noqa: E731
+    assert [place for place, node in nodes_of(package) if is_squeezed(node)] == []
+
+
+@pytest.mark.parametrize(
+    ("source", "is_joined", "is_nested"),
+    [
+        ("a, b = x, y", True, False),
+        ("a, b = b, a", False, False),
+        ("a, b = pair", False, False),
+        ("x if p else y if q else z", False, True),
+        ("x if p else y", False, False),
+    ],
+)
+def test_what_counts_as_squeezed(source: str, is_joined: bool, is_nested: bool) -> None:
+    nodes = list(ast.walk(ast.parse(source)))
+    assert any(map(joins_unrelated_assignments, nodes)) == is_joined
+    assert any(map(nests_conditional_expressions, nodes)) == is_nested
+
+
+def private_names_defined_in(package: str) -> set[str]:
+    names = set()
+    for _, node in nodes_of(package):
+        if isinstance(node, ast.Attribute | ast.Name) and isinstance(node.ctx, ast.Store):
+            names.add(node.attr if isinstance(node, ast.Attribute) else node.id)
+        elif isinstance(node, ast.FunctionDef):
+            names.add(node.name)
+    return {name for name in names if name.startswith("_") and not name.endswith("_")}
+
+
+def test_no_private_attribute_is_read_from_another_package() -> None:
+    defined = {package: private_names_defined_in(package) for package in PACKAGES}
+    ours = set().union(*defined.values()) - {"_replace", "_fields", "_asdict"}  # these belong to named tuples
+    reads = [
+        f"{place} {node.attr}"
+        for package in PACKAGES
+        for place, node in nodes_of(package)
+        if isinstance(node, ast.Attribute)
+        and node.attr in ours - defined[package]
+        and ast.unparse(node.value) not in ("self", "cls", "super()")
+    ]
+    assert reads == []
