@@ -57,12 +57,15 @@ class FaultEvents:
         """Return text such as ``VOTE (term=1)``, or ``the message 3`` if the message has no name."""
         if message.content is None:
             return "the message"
+
         text = format_content(self.model, message)
         is_class = isinstance(self.model.networks[message.network].carries, ClassType | UnionType)
         if is_class or subject_of(self.model).holds_objects:  # The text is the repr of a Python object.
-            return f"the message {text}" if not text[:1].isalpha() else text
+            return text if text[:1].isalpha() else f"the message {text}"
+
         kind, _, rest = text.partition(", ")
-        if "=" in kind or kind.lstrip("-").isdigit() or kind in ("True", "False"):
+        is_unnamed = "=" in kind or kind.lstrip("-").isdigit() or kind in ("True", "False")
+        if is_unnamed:
             return f"the message ({text})" if rest else f"the message {text}"
         return f"{kind} ({rest})" if rest else kind
 
@@ -77,13 +80,15 @@ class FaultEvents:
         source = arrow.message.source
         target = arrow.message.target
         state = self.trace.states[min(arrow.end, len(self.trace.states) - 1)]
+
         cause = ""
-        if self.crashed_or_restarted(self.trace.steps[arrow.end - 1]) == target is not None:
+        if target is not None and self.crashed_or_restarted(self.trace.steps[arrow.end - 1]) == target:
             cause = f", when {self.name(target)} goes down"
         elif self.is_down(state, target):
             cause = f", as {self.describe_downtime(target, arrow.end)}"
         elif self.is_unreachable(state, source, target):
             cause = f", as {self.describe_partition(source, target, arrow.end)}"
+
         return f"{self.describe_message(arrow.message)} is lost in step {arrow.end}{cause}"
 
     def describe_reordering(self, arrow: Arrow) -> str:
@@ -101,6 +106,7 @@ class FaultEvents:
             return None
         if self.model.networks[arrow.message.network].is_monotonic:
             return None
+
         link = attrgetter("message.network", "message.source", "message.target")
         older = (a for a in self.arrows[: self.arrows.index(arrow)] if link(a) == link(arrow))
         return next((a for a in older if a.duplicated_at is None and (a.end is None or a.end > arrow.end)), None)
@@ -126,7 +132,9 @@ class FaultEvents:
         """Return the party that crashes or restarts in a step, if any."""
         if step.actor is None or step.state is None:
             return None
-        return step.actor if self.is_down(step.before, step.actor) != self.is_down(step.state, step.actor) else None
+        if self.is_down(step.before, step.actor) == self.is_down(step.state, step.actor):
+            return None
+        return step.actor
 
     def describe_downtime(self, party: Plain, number: int) -> str:
         """Describe the interval around step ``number`` in which a party is down."""
@@ -140,8 +148,9 @@ class FaultEvents:
         when = self._describe_interval(number, self.is_unreachable, source, target)
         if self.is_unreachable(state, target, source):
             names = describe_parties(self.trace, (source, target))
-            is_always = when == _FROM_THE_START
-            return f"{names} never reach each other" if is_always else f"{names} do not reach each other {when}"
+            if when == _FROM_THE_START:
+                return f"{names} never reach each other"
+            return f"{names} do not reach each other {when}"
         return f"{self.name(source)} does not reach {self.name(target)} {when}"
 
     def describe_suspicion(self, observer: Plain, node: Plain, number: int) -> str:
@@ -152,9 +161,12 @@ class FaultEvents:
         """Describe the maximal interval around step ``number`` in which a condition holds."""
         values = [holds(state, *parties) for state in self.trace.states]
         number = min(number, len(values) - 1)
-        loop = values if self.trace.loop_start is None else values[self.trace.loop_start :]
-        if self.trace.loop_start is not None and values[number] and len(set(loop)) > 1:
-            return "again and again"
+
+        if self.trace.loop_start is not None:
+            varies_in_loop = len(set(values[self.trace.loop_start :])) > 1
+            if values[number] and varies_in_loop:
+                return "again and again"
+
         first = next((k for k in range(number, 0, -1) if not values[k - 1]), 0)
         last = next((k for k in range(number, len(values)) if not values[k]), None)
         if last is None:
@@ -193,6 +205,8 @@ class BlameAnalysis:
         for arrow in filter(self.faults.overtaken, self.faults.arrows):
             in_order = deliver_in_order(self.faults, arrow)
             causes.append([_Hypothesis(self.faults.describe_reordering(arrow), (in_order,))])
+
+        # Each kind of explanation says less than the previous one, and is tried only if that finds nothing.
         confirmed = [*self._unlucky_choices(), *self._confirmed(causes)]
         confirmed = confirmed or self._joint_faults() or self._contributing_cause(causes)
         return confirmed or self._essential_steps() or self._point_of_no_return()
@@ -202,10 +216,12 @@ class BlameAnalysis:
         blamed = {step.number: step for step in self._fault_steps()[:MAX_JOINT_FAULTS]}
         if len(blamed) < 2 or not self.counterfactual.is_prevented_by(Intervention(without=frozenset(blamed))):
             return []
+
         for number in [*blamed]:
             rest = frozenset(blamed) - {number}
             if self.counterfactual.is_prevented_by(Intervention(without=rest)):
                 del blamed[number]
+
         phrases = [self._describe_fault(step) for step in blamed.values()]
         return [" and ".join(phrases)] if all(phrases) else []
 
@@ -228,6 +244,7 @@ class BlameAnalysis:
         number = self.counterfactual.decisive_step()
         if number is None:
             return []
+
         step = self.trace.steps[number - 1]
         action = str(step.step)
         if step.received is not None and step.actor is not None:
@@ -241,9 +258,16 @@ class BlameAnalysis:
             is_algorithm = step.rule.timing is not Timing.TICK and not step.is_fault_of_environment
             if is_algorithm and step.rule.network is None:
                 occurrences.setdefault(step.step, []).append(str(step.number))
+
         needed = islice(filter(self.counterfactual.holds_without, occurrences), MAX_ESSENTIAL_STEPS)
-        phrases = [f"{s} in step{'s' * (len(occurrences[s]) > 1)} {join_with_and(occurrences[s])}" for s in needed]
-        return [f"without {', or without '.join(phrases)}, the property would hold"] if phrases else []
+        phrases = []
+        for essential in needed:
+            numbers = occurrences[essential]
+            noun = "steps" if len(numbers) > 1 else "step"
+            phrases.append(f"{essential} in {noun} {join_with_and(numbers)}")
+        if not phrases:
+            return []
+        return [f"without {', or without '.join(phrases)}, the property would hold"]
 
     def remaining_faults(self, reported: Collection[int]) -> list[str]:
         """Explain the faults that are not in ``reported`` and do not concern a party whose crash is."""
@@ -269,6 +293,7 @@ class BlameAnalysis:
         faults = self.faults
         number = step.number
         without = Intervention(without=frozenset({number}))
+
         lost = [a for a in faults.arrows if a.outcome not in (MessageOutcome.RECEIVED, MessageOutcome.UNDERWAY)]
         if step.rule.action is RuleAction.LOSE:
             for arrow in lost:
@@ -278,18 +303,12 @@ class BlameAnalysis:
         elif step.rule.action is RuleAction.DUPLICATE:
             copies = (arrow for arrow in faults.arrows if arrow.duplicated_at == number)
             yield from (_Hypothesis(faults.describe_reordering(copy), (without,)) for copy in copies)
+
         party = faults.crashed_or_restarted(step)
         if party is not None and faults.is_down(step.state, party):
-            if self._is_leader_crash(step, party) and self._is_unnoticed(step, party):
-                yield _Hypothesis(f"{faults.describe_downtime(party, number)}, and no node notices", (without,))
-            for arrow in reversed(lost):
-                if arrow.message.target == party and arrow.end == number:
-                    delivered = Intervention(deliver_before={number: arrow.message})
-                    yield _Hypothesis(faults.describe_loss(arrow), (without, delivered))
-                elif arrow.message.target == party and self._is_loss_sufficient(step, party, arrow):
-                    yield _Hypothesis(faults.describe_loss(arrow), (without,))
-            yield _Hypothesis(faults.describe_downtime(party, number), (without,))
+            yield from self._crash_hypotheses(step, party, lost)
         elif party is not None:
+            # The step is a restart. The downtime is to blame only if omitting the crash helps, too.
             earlier = self.trace.steps[: number - 1]
             crash = max((s.number for s in earlier if faults.crashed_or_restarted(s) == party), default=0)
             without_crash = Intervention(without=frozenset({crash}))
@@ -297,9 +316,30 @@ class BlameAnalysis:
             yield _Hypothesis(f"{faults.name(party)} restarts in step {number}", (without,))
         elif step.actor is not None and faults.is_paused(step.state, step.actor):
             yield _Hypothesis(faults.describe_pause(step.actor, number), (without,))
+
         yield from (_Hypothesis(text, (without,)) for text in faults.describe_new_faults(step, step.before))
         if step.rule.network is None:
             yield _Hypothesis(f"in step {number}, {step.step} happens", (without,))
+
+    def _crash_hypotheses(self, crash: TraceStep, party: Plain, lost: Sequence[Arrow]) -> Iterator[_Hypothesis]:
+        """Yield the ways in which a crash may matter: nobody notices it, it loses a message, or the party is down."""
+        faults = self.faults
+        number = crash.number
+        without = Intervention(without=frozenset({number}))
+
+        if self._is_leader_crash(crash, party) and self._is_unnoticed(crash, party):
+            yield _Hypothesis(f"{faults.describe_downtime(party, number)}, and no node notices", (without,))
+
+        for arrow in reversed(lost):
+            if arrow.message.target != party:
+                continue
+            if arrow.end == number:
+                delivered = Intervention(deliver_before={number: arrow.message})
+                yield _Hypothesis(faults.describe_loss(arrow), (without, delivered))
+            elif self._is_loss_sufficient(crash, party, arrow):
+                yield _Hypothesis(faults.describe_loss(arrow), (without,))
+
+        yield _Hypothesis(faults.describe_downtime(party, number), (without,))
 
     def _is_leader_crash(self, crash: TraceStep, party: Plain) -> bool:
         """Return whether the party is leader when it crashes, or is followed by a live node in the last state."""
@@ -342,6 +382,8 @@ class BlameAnalysis:
         for i, j in combinations(trace.nodes, 2):
             if not all(faults.is_unreachable(state, i, j) for state in trace.states):
                 continue
+
+            # Look for an initial state in which this link is the only one that differs.
             other_pairs = [pair for pair in combinations(trace.nodes, 2) if pair != (i, j)]
             cuts = [faults.is_unreachable(trace.initial, *pair) for pair in other_pairs]
             for state in islice(trace.model.initial_states(), MAX_INITIAL_STATES):

@@ -36,8 +36,10 @@ class CausalGraph:
         self.trace = trace
         self.arrows = arrows_of(trace)
         self._interpreter = Interpreter(trace.model)
-        self._names = names = list(trace.model.variables)
+        names = list(trace.model.variables)
+        self._names = names
         self.links = {names.index(name) for name in trace.model.networks}
+
         budgets = budget_names(trace.model)
         self._variables = {k: trace.model.variables[name] for k, name in enumerate(names) if name not in budgets}
 
@@ -50,9 +52,12 @@ class CausalGraph:
         for arrow in self.arrows:
             if arrow.end == step.number and step.received == arrow.message and arrow.sent:
                 yield Dependency(step.number, arrow.sent, arrow=arrow)
+
         for writer, changed in self._live_writes(step.number).items():
             relevant = [cell for cell, old in changed.items() if self._behaves_differently(step, {cell: old})]
             yield from (Dependency(step.number, writer, (cell,)) for cell in relevant)
+
+            # Writes may matter only together, although undoing any single one changes nothing.
             non_link = {cell: old for cell, old in changed.items() if cell[0] not in self.links}
             if not relevant and len(non_link) > 1 and self._behaves_differently(step, non_link):
                 yield Dependency(step.number, writer, tuple(non_link))
@@ -65,6 +70,7 @@ class CausalGraph:
                 for k, value_type in self._variables.items():
                     for cell, old in _diff(value_type, step.before[k], step.state[k], (k,)):
                         last_write[cell] = step.number, old
+
         by_writer: dict[int, dict[StatePath, Plain]] = {}
         for cell, (writer, old) in last_write.items():
             by_writer.setdefault(writer, {})[cell] = old
@@ -75,11 +81,14 @@ class CausalGraph:
         is_link = any(cell[0] in self.links for cell in earlier)
         if is_link and step.received is not None and any(step.rule.network == self._names[cell[0]] for cell in earlier):
             return False  # The arrow already records this dependency.
+
         outcome = self._interpreter.perform(with_values(step.before, earlier), step.step)
         if outcome is None:
             return True
         if outcome.state is None or step.state is None:
             return (outcome.state is None) != (step.state is None) and not is_link
+
+        # A reset cell that the step does not write differs afterwards, too. That is no difference in behavior.
         kept = {cell: value_at(step.state, cell) for cell in earlier}
         untouched = {cell: value for cell, value in kept.items() if is_link or value == value_at(step.before, cell)}
         return with_values(outcome.state, untouched) != step.state or outcome.sent != step.sent
@@ -97,6 +106,7 @@ class CausalGraph:
     def backward_slice(self, steps: Iterable[int]) -> frozenset[int]:
         """Return the given steps and their transitive dependencies."""
         closure = set(steps)
+        # Dependencies point backwards, so one pass from the last step finds the closure.
         for dependency in reversed(self.dependencies):
             if dependency.dependent in closure:
                 closure.add(dependency.source)
@@ -108,8 +118,9 @@ class CausalGraph:
         for step in reversed(self.trace.steps[:number]):
             if step.number not in past:
                 continue
-            earlier = (s.number for s in reversed(self.trace.steps[: step.number - 1]) if s.actor == step.actor)
-            past.update([next(earlier, step.number)] if step.actor is not None else [])
+            if step.actor is not None:
+                earlier = (s.number for s in reversed(self.trace.steps[: step.number - 1]) if s.actor == step.actor)
+                past.add(next(earlier, step.number))
             past.update(a.sent for a in self.arrows if a.end == step.number and a.message == step.received)
         return frozenset(past)
 

@@ -41,6 +41,7 @@ from conclave.runs.trace import Trace
 
 MAX_SHRINK_STEPS = 40
 """Longer prefixes are not shrunk by deleting steps."""
+
 MAX_CONFIRMED_STATES = 150
 """Number of states that the interpreter searches before it trusts the engine's result."""
 
@@ -73,11 +74,13 @@ class Observer:
         group = rule.fairness_group(step.arguments)
         if rule.fairness is Fairness.NONE or (grows and group is None and rule.fairness is not Fairness.STRONG):
             return -1
+
         key_names = {parameter.name for parameter in rule.parameters if not parameter.is_random}
         if rule.network is not None:
             key_names.update(rule.message_names)
         arguments = ((a.name, self._without_growing(a)) for a in step.arguments if a.name in key_names)
         key = group or (step.rule, tuple(arguments))
+
         if key not in self._groups:
             self._groups[key] = len(self.kinds)
             self.kinds.append(rule.fairness)
@@ -131,11 +134,14 @@ def confirm_lasso(trace: Trace, formula: Formula) -> ObservedRun:
     observer = Observer(trace.model, loop_growth(trace))
     positions = [observer.observe(step.before, step.step, formula) for step in trace]
     last = trace.states[-1]
+
     if trace.loop_start == len(trace):
+        # A run may stutter forever only in a state that enables no fair step.
         fair_steps = [step for step in observer.enabled(last) if observer.fairness_group(step) >= 0]
         if fair_steps:
             raise ReplayError(f"the run is said to end where {fair_steps[0]} has to happen")
         positions.append(observer.observe(last, None, formula))
+
     run = ObservedRun(tuple(positions), trace.loop_start, last)
     problems = check_lasso(run, formula, observer.kinds)
     if problems:
@@ -148,6 +154,7 @@ def shortest_bad_prefix(trace: Trace, formula: Formula) -> Trace:
     run = observe_atoms(trace, formula)
     goal = up_to_horizon(formula)
     lengths = range(len(trace) + 1)
+    # Every extension of a bad prefix is bad, so the lengths are sorted by this key.
     length = bisect_left(lengths, True, key=lambda length: not evaluate(exit_after(run, length), goal)[0])
     if length == len(lengths):
         raise ReplayError(f"the run that is to refute {formula} does not")
@@ -160,6 +167,8 @@ def shrink_to_bad_prefix(trace: Trace, formula: Formula) -> Trace:
         prefix = shortest_bad_prefix(trace, formula)
     except ReplayError:
         return trace
+
+    # Going backwards, a deletion does not renumber the steps that are still to be tried.
     number = len(prefix) if len(prefix) <= MAX_SHRINK_STEPS else 0
     while number:
         rest = [step.step for step in prefix if step.number != number]
@@ -190,8 +199,10 @@ def confirm_dead_end(trace: Trace, formula: Formula) -> None:
     """
     observer = Observer(trace.model)
     last = trace.states[-1]
-    if (premise := premise_of(formula)) is not None and not observer.holds(premise, last):
+    premise = premise_of(formula)
+    if premise is not None and not observer.holds(premise, last):
         raise ReplayError(f"the run that is to refute {formula} ends in a state where {premise} does not hold")
+
     goal = reachability_goal(formula)
     if goal is None:
         match formula:
@@ -199,8 +210,14 @@ def confirm_dead_end(trace: Trace, formula: Formula) -> None:
                 if observer.holds(invariant, last):
                     raise ReplayError(f"the run that is to refute {formula} ends in a state where {invariant} holds")
         return
-    seen = {last}
-    stack = [last]
+
+    _confirm_unreachable(observer, last, goal)
+
+
+def _confirm_unreachable(observer: Observer, start: State, goal: Formula) -> None:
+    """Raise ``ReplayError`` if a limited search from ``start`` reaches the goal."""
+    seen = {start}
+    stack = [start]
     while stack and len(seen) < MAX_CONFIRMED_STATES:
         state = stack.pop()
         if observer.holds(goal, state):

@@ -113,6 +113,8 @@ class Continuations:
             return False
         if isinstance(prop, Formula):
             return self.always_satisfy(run, Not(prop))
+
+        # A run that cycles never reaches an end, and so never violates a property of ends.
         successors = {s: [step.state for step in self.outcomes(s) if step.state is not None] for s in states}
         try:
             TopologicalSorter(successors).prepare()
@@ -132,15 +134,20 @@ class Continuations:
         """
         observer = Observer(self.model)
         goals = _sufficient_goals(formula)
+
+        # The graph begins with the run as a chain, because the formula speaks of the run's past, too.
         states = [point.state for point in run]
         edges = [[(point.step, number)] for number, point in enumerate(run[1:], start=1) if point.step is not None]
         numbers = {states[-1]: len(states) - 1}
+
         while len(edges) < len(states):
             state = states[len(edges)]
             outgoing = list[tuple[Step, int]]()
             if any(observer.holds(goal, state) for goal in goals):
+                # The formula holds however the run continues.
                 edges.append(outgoing)
                 continue
+
             for outcome in self.outcomes(state):
                 if outcome.step == excluded:
                     continue
@@ -150,6 +157,7 @@ class Continuations:
                     numbers[outcome.state] = len(states)
                     states.append(outcome.state)
                 outgoing.append((outcome.step, numbers[outcome.state]))
+
             if not outgoing and self._interpreter.is_at_horizon(state):
                 raise ReplayError("the run can go on to the horizon")
             edges.append(outgoing)
@@ -164,6 +172,7 @@ class Continuations:
         fairness = FairnessGroups.from_array([observer.fairness_group(step) for step in labels], observer.kinds)
         targets = [target for outgoing in edges for _, target in outgoing]
         graph = Graph.from_arrays(np.cumsum([0, *map(len, edges)]), targets, used, [0])
+
         atoms = {
             name: np.array([observer.holds(atom, state) for state in states], np.bool_)
             for name, atom in atoms_of(formula).items()
@@ -299,12 +308,15 @@ class Counterfactual:
         points = [RunPoint(state)]
         for step in self.trace:
             check_deadlines()
+
             early = intervention.deliver_before.get(step.number)
-            if early is not None and (taken := self._delivery(state, early)) is not None:
+            taken = None if early is None else self._delivery(state, early)
+            if taken is not None:
                 if taken.state is None:
                     return None
                 state = self._normalize(taken.state, reset_dead_counters)
                 points.append(RunPoint(state, taken.step))
+
             if step.number in intervention.without:
                 continue
             outcome = self._interpreter.perform(state, step.step) or self._receive_other(state, step)
@@ -312,6 +324,7 @@ class Counterfactual:
                 continue
             if outcome.state is None:
                 return None
+
             frozen_values = {cell: value_at(state, cell) for cell in intervention.frozen.get(step.number, ())}
             state = self._normalize(with_values(outcome.state, frozen_values), reset_dead_counters)
             points.append(RunPoint(state, outcome.step, step.number))
@@ -321,6 +334,7 @@ class Counterfactual:
         rules = [rule for rule in self.trace.model.rules if rule.network == message.network]
         ends = (message.target, message.source, message.content)
         for step in self._interpreter.steps(state, [rule for rule in rules if rule.action is RuleAction.METHOD]):
+            # The arguments of a delivery begin with the receiver, the sender and the message.
             if tuple(argument.value for argument in step.arguments[:3]) == ends:
                 return self._interpreter.perform(state, step)
         return None
@@ -329,6 +343,7 @@ class Counterfactual:
         """Take a receive step with another message on the same link, because the original message is missing."""
         if step.received is None:
             return None
+        # All arguments but the third, which is the message.
         key = step.step.arguments[:2], step.step.arguments[3:]
         for candidate in self._interpreter.steps(state, [step.rule]):
             if (candidate.arguments[:2], candidate.arguments[3:]) == key:
@@ -340,6 +355,7 @@ class Counterfactual:
             return False
         if self.is_invariant:
             return not any(self.is_bad(point.state) for point in run)
+
         run = self._normalized_run(run)
         if isinstance(self.prop, Property):
             return all(self._continuations.values_at_ends(run[-1].state, self.prop))

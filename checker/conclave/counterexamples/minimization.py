@@ -19,6 +19,7 @@ from conclave.search.memory.state_graph import build_graph, evaluate, has_expand
 
 MAX_STATES = 500_000
 """With more states up to the violation's depth, minimization is too slow and the first counterexample is kept."""
+
 _BEAM_WIDTH = 20_000
 """Number of partial paths kept per level, preferring those with the fewest switches."""
 
@@ -40,6 +41,7 @@ def minimize_counterexamples(exploration: Exploration, result: Run) -> Run:
     todo = [verdict for verdict in todo if not exploration.properties[indices[verdict.property]].is_about_steps]
     if not todo:
         return result
+
     minimizer = _Minimizer(exploration, max(len(verdict.trace or ()) for verdict in todo) + 1)
     minimized = {verdict.property: minimizer.minimize(indices[verdict.property], verdict) for verdict in todo}
     return replace(result, verdicts=tuple(minimized.get(verdict.property, verdict) for verdict in result.verdicts))
@@ -75,14 +77,17 @@ class _Minimizer:
         prop = exploration.properties[k]
         search = self._search
         unpack = exploration.native.layout.unpack
+
         path = simplest_path(graph, self._violating(k, prop), self._faults, self._actors)
         if path is None or len(path.steps) != len(verdict.trace or ()):
             raise ReplayError(f"another run leads to a violation of {prop.name} in the state graph")
+
         steps = []
         number = path.initial
         for label, target in path.steps:
             steps.append(exploration.system.step(self._labels.original(label), unpack(search.state(number))))
             number = target
+
         initial = exploration.system.decode(unpack(search.state(path.initial)))
         trace = replay(exploration.model, initial, steps)
         builder = VerdictBuilder(verdict.engine, trace.model, verdict.extent, horizon=verdict.horizon)
@@ -93,6 +98,7 @@ class _Minimizer:
         if part not in self._masks:
             threads = self._exploration.request.threads
             self._masks[part] = evaluate(self._search, self._exploration.native.check, threads, self._levels, part)
+
         masks = self._masks[part]
         violating = np.zeros(self._graph.offsets.size - 1, np.bool_)
         violating[: masks.size] = masks >> np.uint64(bit) & np.uint64(1)
@@ -124,12 +130,15 @@ def _fewest_faults(
     cost = np.full(graph.offsets.size - 1, _INFINITY, np.int32)
     last = levels[-1]
     cost[last[is_goal[last]]] = 0
+
+    # Go backwards through the levels, relaxing all edges of a level at once.
     for number in range(len(levels) - 2, -1, -1):
         starts = graph.offsets[levels[number]]
         counts = graph.offsets[levels[number] + 1] - starts
         sources = np.repeat(levels[number], counts)
         edges = np.arange(sources.size) + np.repeat(starts - (np.cumsum(counts) - counts), counts)
         targets = graph.targets[edges].astype(np.int64)
+
         is_on_path = (depth[targets] == number + 1) & (cost[targets] < _INFINITY)
         sources = sources[is_on_path]
         edges = edges[is_on_path]
@@ -147,9 +156,11 @@ def _fewest_switches(
     """
     starts = levels[0]
     min_faults = int(cost[starts].min())
+    # The first step always counts as a switch, which the initial penalty cancels.
     layer: dict[_Key, int] = {(int(s), None): -_SWITCH_COST for s in starts if cost[s] == min_faults}
     rank = {key: number for number, key in enumerate(layer)}  # Lexicographic order of the paths by labels.
     parents_by_level: list[dict[_Key, tuple[_Key, int]]] = []
+
     for number in range(len(levels) - 1):
         scores: dict[_Key, tuple[int, int, int]] = {}
         parents: dict[_Key, tuple[_Key, int]] = {}
@@ -164,10 +175,12 @@ def _fewest_switches(
                 if key not in scores or score < scores[key]:
                     scores[key] = score
                     parents[key] = ((state, last), label)
+
         best = sorted(scores, key=lambda candidate: scores[candidate])[:_BEAM_WIDTH]
         layer = {candidate: scores[candidate][0] for candidate in best}
         rank = {candidate: k for k, candidate in enumerate(sorted(best, key=lambda candidate: scores[candidate][1:]))}
         parents_by_level.append(parents)
+
     cursor = min(layer, key=lambda candidate: (layer[candidate], rank[candidate]))
     steps = []
     for parents in reversed(parents_by_level):

@@ -18,6 +18,8 @@ from conclave.runs.trace import Trace, TraceStep
 
 REORDERED = "Independent steps are reordered to group the steps of each node. The final state is the same."
 
+_MIN_BEAM_WIDTH = 10
+
 _STEP_BUDGET = 2500
 """Approximate number of steps to execute. It sets the beam width, so long traces may not get the best order."""
 
@@ -32,15 +34,19 @@ def reorder_trace(trace: Trace, refutes: Callable[[Trace], bool]) -> Trace:
     parts = [trace.steps[:loop_start], trace.steps[loop_start:]]
     if trace.fault is not None:
         parts = [trace.steps[:-1], trace.steps[-1:]]
+
     steps = [step for part in parts for step in _beam_search(trace.model, part)]
     if count_switches(trace.steps) <= count_switches(steps):
         return trace
     reordered = replay(trace.model, trace.initial, [step.step for step in steps], trace.loop_start)
     if reordered.states[-1] != trace.states[-1] or not refutes(reordered):
         return trace
-    lengths = range(len(reordered) if reordered.loop_start is None and reordered.fault is None else 0)
-    prefixes = (replace(reordered, steps=reordered.steps[:length]) for length in lengths)
-    return replace(next(filter(refutes, prefixes), reordered), remark=REORDERED)
+
+    shortest = reordered
+    if reordered.loop_start is None and reordered.fault is None:
+        prefixes = (replace(reordered, steps=reordered.steps[:length]) for length in range(len(reordered)))
+        shortest = next(filter(refutes, prefixes), reordered)
+    return replace(shortest, remark=REORDERED)
 
 
 def count_switches(steps: Sequence[TraceStep]) -> int:
@@ -64,12 +70,15 @@ def _beam_search(model: Model, steps: Sequence[TraceStep]) -> Sequence[TraceStep
     """Return the best order found that reaches the same state, or else the original order."""
     if len(steps) < 3 or steps[-1].state is None:
         return steps
+
     actors = list(dict.fromkeys(step.actor for step in steps))
     queues = [[k for k, step in enumerate(steps) if step.actor == actor] for actor in actors]
-    beam = [_Schedule(-1, (), (0,) * len(actors), steps[0].before, -1)]
-    beam_width = max(_STEP_BUDGET // (len(steps) * len(actors)), 10)
+    # The first step counts as a switch from no actor, which the cost of -1 cancels.
+    beam = [_Schedule(cost=-1, order=(), done=(0,) * len(actors), state=steps[0].before, last=-1)]
+    beam_width = max(_STEP_BUDGET // (len(steps) * len(actors)), _MIN_BEAM_WIDTH)
     interpreter = Interpreter(model)
     successors: dict[tuple[State, Step], State | None] = {}
+
     for _ in steps:
         candidates: dict[tuple[tuple[int, ...], State, int], _Schedule] = {}
         for schedule in beam:
@@ -81,6 +90,7 @@ def _beam_search(model: Model, steps: Sequence[TraceStep]) -> Sequence[TraceStep
                 if key not in successors:
                     outcome = interpreter.perform(*key)
                     successors[key] = None if outcome is None else outcome.state
+
                 successor = successors[key]
                 if successor is not None:
                     done = tuple(count + (i == actor) for i, count in enumerate(schedule.done))
@@ -88,8 +98,10 @@ def _beam_search(model: Model, steps: Sequence[TraceStep]) -> Sequence[TraceStep
                     longer = _Schedule(cost, (*schedule.order, k), done, successor, actor)
                     rival = candidates.get((done, successor, actor), longer)  # it has the same continuations
                     candidates[done, successor, actor] = min(rival, longer)
+
         totals = [len(queue) for queue in queues]
         beam = sorted(candidates.values(), key=lambda b: (_cost_bound(b, totals), b.order))[:beam_width]
+
     complete = [schedule for schedule in beam if schedule.state == steps[-1].state]
     return [steps[k] for k in min(complete).order] if complete else steps
 

@@ -38,11 +38,15 @@ def explain_lasso(trace: Trace, run: ObservedRun, formula: Formula, wording: Rep
     """Describe what repeats forever, how that violates the formula, and the states of the loop."""
     observer = Observer(trace.model, loop_growth(trace))
     denormalized = with_absolute_counters(trace)
-    has_ended = trace.loop_start == len(trace)
-    behavior = _describe_end(trace, observer) if has_ended else _describe_loop(trace, observer, denormalized)
+    if trace.loop_start == len(trace):
+        behavior = _describe_end(trace, observer)
+    else:
+        behavior = _describe_loop(trace, observer, denormalized)
+
     problem = wording.otherwise or describe_failure(run, formula)
-    details = f": {_describe_loop_states(denormalized, run, formula, wording)}" if wording.told_by is not None else ""
-    return f"{behavior}, and {problem}{details}"
+    if wording.told_by is None:
+        return f"{behavior}, and {problem}"
+    return f"{behavior}, and {problem}: {_describe_loop_states(denormalized, run, formula, wording)}"
 
 
 def _describe_loop_states(trace: Trace, run: ObservedRun, formula: Formula, wording: ReportHints) -> str:
@@ -52,14 +56,19 @@ def _describe_loop_states(trace: Trace, run: ObservedRun, formula: Formula, word
     for state in trace.states[trace.loop_start :]:
         trace.model.load(state)
         descriptions.append(wording.told_by(trace.model))
+
     if len(set(descriptions)) == 1:
         return descriptions[0]
+
     first_step: dict[str, int] = {}
     for position in _refuting_positions(run, formula):
         first_step.setdefault(descriptions[position], trace.loop_start + position)
-    return ", but ".join(
-        f"{f'after step {number}' if number else 'initially'}, {text}" for text, number in first_step.items()
-    )
+
+    clauses = []
+    for text, number in first_step.items():
+        when = f"after step {number}" if number else "initially"
+        clauses.append(f"{when}, {text}")
+    return ", but ".join(clauses)
 
 
 def _refuting_positions(run: ObservedRun, formula: Formula) -> list[int]:
@@ -104,10 +113,9 @@ def _describe_loop(trace: Trace, observer: Observer, denormalized: Trace) -> str
     """Describe a nonempty loop. ``denormalized`` is the same trace with the actual counter values."""
     assert trace.loop_start is not None
     loop = trace.steps[trace.loop_start :]
-    first = loop[0].number
-    last = loop[-1].number
-    connective = "and" if last == first + 1 else "to"
-    subject = f"step {first} repeats" if first == last else f"steps {first} {connective} {last} repeat"
+    subject = _describe_repetition(loop[0].number, loop[-1].number)
+
+    # Random choices and Zeno behavior are left to the blame analysis.
     is_explained = describe_random_choices(trace, loop) or describe_zeno(trace, loop)
     starved = _describe_starved_steps(denormalized, loop, observer)
     faults = " and ".join(dict.fromkeys(step.rule.name for step in loop if step.is_fault_of_environment))
@@ -115,7 +123,17 @@ def _describe_loop(trace: Trace, observer: Observer, denormalized: Trace) -> str
     remarks = [text for text in (repeated, starved, _describe_ignored_message(denormalized)) if text]
     if not remarks and not is_explained:
         remarks = [_describe_loop_rules(trace, loop)]
-    return f"{subject} forever" + (f" ({'; '.join(remarks)})" if remarks else "")
+
+    if not remarks:
+        return f"{subject} forever"
+    return f"{subject} forever ({'; '.join(remarks)})"
+
+
+def _describe_repetition(first: int, last: int) -> str:
+    if first == last:
+        return f"step {first} repeats"
+    connective = "and" if last == first + 1 else "to"
+    return f"steps {first} {connective} {last} repeat"
 
 
 def describe_zeno(trace: Trace, loop: Sequence[TraceStep]) -> str:
@@ -123,14 +141,19 @@ def describe_zeno(trace: Trace, loop: Sequence[TraceStep]) -> str:
     if any(step.rule.timing is Timing.TICK for step in loop):
         return ""
     trace.model.load(loop[0].before)
-    return "no time passes, because an urgent step (prompt=True) is always enabled" if runs(trace.model) else ""
+    if not runs(trace.model):
+        return ""
+    return "no time passes, because an urgent step (prompt=True) is always enabled"
 
 
 def _describe_loop_rules(trace: Trace, loop: Sequence[TraceStep]) -> str:
     parts = []
     for rule in dict.fromkeys(step.rule.name for step in loop):
         actors = dict.fromkeys(step.actor for step in loop if step.rule.name == rule)
-        parts.append(rule if None in actors else f"{rule} at {describe_parties(trace, list(actors))}")
+        if None in actors:
+            parts.append(rule)
+        else:
+            parts.append(f"{rule} at {describe_parties(trace, list(actors))}")
     return f"the loop contains only {_abbreviated_list(parts)}"
 
 
@@ -144,7 +167,9 @@ def describe_random_choices(trace: Trace, loop: Sequence[TraceStep]) -> str:
                 picks.append((step, argument.name, argument.type.show(argument.value)))
     if not picks:
         return ""
-    if len({(name, value) for _, name, value in picks}) == 1 and all(step.actor is not None for step, _, _ in picks):
+
+    is_unanimous = len({(name, value) for _, name, value in picks}) == 1
+    if is_unanimous and all(step.actor is not None for step, _, _ in picks):
         value = picks[0][2]
         actors = list(dict.fromkeys(step.actor for step, _, _ in picks))
         subject = describe_parties(trace, actors)
@@ -167,7 +192,8 @@ def _describe_ignored_message(trace: Trace) -> str:
     for step in trace.steps[trace.loop_start :]:
         if step.received is not None and not (step.changes or step.sent or step.is_fault_of_environment):
             content = format_content(trace.model, step.received)
-            target, source = (node_name(trace.model, party) for party in (step.received.target, step.received.source))
+            target = node_name(trace.model, step.received.target)
+            source = node_name(trace.model, step.received.source)
             return f"{target} ignores the message {content} from {source} in step {step.number}"
     return ""
 
@@ -179,9 +205,11 @@ def _describe_starved_steps(denormalized: Trace, loop: Sequence[TraceStep], obse
     for loop_step in loop:
         starved = [s for s in observer.enabled(loop_step.before) if observer.fairness_group(s) not in (-1, *taken)]
         if starved:
+            # The observer's steps hold normalized counters; the reader is shown the actual values.
             observer.model.load(denormalized.steps[loop_step.number - 1].before)
             minimums = counter_minima(observer.model)
             names += [_describe_step(denormalized, shift_step(s, minimums)) for s in starved]
+
     names = list(dict.fromkeys(names))
     if not names:
         return ""
@@ -215,11 +243,13 @@ def explain_dead_end(trace: Trace, formula: Formula, wording: ReportHints) -> st
         denormalized = with_absolute_counters(trace)
         denormalized.model.load(denormalized.states[-1])
         details = f": {wording.told_by(denormalized.model)}"
+
     if goal is not None:
         problem = wording.otherwise or f"there is no way left to a state where {describe_true(goal)}"
         if not len(trace):  # The goal was never reachable.
             problem = problem.replace("no longer", "not")
         return f"{when} {problem}{details}"
+
     match formula:
         case CtlFormula(path="A", operator="G", operands=(invariant,)):
             return f"{when} {describe_false(invariant)}{details}"

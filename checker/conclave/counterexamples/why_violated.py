@@ -19,8 +19,15 @@ from conclave.runs.trace_text import join_with_and, printable, short_node_name
 
 MAX_ANALYZED_STEPS = 120
 """Longer traces get no causal analysis, which re-executes each step once for every earlier write."""
+
 _MAX_EVENTS = 3
 _MAX_REASONS = 2
+
+# The ranks of causes, from the most surprising to the least.
+_RANK_HIDDEN_CHANGE = 0  # a pause, or state that is lost or reset
+_RANK_REORDERING = 1
+_RANK_FAULT = 2
+_RANK_TIMEOUT = 3
 
 
 def explain_violation(
@@ -35,15 +42,21 @@ def explain_violation(
     """
     if trace.fault is not None:
         return "", trace
+
     counterfactual = Counterfactual(trace, prop, model, cache)
     causes = CausalGraph(trace) if len(trace) <= MAX_ANALYZED_STEPS else None
-    critical = causes.critical_writes(counterfactual.is_bad) if causes and isinstance(prop, Property) else {}
+    critical: dict[int, list[StatePath]] = {}
+    if causes and isinstance(prop, Property):
+        critical = causes.critical_writes(counterfactual.is_bad)
+
     if causes and critical:
+        # Dependencies are found by experiment and may be incomplete, so a replay has to confirm the slice.
         irrelevant = frozenset(step.number for step in trace) - causes.backward_slice(critical)
         if irrelevant and counterfactual.is_violated_without(irrelevant):
             trace = replace(trace, aside=irrelevant)
         if counterfactual.is_invariant:
             return _InvariantExplainer(trace, causes, counterfactual).explain(critical), trace
+
     return _sentence(BlameAnalysis(FaultEvents(trace), counterfactual).explanations()[:_MAX_REASONS]), trace
 
 
@@ -74,11 +87,13 @@ class _InvariantExplainer:
         needed = [n for n in critical if self.counterfactual.is_prevented_by(Intervention(without=frozenset({n})))]
         steps = [self.trace.steps[number - 1] for number in needed]
         events = [step for step in steps if self._leadership_change(step, critical[step.number])] or steps
+
         clauses = []
         for step in events[:_MAX_EVENTS]:
             cells = critical[step.number]
             event = self._describe_event(step, cells)
             clauses.append(event + self._because_clause(step, cells, event) + self._unknown_leaders(step, events))
+
         reported = {*self._blamed, *(step.number for step in events)}
         faults = BlameAnalysis(self.faults, self.counterfactual).remaining_faults(reported)
         return _sentence([*faults[:_MAX_REASONS], *clauses])
@@ -94,16 +109,18 @@ class _InvariantExplainer:
 
     def _describe_event(self, step: TraceStep, cells: list[StatePath]) -> str:
         party = self.faults.crashed_or_restarted(step)
-        trigger = ""
         change = self._leadership_change(step, cells)
         if party is not None and self.faults.is_down(step.state, party):
             return self.faults.describe_downtime(party, step.number)
+
+        trigger = ""
         if party is not None:
             if not change:
                 return f"{self.faults.name(party)} restarts in step {step.number}"
             trigger = ", when it restarts"
         elif step.received is not None and step.actor is not None:
             trigger = f", after {self.faults.describe_receipt(step.received)}"
+
         if change:
             return f"{change} from step {step.number} on{trigger}"
         return f"in step {step.number}, {self._describe_value(step, cells[0], 'becomes')}{trigger}"
@@ -114,14 +131,18 @@ class _InvariantExplainer:
         query = self.faults.query
         name = self.faults.name
         undone = [with_values(step.state, {cell: value_at(step.before, cell)}) for cell in cells] or [step.before]
+
         for before in undone:
             for node in self.trace.nodes:
-                leads, led = (self._leads(state, node) for state in (step.state, before))
+                leads = self._leads(step.state, node)
+                led = self._leads(before, node)
                 if leads and not led:
                     term = query(step.state, "term_of", node)
-                    return f"{name(node)} leads" + (f" in term {term}" if term else "")
+                    in_term = f" in term {term}" if term else ""
+                    return f"{name(node)} leads{in_term}"
                 if led and not leads:
                     return f"{name(node)} leads no more"
+
         for before in undone:
             for node in self.trace.nodes:
                 followed = query(step.state, "leader_of", node)
@@ -143,7 +164,9 @@ class _InvariantExplainer:
         name, value_type = self._resolve_path(cell)
         assert step.state is not None
         value = value_type.show(value_at(step.state, cell))
-        return printable(f"{name} {verb} {'empty' if value in ('<>', '{}') else value}")
+        if value in ("<>", "{}"):
+            value = "empty"
+        return printable(f"{name} {verb} {value}")
 
     def _unknown_leaders(self, step: TraceStep, events: list[TraceStep]) -> str:
         """Name the earlier leaders whose election is not in the new leader's causal past."""
@@ -154,7 +177,9 @@ class _InvariantExplainer:
         earlier = [event for event in events if event.number < step.number and event.number not in past]
         leaders = [i for event in earlier for i in self._new_leaders(event) if self._leads(step.state, i)]
         names = [self.faults.name(i) for i in leaders]
-        return f", and has not heard that {' and '.join(names)} leads" if names else ""
+        if not names:
+            return ""
+        return f", and has not heard that {' and '.join(names)} leads"
 
     # Causes
 
@@ -163,19 +188,36 @@ class _InvariantExplainer:
         needed = self.causes.backward_slice([step.number])
         dependencies = (dep for dep in self.causes.dependencies if dep.dependent in needed)
         candidates = [cause for dep in dependencies for cause in self._candidate_causes(dep, needed)]
+
         texts: list[str] = []
         for reason in sorted(candidates, key=lambda c: c.rank):
             is_new = reason.text not in texts and reason.text not in self._mentioned
             if is_new and len(texts) < _MAX_REASONS and self._is_confirmed(reason, step, cells):
                 texts.append(reason.text)
                 self._blamed |= reason.intervention.without | reason.intervention.frozen.keys()
+
         self._mentioned.update(texts)
         self._used |= needed
+
+        return self._join_causes(texts, step, event)
+
+    def _join_causes(self, texts: Sequence[str], step: TraceStep, event: str) -> str:
+        """Join causes into a clause, with a pronoun for the node that ``event`` begins with."""
         subjects = (f"{self.faults.name(i)} " for i in self.trace.nodes)
         subject = next(filter(event.startswith, subjects), "")
         use_pronoun = subject and step.received is None  # With a message, "it" could mean the sender.
-        phrases = [f"it {t.removeprefix(subject)}" if use_pronoun and t.startswith(subject) else t for t in texts]
-        return ", because " + (", and " if "," in phrases[0] else " and ").join(phrases) if phrases else ""
+
+        phrases = []
+        for text in texts:
+            if use_pronoun and text.startswith(subject):
+                phrases.append(f"it {text.removeprefix(subject)}")
+            else:
+                phrases.append(text)
+        if not phrases:
+            return ""
+
+        separator = ", and " if "," in phrases[0] else " and "
+        return ", because " + separator.join(phrases)
 
     def _is_confirmed(self, reason: _CandidateCause, step: TraceStep, cells: list[StatePath]) -> bool:
         """Return whether removing the cause prevents both the step's effect and the violation."""
@@ -192,24 +234,28 @@ class _InvariantExplainer:
         dependent = self.trace.steps[dep.dependent - 1]
         if dep.arrow is not None:
             if text := faults.describe_reordering(dep.arrow):
-                yield _CandidateCause(1, text, deliver_in_order(faults, dep.arrow))
+                yield _CandidateCause(_RANK_REORDERING, text, deliver_in_order(faults, dep.arrow))
             return
+
         assert source.state is not None
         party = faults.crashed_or_restarted(source)
         without = Intervention(without=frozenset({source.number}))
         undone = with_values(source.state, {cell: value_at(source.before, cell) for cell in dep.cells})
+
         if dep.cells[0][0] in self.causes.links:
             ended = (arrow for arrow in faults.arrows if arrow.end == source.number)
             failed = [arrow for arrow in ended if arrow.outcome in (MessageOutcome.LOST, MessageOutcome.DROPPED)]
-            yield from (_CandidateCause(2, faults.describe_loss(arrow), without) for arrow in failed)
+            yield from (_CandidateCause(_RANK_FAULT, faults.describe_loss(arrow), without) for arrow in failed)
         elif party is not None and faults.is_down(source.state, party) != faults.is_down(undone, party):
             if dependent.actor != party and faults.is_down(source.state, party):
-                yield _CandidateCause(2, faults.describe_downtime(party, source.number), without)
+                yield _CandidateCause(_RANK_FAULT, faults.describe_downtime(party, source.number), without)
         elif resumed := [i for i in self.trace.nodes if self._is_resumed(source, i)]:
-            paused = frozenset(step.number for step in self.trace if self._is_resumed(step, resumed[0], False))
-            yield _CandidateCause(0, faults.describe_pause(resumed[0], source.number - 1), Intervention(without=paused))
+            node = resumed[0]
+            pauses = frozenset(step.number for step in self.trace if self._is_resumed(step, node, resumed=False))
+            text = faults.describe_pause(node, source.number - 1)
+            yield _CandidateCause(_RANK_HIDDEN_CHANGE, text, Intervention(without=pauses))
         elif new_faults := list(faults.describe_new_faults(source, undone)):
-            yield _CandidateCause(2, new_faults[0], without)
+            yield _CandidateCause(_RANK_FAULT, new_faults[0], without)
         else:
             yield from self._reset_causes(source, dep.cells[0], needed)
 
@@ -219,35 +265,42 @@ class _InvariantExplainer:
         party = self.faults.crashed_or_restarted(step)
         value = value_at(step.state, cell)
         undo = Intervention(frozen={step.number: (cell,)})
+
         if step.rule.timing is Timing.TICK:
             if value == 0:
-                yield _CandidateCause(3, f"{self._timer_name(cell)} runs out in step {step.number}", undo)
+                yield _CandidateCause(_RANK_TIMEOUT, f"{self._timer_name(cell)} runs out in step {step.number}", undo)
         elif value != value_at(self.trace.initial, cell):
             return
         elif party is not None:
             yield self._volatile_state_cause(step, party, needed)
         elif step.is_fault_of_environment or self._was_used(cell, step.number, needed):
-            yield _CandidateCause(0, f"{self._describe_value(step, cell)} again since step {step.number}", undo)
+            text = f"{self._describe_value(step, cell)} again since step {step.number}"
+            yield _CandidateCause(_RANK_HIDDEN_CHANGE, text, undo)
 
     def _timer_name(self, cell: StatePath) -> str:
         """Name a timer by its place. That of a program stands for its earliest deadline, and has no name of its own."""
         name = self._resolve_path(cell)[0]
         if not subject_of(self.trace.model).is_anonymous_timer(name):
             return name
-        return f"a timer of {self.faults.name(cell[1] + len(self.trace.nodes) * name.startswith('party'))}"
+
+        owner = cell[1]
+        if name.startswith("party"):  # External processes are numbered after the nodes.
+            owner += len(self.trace.nodes)
+        return f"a timer of {self.faults.name(owner)}"
 
     def _volatile_state_cause(self, crash: TraceStep, party: Plain, needed: frozenset[int]) -> _CandidateCause:
         """Describe the state that a party loses in a crash and that the needed steps depend on."""
         assert crash.state is not None
         cells = [d.cells[0] for d in self.causes.dependencies if d.source == crash.number and d.dependent in needed]
         lost = [cell for cell in cells if value_at(crash.state, cell) == value_at(self.trace.initial, cell)]
+
         index = f"[{short_node_name(self.trace.model, party)}]"
         variables = join_with_and(dict.fromkeys(self._resolve_path(cell)[0].removesuffix(index) for cell in lost))
         text = f"{self.faults.name(party)} forgets {variables} in step {crash.number}, when it goes down"
         if subject_of(self.trace.model).holds_objects:  # an actor's state is one variable
             event = "crashes" if self.faults.is_down(crash.state, party) else "restarts"
             text = f"{self.faults.name(party)} {event} in step {crash.number} and loses its volatile state"
-        return _CandidateCause(0, text, Intervention(frozen={crash.number: tuple(lost)}))
+        return _CandidateCause(_RANK_HIDDEN_CHANGE, text, Intervention(frozen={crash.number: tuple(lost)}))
 
     def _was_used(self, cell: StatePath, number: int, needed: frozenset[int]) -> bool:
         """Return whether step ``number``, by another actor, overwrites a value that an explained event relied on."""
@@ -258,12 +311,16 @@ class _InvariantExplainer:
         ]
         if not writers or number in self._used or writers[-1] not in self._used:
             return False
-        writer, overwriter, last = (self.trace.steps[n - 1] for n in (writers[-1], number, max(needed)))
+
+        writer = self.trace.steps[writers[-1] - 1]
+        overwriter = self.trace.steps[number - 1]
+        last = self.trace.steps[max(needed) - 1]
         return not writer.is_fault_of_environment and overwriter.actor != last.actor
 
     def _is_resumed(self, step: TraceStep, node: Plain, resumed: bool = True) -> bool:
         """Return whether the step ends a node's pause or, if ``resumed`` is false, starts it."""
-        before, after = (self.faults.is_paused(state, node) for state in (step.before, step.state))
+        before = self.faults.is_paused(step.before, node)
+        after = self.faults.is_paused(step.state, node)
         return before != after and before is resumed
 
 

@@ -31,6 +31,7 @@ class BitBlaster:
     def bits(self, term: Term) -> Bits:
         """Return the bits of ``term``. A Boolean has one bit."""
         cache = self._cache
+        # An explicit stack, since terms can be nested more deeply than Python allows recursion.
         stack = [term]
         while stack:
             top = stack[-1]
@@ -38,11 +39,13 @@ class BitBlaster:
             if term_id in cache:
                 stack.pop()
                 continue
+
             children = top.children()
             missing = [child for child in children if child.get_id() not in cache]
             if missing:
                 stack += missing
                 continue
+
             check_deadlines()
             cache[term_id] = top, self._blast(top, [cache[child.get_id()][1] for child in children])
             stack.pop()
@@ -56,12 +59,14 @@ class BitBlaster:
         if kind == z3.Z3_OP_BNUM:
             value = term.as_long()
             return [value >> k & 1 for k in range(term.size())]
+
         if kind in _BOOLEAN_OPS:
             return [_BOOLEAN_OPS[kind](circuit, [arg[0] for arg in args])]
         if kind in _BITWISE_OPS:
             return [reduce(lambda a, b: _BITWISE_OPS[kind](circuit, a, b), bits) for bits in zip(*args, strict=True)]
         if kind in _ARITHMETIC_OPS:
             return _ARITHMETIC_OPS[kind](circuit, args)
+
         if kind in (z3.Z3_OP_EQ, z3.Z3_OP_DISTINCT):
             return [self._equal(*args) ^ (kind == z3.Z3_OP_DISTINCT)]
         if kind == z3.Z3_OP_ITE:
@@ -107,6 +112,7 @@ def _sum(circuit: Circuit, a: Sequence[Literal], b: Sequence[Literal], carry: Li
 
 
 def _difference(circuit: Circuit, a: Bits, b: Bits) -> Bits:
+    # In two's complement, a - b = a + ~b + 1.
     return _sum(circuit, a, [bit ^ 1 for bit in b], TRUE)
 
 
@@ -118,6 +124,7 @@ def _product(circuit: Circuit, a: Bits, b: Bits) -> Bits:
 
 
 def _at_most(circuit: Circuit, a: Bits, b: Bits) -> Literal:
+    # The most significant bit that differs decides, and it comes last.
     result = TRUE
     for x, y in zip(a, b, strict=True):
         result = circuit.ite(circuit.xor(x, y), y, result)
@@ -127,7 +134,10 @@ def _at_most(circuit: Circuit, a: Bits, b: Bits) -> Literal:
 def _barrel_shift(circuit: Circuit, a: Bits, amount: Bits, up: bool) -> Bits:
     for k, bit in enumerate(amount):
         distance = min(1 << k, len(a))
-        shifted = [FALSE] * distance + a[: len(a) - distance] if up else a[distance:] + [FALSE] * distance
+        if up:
+            shifted = [FALSE] * distance + a[: len(a) - distance]
+        else:
+            shifted = a[distance:] + [FALSE] * distance
         a = [circuit.ite(bit, x, y) for x, y in zip(shifted, a, strict=True)]
     return a
 
@@ -179,6 +189,7 @@ class SystemCircuit:
         self._circuit = Circuit()
         self._inputs: list[Literal] = []
         self.bit_ranges: list[range] = []
+
         names = {}
         for constant in encoding.now.terms:
             width = 1 if z3.is_bool(constant) else constant.size()
@@ -186,6 +197,7 @@ class SystemCircuit:
             self.bit_ranges.append(range(len(self._inputs), len(self._inputs) + width))
             self._inputs += bits
             names[constant.decl().name()] = bits
+
         self._blaster = BitBlaster(self._circuit, names)
 
     @property
@@ -208,14 +220,17 @@ class SystemCircuit:
         for index, encoded in enumerate(self.encoding.instances):
             if self.encoding.system.rules[encoded.instance.rule] in HORIZONS:
                 continue
+
             changes: dict[int, Literal] = {}
             for constant, term in encoded.updates.items():
                 for bit, literal in zip(self.bit_ranges[constant], self._blaster.bits(term), strict=True):
                     if literal != self._inputs[bit]:
                         changes[bit] = literal
+
             cone = cone_of(self._circuit, [self._blaster.truth(encoded.enabled), *changes.values()])
-            read = sum(1 << number - 1 for number in cone.inputs)
-            steps.append(CircuitStep(index, cone, tuple(changes), sum(1 << bit for bit in changes), read))
+            read_mask = sum(1 << (number - 1) for number in cone.inputs)  # gate 0 is the constant, not a state bit
+            write_mask = sum(1 << bit for bit in changes)
+            steps.append(CircuitStep(index, cone, writes=tuple(changes), write_mask=write_mask, read_mask=read_mask))
         return steps
 
     def bits_of(self, cells: CellState) -> list[Literal]:

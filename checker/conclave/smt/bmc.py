@@ -22,6 +22,7 @@ from conclave.smt.rounds import RoundUnrolling
 from conclave.smt.shortening import minimize_run, shrink_run
 
 MAX_ENUMERATED = 200_000
+
 MAX_FINAL_ENUMERATED = 20_000
 """Number of states enumerated at the depth limit, since rounds alone prove nothing about infinite runs."""
 
@@ -46,10 +47,12 @@ class BoundedSearch:
         self._rounds = rounds
         self._limits = limits
         self._known_depth = effort.known_depth
+
         self._enumeration_goal = listed or (lambda: goal)
         self._can_enumerate = not effort.rounds_only and can_enumerate(goal)
         has_fallback = self._can_enumerate or effort.rounds_only
         self._max_conflicts = max_conflicts or (sat.HARD_CONFLICTS if has_fallback else NO_LIMIT)
+
         self._safe_depth = -1
         self._safe_rounds = -1
         """Enumeration raises only ``_safe_depth``, which counts steps: k rounds can take far more than k steps."""
@@ -61,8 +64,10 @@ class BoundedSearch:
         try:
             return self._search(depth)
         except GaveUp as error:
-            progress = "" if self._safe_depth < 0 else f", no violation within {plural(self._safe_depth, 'step')}"
-            return self._unknown(f"{error}{progress}", error.cause)
+            reason = str(error)
+            if self._safe_depth >= 0:
+                reason += f", no violation within {plural(self._safe_depth, 'step')}"
+            return self._unknown(reason, error.cause)
 
     def _search(self, depth: int) -> SymbolicResult:
         rounds = self._rounds
@@ -72,12 +77,11 @@ class BoundedSearch:
                 if result := self._check_last_round() or self._conclude(depth):
                     return result
                 if not rounds.extend():
-                    return self._proved(
-                        f"no run has more than {plural(len(rounds), 'round')}, and all have been searched"
-                    )
+                    return self._proved_by_exhaustion()
             except ConflictLimitReached:
                 if not self._can_enumerate:
                     raise
+                # If enumeration does not decide either, the solver is all that is left, however long it takes.
                 rounds.clauses.solver.max_conflicts = NO_LIMIT
                 if result := self._enumerate(MAX_ENUMERATED):
                     return result
@@ -88,12 +92,15 @@ class BoundedSearch:
         goal = self._goal
         failures = rounds.at_end(rounds.system.cone(goal.violated, goal.undefined, goal.error))
         bad = rounds.circuit.any_of(failures)
+
+        # If all runs with fewer rounds are known to be safe, only those that use the last round are of interest.
         fresh = rounds.last_round_used if self._safe_rounds == len(rounds) - 1 else []
         if not rounds.clauses.is_sat(bad, *fresh):
             rounds.clauses.add_clause(bad ^ 1, *[used ^ 1 for used in fresh])
             self._safe_rounds = len(rounds)
             self._safe_depth = max(self._safe_depth, len(rounds))
             return None
+
         for literal in failures:  # in order of priority
             if rounds.clauses.is_sat(literal):
                 failure = shrink_run(goal, *rounds.decode_run())
@@ -104,15 +111,19 @@ class BoundedSearch:
     def _conclude(self, depth: int) -> SymbolicResult | None:
         """Return the final result if the search is complete or has reached ``depth``."""
         if self._rounds.is_complete and self._safe_rounds >= len(self._rounds):
-            return self._proved(
-                f"no run has more than {plural(len(self._rounds), 'round')}, and all have been searched"
-            )
+            return self._proved_by_exhaustion()
+
         if self._known_depth is not None and self._safe_depth >= self._known_depth:
             return self._proved(f"no state is more than {plural(self._known_depth, 'step')} away")
+
         if self._safe_depth < depth:
             return None
-        result = None if self._enumerated or not self._can_enumerate else self._enumerate(MAX_FINAL_ENUMERATED)
-        return result or self._unknown(f"no violation within {plural(depth, 'step')}")
+
+        if self._can_enumerate and not self._enumerated:
+            result = self._enumerate(MAX_FINAL_ENUMERATED)
+            if result:
+                return result
+        return self._unknown(f"no violation within {plural(depth, 'step')}")
 
     def _enumerate(self, max_states: int) -> SymbolicResult | None:
         """Enumerate the nearest states, and return a result if they decide the property."""
@@ -124,6 +135,7 @@ class BoundedSearch:
             if failure is not None:
                 result = failure_result(goal.encoding, failure, self._safe_depth, is_shortest=True)
                 return replace(result, listed=self._enumerated)
+
             if levels.is_complete:
                 listed = f"all {plural(len(levels), 'reachable state')} are listed"
                 result = self._proved(agreeing(len(levels), "the only reachable state is listed", listed))
@@ -137,6 +149,9 @@ class BoundedSearch:
 
     def _proved(self, reason: str) -> SymbolicResult:
         return SymbolicResult(Outcome.HOLDS, reason, self._depth)
+
+    def _proved_by_exhaustion(self) -> SymbolicResult:
+        return self._proved(f"no run has more than {plural(len(self._rounds), 'round')}, and all have been searched")
 
     def _unknown(self, reason: str, cause: Cause = Cause.INCONCLUSIVE) -> SymbolicResult:
         return SymbolicResult(Outcome.UNKNOWN, reason, self._depth, listed=self._enumerated, cause=cause)

@@ -59,16 +59,20 @@ def _preamble(goal: SafetyGoal, lemmas: Sequence[Term], now: StateVector, after:
     encoding = goal.encoding
     yield "; Numbers are held as their distance from the least value of their type."
     yield "(set-logic QF_BV)"
+
     for vector, caption in ((now, "a state"), (after, "the state after a step")):
         yield f"\n; {caption}"
         for term in vector.terms:
             yield f"(declare-const {symbol(str(term))} {sort_of(term)})"
+
     yield "\n; what the model says"
     yield from definition("initial", [now], [encoding.initial])
     for instance in encoding.instances:
         yield from definition(instance_name(goal, instance), [now, after], [encoding.relation(instance, after)])
+
     yield "\n; the property where it is asked, and no step is a fault of the model"
     yield from definition("good", [now], [z3.simplify(z3.Not(goal.bad))])
+
     yield "\n; type-correct states, the property, and what else holds in all reachable states"
     parts = [*well_typed(now), application("good", symbols(now)), *lemmas]
     yield from definition("invariant", [now], parts)
@@ -118,10 +122,12 @@ def parse_subject(text: str, title: str = TITLE) -> CertificateSubject:
     lines = text.splitlines()
     if not lines or lines[0] != title:
         raise UsageError("this is no certificate of Conclave: its first line is not that of one")
+
     pairs = (line.removeprefix("; ").partition(":") for line in lines[1:4])
     fields = {name: value.strip() for name, colon, value in pairs if colon}
     if fields.keys() != {"model", "parameters", "property"}:
         raise UsageError("this certificate does not say what it is about: model, parameters and property are missing")
+
     try:
         return CertificateSubject(fields["model"], tuple(shlex.split(fields["parameters"])), fields["property"])
     except ValueError as error:
@@ -133,9 +139,13 @@ def instance_name(goal: SafetyGoal, instance: EncodedInstance) -> str:
     system = goal.encoding.system
     step = instance.instance
     name = f"{system.rules[step.rule].name}({', '.join(str(argument) for argument in step.arguments)})"
+
     same_rule = (i for i in goal.encoding.instances if i.instance.rule == step.rule)
     slots = [i for i in same_rule if i.instance.arguments == step.arguments]
-    return name if len(slots) == 1 else f"{name} slot {next(k for k, slot in enumerate(slots) if slot is instance)}"
+    if len(slots) == 1:
+        return name
+    position = next(k for k, slot in enumerate(slots) if slot is instance)
+    return f"{name} slot {position}"
 
 
 def full_invariant(goal: SafetyGoal, lemmas: Sequence[Term]) -> Term:
@@ -148,6 +158,7 @@ def obligations(goal: SafetyGoal, invariant: Term) -> list[tuple[str, Term]]:
     encoding = goal.encoding
     after = goal.encoding.vector("'")
     primed = encoding.at(invariant, after)
+
     result = [("initiation", z3.And(encoding.initial, z3.Not(invariant)))]
     for instance in encoding.instances:
         escapes = z3.And(invariant, encoding.relation(instance, after), z3.Not(primed))

@@ -53,12 +53,14 @@ class _ModelComparison:
         self._limits = limits
         encoding = goal.encoding
         self.after = encoding.vector("'")
+
         unmatched = {symbol(str(term)): term for term in encoding.now.terms}
         values = _constants(encoding.system)
         self._substitution: list[tuple[Term, Term]] = []
         """Each variable of the certificate, current and primed, with the model's term for it."""
         self._extra: list[Term] = []
         """The variables that only the certificate has."""
+
         for name, now, primed in zip(stored.names, stored.now, stored.after, strict=True):
             term = unmatched.pop(name) if name in unmatched else values.get(name)
             if term is None:
@@ -67,12 +69,14 @@ class _ModelComparison:
                 raise Refused(f"{name.strip('|')} has another type in the certificate than in the model")
             else:
                 self._substitution += [(now, term), (primed, encoding.at(term, self.after))]
+
         invariant = self._project(self._translate(stored.invariant))
         fixed = self._constant_equations(invariant, [*unmatched.values()])
         self._model_has_more = len(fixed) < len(unmatched)
         """Whether the model has non-constant variables that the certificate lacks."""
         if self._extra and self._model_has_more:
             raise Refused(f"the model has no variable {self._extra[0]}")
+
         self._typed = z3.simplify(z3.And(encoding.well_typed, *fixed))
         self._fixed_after = [encoding.at(equation, self.after) for equation in fixed]
         self.invariant = z3.And(invariant, self._typed) if unmatched else invariant
@@ -82,15 +86,18 @@ class _ModelComparison:
         encoding = self._goal.encoding
         stored = self._stored
         self._require_equivalent("initial", self._translate(stored.initial), encoding.initial, self._typed)
+
         steps: defaultdict[str, tuple[list[Term], list[Term]]] = defaultdict(lambda: ([], []))
         for name, step in stored.steps.items():
             steps[_canonical_name(name)][0].append(self._translate(step))
         for instance in encoding.instances:
             _, model_steps = steps[_canonical_name(instance_name(self._goal, instance))]
             model_steps.append(encoding.relation(instance, self.after))
+
         inside = z3.And(self._translate(stored.invariant), self._typed, *self._fixed_after)
         for name, (stored_steps, model_steps) in steps.items():
             self._require_equivalent(name, z3.Or(stored_steps), z3.Or(model_steps), inside)
+
         # Outside the invariant, compiler versions may differ on model errors and on the horizon.
         horizon = [step.enabled for step in encoding.instances if encoding.system.rules[step.instance.rule] in HORIZONS]
         is_regular = z3.Not(z3.Or(self._goal.error, *horizon))
@@ -103,8 +110,10 @@ class _ModelComparison:
         """Require equivalence, or only implication if one side has additional variables that may restrict it."""
         if self._extra:
             differs = z3.And(stored, z3.Not(actual))
+        elif self._model_has_more:
+            differs = z3.And(actual, z3.Not(stored))
         else:
-            differs = z3.And(actual, z3.Not(stored)) if self._model_has_more else stored != actual
+            differs = stored != actual
         self._require_unsat(name, z3.And(inside, differs))
 
     def _require_unsat(self, name: str, difference: Term) -> None:
@@ -127,10 +136,13 @@ class _ModelComparison:
     def _constant_equations(self, invariant: Term, variables: Sequence[Term]) -> list[Term]:
         """Return ``v == value`` for each of ``variables`` that never changes. The certificate omits such constants."""
         encoding = self._goal.encoding
+
         solver = self._limits.solver("QF_BV")
         solver.add(encoding.initial)
         if not variables or not self._limits.is_sat(solver):
             return []
+
+        # The candidates are the values in one initial state, as far as all initial states share them.
         fixed = [v == solver.model().eval(v, model_completion=True) for v in variables]
         fixed = [eq for eq in fixed if not self._limits.is_satisfiable(encoding.initial, z3.Not(eq))]
 
@@ -138,9 +150,12 @@ class _ModelComparison:
             steps = [z3.And(step.enabled, z3.Not(encoding.after(eq, step))) for step in encoding.instances]
             return self._limits.is_satisfiable(invariant, encoding.well_typed, *fixed, z3.Or(steps))
 
-        while len(rest := [eq for eq in fixed if not may_change(eq)]) < len(fixed):
+        # Each equation is proved assuming the others, so dropping one puts the rest in doubt again.
+        while True:
+            rest = [eq for eq in fixed if not may_change(eq)]
+            if len(rest) == len(fixed):
+                return fixed
             fixed = rest
-        return fixed
 
 
 def _constants(system: TransitionSystem) -> dict[str, Term]:
@@ -156,7 +171,9 @@ def _constants(system: TransitionSystem) -> dict[str, Term]:
 
 def _canonical_name(step: str) -> str:
     """Strip the compiler-dependent parts of a step name: the message slot, and which rule hits the horizon."""
-    return HORIZON.name if step.startswith(HORIZON.name) else re.sub(r" slot \d+$", "", step.replace("|", "/"))
+    if step.startswith(HORIZON.name):
+        return HORIZON.name
+    return re.sub(r" slot \d+$", "", step.replace("|", "/"))
 
 
 @dataclass(frozen=True)
@@ -186,9 +203,12 @@ def read_certificate(text: str) -> StoredCertificate:
     defined = {defined_name(part): part for name, part in script if name == "define-fun"}
     if len(declared) % 2 or [*defined][:1] + [*defined][-2:] != ["initial", "good", "invariant"]:
         raise NotSmtLib("it does not declare two states and define initial, good and invariant")
+
     size = len(declared) // 2
     steps = [*defined][1:-2]
     names = [tokenize(part)[2] for part in declared]
+
+    # Other solvers may run the file as it is, so it must ask exactly what its definitions demand.
     queries = commands(ProofScript((), script_obligations(steps, names[:size], names[size:])).text())
     expected = ["(set-logic QF_BV)", *declared, *defined.values(), *(part for _, part in queries)]
     if len(script) != len(expected):
@@ -205,17 +225,18 @@ def read_certificate(text: str) -> StoredCertificate:
         parts = [*declared[:count], *used, defined[name], f"(assert {application(name, names[:count])})"]
         return z3.And(_parse(parts))
 
+    # Z3's parser returns only assertions. A trivial one for each name yields its constant.
     constants = [eq.arg(0) for eq in _parse([*declared, *(f"(assert (= {name} {name}))" for name in names)])]
     if [symbol(f"{constant}'") for constant in constants[:size]] != names[size:]:
         raise NotSmtLib("the state after a step has other variables than the state before")
     return StoredCertificate(
-        names[:size],
-        constants[:size],
-        constants[size:],
-        parse_definition("initial", size),
-        {name: parse_definition(name, 2 * size) for name in steps},
-        parse_definition("good", size),
-        parse_definition("invariant", size, defined["good"]),
+        names=names[:size],
+        now=constants[:size],
+        after=constants[size:],
+        initial=parse_definition("initial", size),
+        steps={name: parse_definition(name, 2 * size) for name in steps},
+        good=parse_definition("good", size),
+        invariant=parse_definition("invariant", size, defined["good"]),
     )
 
 

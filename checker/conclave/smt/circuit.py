@@ -30,18 +30,21 @@ class Circuit:
         return 2 * self._last
 
     def and_(self, a: Literal, b: Literal) -> Literal:
+        # Ordering the operands makes the key unique, and puts a constant first.
         if a > b:
             a, b = b, a
         if a <= TRUE:
             return b if a else FALSE
         if a == b:
             return a
-        if a ^ b == 1:
+        if a ^ b == 1:  # a literal and its negation
             return FALSE
+
         gate = self._unique.get((a, b))
         if gate is None:
             self._last += 1
-            gate = self._unique[a, b] = 2 * self._last
+            gate = 2 * self._last
+            self._unique[a, b] = gate
             self.gates[self._last] = a, b
         return gate
 
@@ -49,7 +52,9 @@ class Circuit:
         return self.and_(a ^ 1, b ^ 1) ^ 1
 
     def ite(self, condition: Literal, a: Literal, b: Literal) -> Literal:
-        return a if a == b else self.or_(self.and_(condition, a), self.and_(condition ^ 1, b))
+        if a == b:
+            return a
+        return self.or_(self.and_(condition, a), self.and_(condition ^ 1, b))
 
     def xor(self, a: Literal, b: Literal) -> Literal:
         return self.ite(a, b ^ 1, b)
@@ -58,7 +63,7 @@ class Circuit:
         """Return the conjunction, as a balanced tree."""
         level = list(literals) or [TRUE]
         while len(level) > 1:
-            odd = level[len(level) & ~1 :]
+            odd = level[len(level) & ~1 :]  # the last literal, if it has no partner
             level = [self.and_(a, b) for a, b in zip(level[::2], level[1::2], strict=False)] + odd
         return level[0]
 
@@ -96,6 +101,7 @@ def cone_of(circuit: Circuit, outputs: Sequence[Literal]) -> Cone:
     inputs = []
     gates: list[tuple[int, Literal, Literal]] = []
     stack = [literal >> 1 for literal in outputs]
+
     while stack:
         number = stack.pop()
         # A negated number marks a gate whose inputs have been emitted.

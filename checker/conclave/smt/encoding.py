@@ -49,12 +49,14 @@ class Encoding:
         self.now: StateVector = state_vector(system)
         self.translator = Translator(self.now.values)
         self.well_typed: Term = z3.And(well_typed(self.now))
+
         initial = initial_conditions(self.now)
         start = system.start
         truth = self.translator.truth
         if start is not None:  # states in which the model's condition is an error are kept, for replay to report
             initial.append(z3.simplify(z3.Or(truth(start.value), truth(start.error))))
         self.initial: Term = z3.And(*initial)
+
         cells = self.now.cell_terms
         self._first_index = dict(zip(cells, accumulate(map(len, cells.values()), initial=0), strict=False))
         self._substitutions: dict[StateVector | EncodedInstance, Substitution] = {}
@@ -64,6 +66,7 @@ class Encoding:
         truth = self.translator.truth
         error = z3.simplify(truth(instance.error))
         enabled = z3.simplify(z3.And(truth(instance.guard), z3.Not(error)))
+
         updates: dict[int, Term] = {}
         for number, expr in instance.updates.items():
             check_deadlines()
@@ -72,6 +75,7 @@ class Encoding:
             for index, term in enumerate(terms, self._first_index[number]):
                 if not term.eq(self.now.terms[index]):
                     updates[index] = term
+
         rule = self.system.rules[instance.rule]
         scopes = frozenset(scope for scope in Scope if is_checked_if_enabled(rule, scope))
         return EncodedInstance(instance, enabled, error, updates, scopes)
@@ -97,7 +101,9 @@ class Encoding:
         """Decode the step that instance ``index`` takes from a concrete state."""
         instance = self.instances[index].instance
         code = instance.message_code
-        label = instance.label + (evaluate([code], cells)[0] if code is not None else 0)
+        label = instance.label
+        if code is not None:  # Each message of an unordered link has a label of its own.
+            label += evaluate([code], cells)[0]
         return self.system.step(label, cells)
 
     def relation(self, instance: EncodedInstance, after: StateVector) -> Term:

@@ -45,8 +45,12 @@ class StateEnumerator:
         self._limits = limits
         self.batches = BatchEvaluator(goal.encoding.system)
         self._packer = StatePacker(self.batches)
-        capacity = max_states if limits.memory is None else (limits.memory << 20) // (24 * self._packer.words + 100)
-        self._max_states = min(max_states, capacity)
+
+        self._max_states = max_states
+        if limits.memory is not None:
+            bytes_per_state = 24 * self._packer.words + 100
+            self._max_states = min(max_states, (limits.memory << 20) // bytes_per_state)
+
         self._words = self._packer.pack(self.batches.rows(goal.encoding.system.initial_states()))
         self._words = self._words[self._first_occurrences(self._words)]
         self._parents: Indices = np.full(len(self._words), -1)
@@ -72,6 +76,7 @@ class StateEnumerator:
         chunks: list[tuple[Words, Indices, Indices]] = []
         total = len(self)
         failing: dict[str, int] = {}
+
         for start in range(self._start, len(self._words), BATCH_SIZE):
             self._limits.check_time()
             rows = self._packer.unpack(self._words[start : start + BATCH_SIZE])
@@ -79,10 +84,12 @@ class StateEnumerator:
             for kind, mask in failures.items():
                 if mask.any():
                     failing.setdefault(kind, start + int(mask.argmax()))
+            # Even without room for successors, the rest of the level has to be checked.
             if not failing and not self.is_full:
                 chunks.append(self._successors(rows, enabled, start))
                 total += len(chunks[-1][0])
                 self.is_full = total > self._max_states
+
         if failing:
             return self._failing_run(failing)
         self.safe_depth += 1
@@ -102,6 +109,7 @@ class StateEnumerator:
                 words.append(self._packer.pack(self.batches.successors(instance, rows[sources])))
                 parents.append(first + sources)
                 taken.append(np.full(len(sources), k))
+
         packed = np.concatenate(words)
         new = self._first_occurrences(packed)
         new = new[~self._contains(packed[new])]
@@ -111,6 +119,7 @@ class StateEnumerator:
         if not chunks:
             return
         words, parents, taken = (np.concatenate(parts) for parts in zip(*chunks, strict=True))
+        # Different batches may have found the same state.
         new = self._first_occurrences(words)
         self._words = np.concatenate([self._words, words[new]])
         self._parents = np.concatenate([self._parents, parents[new]])
@@ -143,8 +152,10 @@ class StateEnumerator:
             states.append(state)
             instances.append(int(self._taken[state]))
             state = int(self._parents[state])
+
         rows = self._packer.unpack(self._words[states[::-1]])
-        run = instances[-2::-1]
+        run = instances[-2::-1]  # reversed, and without the entry of the initial state
+
         if kind == "fault":
             errors = [instance.error for instance in self.batches.system.instances]
             run.append(int(np.argmax(self.batches.masks(errors, rows[-1:]))))
@@ -166,7 +177,7 @@ class StatePacker:
         for low, high in _bounds(batches):
             width = (high - low).bit_length()
             if shift + width > 64:
-                self.words = self.words + 1
+                self.words += 1
                 shift = 0
             self._fields.append((self.words - 1, shift, low, (1 << width) - 1))
             shift += width

@@ -74,14 +74,19 @@ class SafetyGoal:
         has_error = np.zeros(len(rows), bool)
         is_blocked = np.ones(len(rows), bool)
         enabled = []
+
         for encoded in self.encoding.instances:
             guard, error = batches.masks([encoded.instance.guard, encoded.instance.error], rows)
             enabled.append(guard & ~error)
             has_error |= error
             if self.scope not in encoded.checked_scopes:
                 is_blocked &= ~guard
+
         value, error = batches.masks([self.predicate.value, self.predicate.error], rows)
-        in_scope = np.ones(len(rows), bool) if self.scope is Scope.ALWAYS else is_blocked & ~has_error
+        if self.scope is Scope.ALWAYS:
+            in_scope = np.ones(len(rows), bool)
+        else:
+            in_scope = is_blocked & ~has_error
         return {"violated": in_scope & ~error & ~value, "undefined": in_scope & error, "fault": has_error}, enabled
 
 
@@ -134,6 +139,8 @@ def failure_result(
     states = failure.cells[: len(failure.instances)]
     steps = tuple(encoding.step(k, cells) for k, cells in zip(failure.instances, states, strict=True))
     initial = encoding.system.decode(failure.cells[0])
+
+    # No run of up to ``safe_depth`` steps fails, so one of ``safe_depth + 1`` steps is a shortest one.
     is_shortest = is_shortest or len(failure.cells) <= safe_depth + 2
     depth = safe_depth if safe_depth >= 0 else None
     return SymbolicResult(outcome, reason, depth, initial, steps, is_shortest=is_shortest)

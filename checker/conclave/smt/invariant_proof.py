@@ -44,17 +44,19 @@ def prove_by_enumeration(
         return None
     if levels is None:
         levels = StateEnumerator(goal, limits, MAX_INVARIANT_STATES)
+
     while not levels.is_complete:
         if levels.is_full or len(levels) > states or levels.safe_depth >= depth:
             return None
         if failure := levels.advance():
             result = failure_result(goal.encoding, failure, levels.safe_depth, is_shortest=True)
             return result.with_method("a list of the nearest states")
+
     parts, size = encode_state_set(goal.encoding, levels.batches, levels.rows)
     verify_inductive(goal, parts, limits)
+
     members = agreeing(len(levels), "the only reachable state", f"all {plural(len(levels), 'reachable state')}")
-    reason = f"every step keeps the set of {members}"
-    reason += f", in a diagram of {plural(size, 'node')}"
+    reason = f"every step keeps the set of {members}, in a diagram of {plural(size, 'node')}"
     return SymbolicResult(Outcome.HOLDS, reason, levels.safe_depth, invariant=tuple(parts), listed=len(levels))
 
 
@@ -74,13 +76,16 @@ def build_mdd(table: NDArray[np.int64]) -> Mdd:
     levels = []
     for column in reversed(range(table.shape[1])):
         check_deadlines()
+        # The rows are sorted, so those that agree before this column are adjacent. Each such group is a node.
         starts_group = np.ones(len(rows), bool)
         starts_group[1:] = (rows[1:, :column] != rows[:-1, :column]).any(axis=1)
         starts = np.flatnonzero(starts_group)
+
         edges = list(zip(rows[:, column].tolist(), children, strict=True))
         numbers = dict[MddNode, int]()
         nodes = (tuple(edges[start:end]) for start, end in pairwise([*starts.tolist(), len(edges)]))
         rows = rows[starts]
+        # Equal nodes share one number, which is what makes the diagram small.
         children = [numbers.setdefault(node, len(numbers)) for node in nodes]
         levels.append(list(numbers))
     return levels
@@ -91,10 +96,12 @@ def encode_state_set(encoding: Encoding, batches: BatchEvaluator, rows: Rows) ->
     if not batches.columns:
         return [], 0
     constants, columns = zip(*_columns(encoding, batches, rows), strict=True)
+    # A column with one value becomes a plain equation, and needs no level in the diagram.
     varying = [k for k, column in enumerate(columns) if (column != column[0]).any()]
     fixed = [_equals(constants[k], int(columns[k][0])) for k in range(len(columns)) if k not in set(varying)]
     if not varying:
         return fixed, 0
+
     mdd = build_mdd(np.stack([columns[k] for k in varying], axis=1))
     return [*fixed, _mdd_term(mdd, [constants[k] for k in varying])], sum(map(len, mdd))
 

@@ -53,11 +53,13 @@ class KInduction:
         last = self._k - 1
         if unrolling.length > last:
             return None
+
         for condition, name in ((goal.violated, "violated"), (goal.bad, "bad")):  # in order of priority
             if self._limits.is_sat(unrolling.solver, self._initial, unrolling.assumption(condition, name, last)):
                 failure = shrink_run(goal, *unrolling.instances(unrolling.solver.model()))
                 result = failure_result(goal.encoding, failure, last - 1, is_shortest=True)
                 return result.with_method("the base case of k-induction")
+
         unrolling.assert_at(z3.Not(goal.bad), last)
         unrolling.extend()
         for lemma in self._lemmas:
@@ -71,11 +73,17 @@ class KInduction:
             self._prove_lemmas()
             if self._has_cti():
                 return None
+
         k = self._k
         count = len(self._lemmas)
         with_lemmas = f" and {plural(count, 'lemma')} of the model" if count else ""
-        reason = "every step preserves the property" if k == 1 else f"any {k} good states are followed by a good one"
-        result = SymbolicResult(Outcome.HOLDS, reason, k - 1, invariant=tuple(self._lemmas) if k == 1 else None)
+        if k == 1:
+            reason = "every step preserves the property"
+            invariant = tuple(self._lemmas)
+        else:  # The property and the lemmas need not be preserved by a single step.
+            reason = f"any {k} good states are followed by a good one"
+            invariant = None
+        result = SymbolicResult(Outcome.HOLDS, reason, k - 1, invariant=invariant)
         return result.with_method(f"k-induction with k={k}{with_lemmas}")
 
     def _has_cti(self) -> bool:
@@ -85,6 +93,7 @@ class KInduction:
         while self._limits.is_sat(unrolling.solver, bad):
             if self._k == 1:
                 return True
+
             model = unrolling.solver.model()
             states = [(frame, frame.read(model)) for frame in unrolling.frames[:-1]]
             duplicates = [(a, b) for (a, x), (b, y) in combinations(states, 2) if x == y]
@@ -102,18 +111,23 @@ class KInduction:
         unrolling = self._unrolling
         kept = dict(enumerate(self._candidates))
         before = {k: unrolling.assumption(lemma, f"lemma {k}", 0) for k, lemma in kept.items()}
+
         initial_solver = self._limits.solver()  # the unrolling excludes terminal initial states
         initial_solver.add(self._goal.encoding.initial, self._goal.encoding.well_typed)
         for k, lemma in [*kept.items()]:
             initial_solver.add(z3.Bool(f"broken {k}") == z3.Not(lemma))
             if self._limits.is_sat(initial_solver, z3.Bool(f"broken {k}")):
                 del kept[k]
+
+        # Each lemma is proved assuming the others, so repeat until a pass drops none.
         after = {k: unrolling.assumption(z3.Not(lemma), f"broken {k}", 1) for k, lemma in kept.items()}
-        count = None
-        while count != (count := len(kept)):
+        previous_count = None
+        while len(kept) != previous_count:
+            previous_count = len(kept)
             for k in [*kept]:
                 if self._limits.is_sat(unrolling.solver, after[k], *(before[j] for j in kept)):
                     del kept[k]
+
         self._candidates = []
         self._lemmas = [*kept.values()]
         for lemma in self._lemmas:

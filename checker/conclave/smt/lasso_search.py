@@ -71,12 +71,15 @@ def fair_instances(encoding: Encoding) -> list[FairInstances]:
         chosen = tuple(a for a in encoded.instance.arguments if a.name not in random_names)
         key = rule.fairness_group(encoded.instance.arguments) or (encoded.instance.rule, chosen)
         by_key.setdefault(key, []).append(index)
+
     groups = []
     for members in by_key.values():
         check_deadlines()
         rule = system.rules[encoding.instances[members[0]].instance.rule]
-        by_message = rule.per is FairnessGroup.STEP
-        codes = tuple(_message_code(encoding, encoding.instances[k]) if by_message else constant(0) for k in members)
+        if rule.per is FairnessGroup.STEP:
+            codes = tuple(_message_code(encoding, encoding.instances[k]) for k in members)
+        else:
+            codes = tuple(constant(0) for _ in members)
         groups.append(FairInstances(rule.fairness is Fairness.STRONG, tuple(members), codes))
     return groups
 
@@ -87,7 +90,9 @@ def _message_code(encoding: Encoding, encoded: EncodedInstance) -> Number:
         code: Number = encoding.translator.value(instance.message_code)
         return code
     queue = encoding.system.block_of(instance.label).queue
-    return constant(0) if queue is None else queue_slots.item(encoding.now.values[queue], constant(0))
+    if queue is None:
+        return constant(0)
+    return queue_slots.item(encoding.now.values[queue], constant(0))  # the head of a FIFO link
 
 
 class UnrolledPositions:
@@ -111,7 +116,8 @@ class UnrolledPositions:
 
     def same_message(self, group: FairInstances, a: int, frame: int, b: int, other_frame: int) -> Term:
         """Return the condition that member ``a`` in ``frame`` takes the same message as ``b`` in ``other_frame``."""
-        first, second = (self._code(group.codes[k], f) for k, f in ((a, frame), (b, other_frame)))
+        first = self._code(group.codes[a], frame)
+        second = self._code(group.codes[b], other_frame)
         return equal(first, second)
 
     def holds(self, atom: Atom, frame: int) -> Term:
@@ -145,6 +151,7 @@ class UnrolledPositions:
         matching = self._match_cache[text, index]
         if isinstance(matching, bool):
             return z3.BoolVal(matching)
+
         assert instance.message_code is not None
         code = self._code(self.unrolling.encoding.translator.value(instance.message_code), frame)
         return z3.Or([equal(code, constant(packed)) for packed in matching])
@@ -156,6 +163,7 @@ class UnrolledPositions:
         is_match = self._matches(text, rule, arguments)
         if is_match or instance.message_code is None or block.message is None:
             return is_match
+
         name, carried = block.message
         return [
             carried.pack(value)
@@ -164,7 +172,9 @@ class UnrolledPositions:
         ]
 
     def _code(self, code: Number, frame: int) -> Number:
-        return code if code.term is None else Number(self.unrolling.at(code.term, frame), code.low, code.high)
+        if code.term is None:
+            return code
+        return Number(self.unrolling.at(code.term, frame), code.low, code.high)
 
     def _cached_flag(self, key: Hashable, term: Term, frame: int) -> Term:
         if key not in self._flags:
@@ -182,9 +192,11 @@ class LassoSearch:
         self._unrolling = Unrolling(encoding, limits)
         self._unrolling.assert_at(encoding.initial, 0)
         self._positions = UnrolledPositions(self._unrolling, matches)
+
         atom_errors = [self._positions.predicate(atom).error for atom in atoms_of(formula).values()]
         truth = encoding.translator.truth
         self._error = z3.simplify(z3.Or(encoding.error, *[truth(error) for error in atom_errors]))
+
         self._error_free: list[Term] = []
         self._safe_depth: int | None = None
 
@@ -197,19 +209,23 @@ class LassoSearch:
                 lasso = _LassoConstraints(self._positions, self._negation)
                 if self._limits.is_sat(unrolling.solver, lasso.flag, *self._assume_no_error()):
                     return self._counterexample(lasso)
+
+                # The constraints of this length stay in the solver, so switch them off for good.
                 unrolling.solver.add(z3.Not(lasso.flag))
                 self._safe_depth = unrolling.length
                 if unrolling.length >= depth:
                     return self._unknown(
                         f"no fair run of up to {plural(depth, 'step')}, its loop included, violates it"
                     )
+
                 unrolling.extend()
                 if not self._limits.is_sat(unrolling.solver):
                     return self._conclude_exhausted()
         except GaveUp as error:
-            safe = self._safe_depth
-            progress = "" if safe is None else f", no violation by a lasso of up to {plural(safe, 'step')}"
-            return self._unknown(f"{error}{progress}", error.cause)
+            reason = str(error)
+            if self._safe_depth is not None:
+                reason += f", no violation by a lasso of up to {plural(self._safe_depth, 'step')}"
+            return self._unknown(reason, error.cause)
 
     def _assume_no_error(self) -> list[Term]:
         """Return assumptions that no step and no atom has a model error in any frame."""
@@ -220,6 +236,7 @@ class LassoSearch:
     def _conclude_exhausted(self) -> SymbolicResult:
         """Conclude when no run can be extended: the formula holds, unless a run ended in a model error."""
         longest = self._unrolling.length - 1
+        # The main unrolling has become unsatisfiable, so the question needs a fresh one.
         unrolling = Unrolling(self._unrolling.encoding, self._limits)
         unrolling.assert_at(unrolling.encoding.initial, 0)
         for k in range(longest + 1):
@@ -227,6 +244,7 @@ class LassoSearch:
                 unrolling.extend()
             if self._limits.is_sat(unrolling.solver, unrolling.assumption(self._error, "error", k)):
                 return self._unknown(f"after {plural(k, 'step')} a run comes to a fault of the model")
+
         reason = f"no run has more than {plural(longest, 'step')}, and all have been searched"
         return SymbolicResult(Outcome.HOLDS, reason, longest)
 
@@ -234,8 +252,8 @@ class LassoSearch:
         model = self._unrolling.solver.model()
         initial, steps = self._unrolling.decode_run(model)
         closings = [z3.is_true(model.eval(flag, model_completion=True)) for flag in lasso.back_to]
-        start = closings.index(True) if any(closings) else len(steps)
-        return SymbolicResult(Outcome.VIOLATED, "a fair run violates it", self._safe_depth, initial, steps, start)
+        loop_start = closings.index(True) if any(closings) else len(steps)
+        return SymbolicResult(Outcome.VIOLATED, "a fair run violates it", self._safe_depth, initial, steps, loop_start)
 
     def _unknown(self, reason: str, cause: Cause = Cause.INCONCLUSIVE) -> SymbolicResult:
         return SymbolicResult(Outcome.UNKNOWN, reason, self._safe_depth, cause=cause)
@@ -257,6 +275,7 @@ class _LassoConstraints:
         self.stutters = positions.flag("stays")
         self._in_loop: list[Term] = []
         self._flags: dict[tuple[Nnf, int], Term] = {}
+
         self._close_loop()
         for group in positions.fair_groups:
             self._require_fairness(group)
@@ -271,10 +290,13 @@ class _LassoConstraints:
 
     def _close_loop(self) -> None:
         unrolling = self._unrolling
+        # The run is closed in exactly one way.
         closings = [*self.back_to, self.stutters]
         self._imply(self.flag, *closings)
         for a, b in combinations(closings, 2):
             self._imply(a, z3.Not(b))
+
+        # A loop back to position k makes the last state equal to the k-th.
         last = unrolling.frames[self._last]
         for k, loops_here in enumerate(self.back_to):
             for x, y in zip(last.terms, unrolling.frames[k].terms, strict=True):
@@ -282,6 +304,8 @@ class _LassoConstraints:
             in_loop = self._positions.flag(f"inside {k}")
             unrolling.solver.add(in_loop == z3.Or(self.back_to[: k + 1]))
             self._in_loop.append(in_loop)
+
+        # The run may stutter only where no fair step is enabled.
         for group in self._positions.fair_groups:
             for index in group.members:
                 self._imply(self.stutters, z3.Not(self._positions.enabled(index, self._last)))
@@ -294,6 +318,8 @@ class _LassoConstraints:
                 enabled = self._positions.enabled(index, k)
                 self._imply(z3.And(self._in_loop[k], enabled), *self._taken_in_loop(group, a, k))
             return
+
+        # A step that is enabled throughout the loop is enabled in the last state, so that state lists all candidates.
         for a in range(len(group.members)):
             enabled = self._positions.enabled(group.members[a], last)
             disabled = [z3.And(self._in_loop[k], self._disabled_at(group, a, k)) for k in range(last)]
@@ -323,7 +349,8 @@ class _LassoConstraints:
     def _holds(self, formula: Nnf, k: int) -> Term:
         """Return a flag that implies ``formula`` at position ``k``. The last position repeats the loop's first."""
         if (formula, k) not in self._flags:
-            flag = self._flags[formula, k] = self._positions.flag(f"holds at {k}")
+            flag = self._positions.flag(f"holds at {k}")
+            self._flags[formula, k] = flag  # Stored first, since the definition goes around the loop.
             self._define(formula, k, flag)
         return self._flags[formula, k]
 
@@ -357,6 +384,7 @@ class _LassoConstraints:
         """Define ``flag`` at the last position, which is the start of the loop unless the run stutters."""
         for k, loops_here in enumerate(self.back_to):
             self._imply(z3.And(loops_here, flag), self._holds(formula, k))
+
         match formula:
             case Literal(positive=True):  # stuttering matches no step atom
                 self._imply(flag, z3.Not(self.stutters))
@@ -364,6 +392,7 @@ class _LassoConstraints:
                 self._imply(z3.And(flag, self.stutters), self._holds(inner, last))
             case NnfUntil(_, right):
                 self._imply(z3.And(flag, self.stutters), self._holds(right, last))
+                # Unfolding alone would let the loop put the goal off forever, so it must hold somewhere in the loop.
                 fulfilled = [z3.And(self._in_loop[k], self._holds(right, k)) for k in range(last)]
                 self._imply(flag, self.stutters, *fulfilled)
             case NnfRelease(_, right):

@@ -1,7 +1,6 @@
 """Time and memory limits for Z3 queries, and the exceptions raised when Z3 returns ``unknown``."""
 
 from dataclasses import dataclass
-from typing import Any
 
 import z3
 
@@ -33,7 +32,7 @@ class Limits(Deadline):
         if self.memory is not None and z3.Z3_get_estimated_alloc_size() >= self.memory << 20:
             raise OutOfMemory(self.describe("memory"))
 
-    def solver(self, logic: str = "QF_FD") -> Any:
+    def solver(self, logic: str = "QF_FD") -> z3.Solver:
         """Create a solver for Booleans and bit-vectors, by default an incremental one."""
         solver = z3.SolverFor(logic)
         solver.set("random_seed", SEED)
@@ -45,15 +44,17 @@ class Limits(Deadline):
         solver.add(*formulas)
         return self.is_sat(solver)
 
-    def is_sat(self, solver: Any, *assumptions: Term) -> bool:
+    def is_sat(self, solver: z3.Solver, *assumptions: Term) -> bool:
         """Return whether the solver is satisfiable under ``assumptions``. Raise ``GaveUp`` if that is unknown."""
         # A solver outlives a query, and would keep the previous limit.
         solver.set("max_memory", NO_LIMIT if self.memory is None else self.memory)
+
         try:
             with deadline_scope(self):
                 result = check(solver, *assumptions)
         except z3.Z3Exception as error:
             raise self.exception_for(str(error)) from None
+
         if result == z3.unknown:
             raise self.exception_for(solver.reason_unknown())
         return bool(result == z3.sat)
@@ -62,17 +63,23 @@ class Limits(Deadline):
         """Translate Z3's reason for ``unknown`` to an exception."""
         if reason == CONFLICT_LIMIT_REASON:
             return ConflictLimitReached(self.describe(reason))
+
+        # Z3 says "canceled" for both a timeout and an interrupt. Only the clock tells them apart.
         is_late = self.seconds is not None and self.elapsed >= self.seconds
         if "timeout" in reason or ("canceled" in reason and is_late):
             return OutOfTime.after(self)
         if "interrupted" in reason or "canceled" in reason:
             self.is_reported = True
             return Interrupted(f"interrupted after {self.elapsed:.0f} s")
-        return (OutOfMemory if "memory" in reason else GaveUp)(self.describe(reason))
+        if "memory" in reason:
+            return OutOfMemory(self.describe(reason))
+        return GaveUp(self.describe(reason))
 
     def describe(self, reason: object) -> str:
         """Translate Z3's reason for stopping to a message for the user."""
         text = str(reason)
         if "memory" in text:
             return f"out of memory: Z3 needs more than {self.memory} MB"
-        return f"Z3 gave up: {text.splitlines()[0][:100] if text else 'it does not say why'}"
+        if not text:
+            return "Z3 gave up: it does not say why"
+        return f"Z3 gave up: {text.splitlines()[0][:100]}"

@@ -6,6 +6,7 @@ encoding needs no sign bits. The arithmetic functions take the bounds of their r
 
 from __future__ import annotations
 
+from collections.abc import Callable
 from dataclasses import dataclass
 from typing import Any
 
@@ -46,11 +47,12 @@ def rebase(number: Number, low: int, width: int) -> Term:
         term = z3.ZeroExt(width - number.width, term)
     elif width < number.width:
         term = z3.Extract(width - 1, 0, term)
+
     shift = number.low - low
     return term + shift if shift % (1 << width) else term
 
 
-def _build(term_of_width: Any, low: int, high: int) -> Number:
+def _build(term_of_width: Callable[[int], Term], low: int, high: int) -> Number:
     """Build a number from ``term_of_width(width)``, which is not called for a constant."""
     width = width_of(low, high)
     return Number(term_of_width(width) if width else None, low, high)
@@ -87,6 +89,7 @@ def _align(a: Number, b: Number) -> tuple[Term, Term]:
 
 
 def add(a: Number, b: Number, low: int, high: int) -> Number:
+    # Adding a constant only moves the bounds.
     if b.term is None:
         return Number(a.term, a.low + b.low, a.high + b.low)
     if a.term is None:
@@ -142,13 +145,14 @@ def bit_at(position: Number, low: int, high: int) -> Number:
     return _build(term, low, high)
 
 
-def combine_masks(operator: Any, a: Number, b: Number, low: int, high: int) -> Number:
+def combine_masks(operator: Callable[[Term, Term], Term], a: Number, b: Number, low: int, high: int) -> Number:
     """Apply a bitwise operator to two non-negative numbers."""
     wide = max(_unsigned_bits(a, b), width_of(low, high))
     return _build(lambda width: _truncate(operator(rebase(a, 0, wide), rebase(b, 0, wide)) - low, width), low, high)
 
 
 def count_bits(a: Number, low: int, high: int) -> Number:
+    """Return the number of bits that are set in a non-negative number."""
 
     def term(width: int) -> Term:
         bits = max(1, a.high.bit_length())
@@ -181,15 +185,19 @@ def concatenate(parts: list[tuple[Number, int]]) -> Number:
 def unsigned_divmod(dividend: Term, divisor: Term) -> tuple[Term, Term]:
     """Divide unsigned bit-vectors of equal width. The result is unspecified if the divisor is 0."""
     width = dividend.size()
+    # The remainder needs one more bit, since it is doubled before the divisor is subtracted.
     wide = z3.ZeroExt(1, divisor)
     rest = z3.BitVecVal(0, width + 1)
     quotient = []
+
     for k in reversed(range(width)):
         rest = z3.Concat(z3.Extract(width - 1, 0, rest), z3.Extract(k, k, dividend))
         fits = z3.UGE(rest, wide)
         rest = z3.If(fits, rest - wide, rest)
         quotient.append(z3.If(fits, z3.BitVecVal(1, 1), z3.BitVecVal(0, 1)))
-    return z3.Concat(*quotient) if width > 1 else quotient[0], z3.Extract(width - 1, 0, rest)
+
+    joined = z3.Concat(*quotient) if width > 1 else quotient[0]
+    return joined, z3.Extract(width - 1, 0, rest)
 
 
 def floor_divmod(dividend: Term, divisor: Term) -> tuple[Term, Term]:
@@ -200,6 +208,8 @@ def floor_divmod(dividend: Term, divisor: Term) -> tuple[Term, Term]:
     minus = dividend < 0
     minus_divisor = divisor < 0
     quotient, rest = unsigned_divmod(z3.If(minus, -dividend, dividend), z3.If(minus_divisor, -divisor, divisor))
+
+    # That division rounds toward zero. Python rounds down, which differs if the signs do and a rest remains.
     signed = z3.If(minus, -rest, rest)
     exact = rest == 0
     unit = z3.BitVecVal(1, dividend.size())

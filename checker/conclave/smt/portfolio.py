@@ -29,14 +29,18 @@ ANY_DEPTH = 10**9
 FIRST_K = 3
 CONFLICTS = 5_000
 """The initial depth of k-induction, and its initial conflict limit per query."""
+
 FIRST_RLIMIT = 1_000_000
 """Spacer's initial resource limit, about a quarter of a second."""
+
 FIRST_STATES = 20_000
 FIRST_LEVELS = 200
 """The initial limits of enumeration."""
+
 FIRST_ROUNDS = 5
 GROWTH = 4
 """The factor by which budgets grow in each iteration."""
+
 INVARIANT_ATTEMPTS = 5
 """Enough attempts for every method to try once to find an invariant."""
 
@@ -83,9 +87,12 @@ class Portfolio:
                     proved = proved or result
                 if proved is not None and number >= INVARIANT_ATTEMPTS:
                     break
+
         except GaveUp as error:
-            progress = "" if self._safe_depth is None else f", no violation within {plural(self._safe_depth, 'step')}"
-            return proved or SymbolicResult(Outcome.UNKNOWN, f"{error}{progress}", self._safe_depth, cause=error.cause)
+            reason = str(error)
+            if self._safe_depth is not None:
+                reason += f", no violation within {plural(self._safe_depth, 'step')}"
+            return proved or SymbolicResult(Outcome.UNKNOWN, reason, self._safe_depth, cause=error.cause)
         return proved or SymbolicResult(Outcome.UNKNOWN, "no short proof found")
 
     def _without_lemmas(self) -> Attempts:
@@ -102,6 +109,7 @@ class Portfolio:
         yield second(1)
         if self._effort.is_quick:
             return
+
         for iteration in count(1):
             scale = GROWTH**iteration
             yield self._try_enumeration(MAX_INVARIANT_STATES, FIRST_LEVELS * scale)
@@ -116,19 +124,24 @@ class Portfolio:
         return KInduction(self._goal, self._limits, self._lemmas() if self._effort.use_lemmas else ())
 
     def _try_induction(self, scale: int) -> SymbolicResult | None:
+        # Once Spacer has found a bad state, no proof exists. The other methods find the counterexample.
         if self._spacer.is_refuted and scale > 1:
             return None
-        return self._induction.prove(min(FIRST_K * scale, max(1, self._effort.depth)), min(CONFLICTS * scale, NO_LIMIT))
+        max_k = min(FIRST_K * scale, max(1, self._effort.depth))
+        return self._induction.prove(max_k, min(CONFLICTS * scale, NO_LIMIT))
 
     def _try_pdr(self, scale: int) -> SymbolicResult | None:
         return None if self._spacer.is_refuted else self._spacer.prove(FIRST_RLIMIT * scale)
 
     @cached_property
     def _enumerator(self) -> StateEnumerator | None:
-        return StateEnumerator(self._goal, self._limits, MAX_INVARIANT_STATES) if can_enumerate(self._goal) else None
+        if not can_enumerate(self._goal):
+            return None
+        return StateEnumerator(self._goal, self._limits, MAX_INVARIANT_STATES)
 
     def _try_enumeration(self, states: int, depth: int) -> SymbolicResult | None:
-        if (enumerator := self._enumerator) is None:
+        enumerator = self._enumerator
+        if enumerator is None:
             return None
         try:
             return prove_by_enumeration(self._goal, self._limits, enumerator, states, depth)

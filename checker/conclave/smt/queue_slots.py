@@ -34,6 +34,8 @@ def push(queue: SlotQueue, element: Number) -> SlotQueue:
         return queue
     used = queue.used
     new = rebase(element, 0, queue.bits) if queue.bits else None
+
+    # The element goes into the first free slot: the one that is unused while its predecessor is used.
     items = (z3.If(used[k], item, z3.If(used[k - 1], new, item) if k else new) for k, item in enumerate(queue.items))
     return SlotQueue(queue.bits, (z3.BoolVal(True), *used[:-1]), tuple(items))
 
@@ -52,7 +54,9 @@ def pop(queue: SlotQueue) -> SlotQueue:
     if not queue.used:
         return queue
     zero = z3.BitVecVal(0, queue.bits or 1)
-    return SlotQueue(queue.bits, (*queue.used[1:], z3.BoolVal(False)), (*queue.items[1:], zero) if queue.bits else ())
+    used = (*queue.used[1:], z3.BoolVal(False))
+    items = (*queue.items[1:], zero) if queue.bits else ()
+    return SlotQueue(queue.bits, used, items)
 
 
 def select(condition: Term, a: SlotQueue, b: SlotQueue) -> SlotQueue:
@@ -76,7 +80,9 @@ def item(queue: SlotQueue, index: Number) -> Number:
         return constant(0)
     high = (1 << queue.bits) - 1
     if index.term is None:
-        return Number(queue.items[index.low if 0 <= index.low < queue.capacity else 0], 0, high)
+        slot = index.low if 0 <= index.low < queue.capacity else 0
+        return Number(queue.items[slot], 0, high)
+
     element = queue.items[-1]
     for k in range(queue.capacity - 2, -1, -1):
         if index.low <= k <= index.high:
@@ -88,4 +94,6 @@ def at_least(queue: SlotQueue, count: int) -> Term:
     """Return the condition that the queue has at least ``count`` elements."""
     if count <= 0:
         return z3.BoolVal(True)
-    return queue.used[count - 1] if count <= queue.capacity else z3.BoolVal(False)
+    if count > queue.capacity:
+        return z3.BoolVal(False)
+    return queue.used[count - 1]

@@ -19,7 +19,6 @@ Disjoint read and write sets suffice. For other pairs, such as a send and a rece
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 from functools import cached_property
-from typing import Any
 
 import z3
 
@@ -34,11 +33,13 @@ from conclave.transitions.system import CellState, count_initial
 
 MIN_ROUNDS_FOR_CONSTANTS = 4
 """In earlier rounds, detecting constant bits costs more than it saves."""
+
 MAX_BITS_FOR_CONSTANTS = 300
 """In larger states, detecting constant bits costs more than it saves."""
 
 MAX_RLIMIT = 1_000_000
 """Z3's resource limit for one pair. An undecided pair counts as dependent."""
+
 MAX_QUERIES = 120
 """With more conflicting pairs, calling Z3 costs more than it saves."""
 
@@ -72,6 +73,7 @@ class RoundUnrolling:
         encoding = self.system.encoding
         if count_initial(encoding.system.model) == 1:
             return self.system.bits_of(next(encoding.system.initial_states()))
+
         state = [self.circuit.input() for _ in range(self.system.bits)]
         cone = self.system.cone(encoding.initial, encoding.well_typed)
         for literal in self.system.at(cone, state, self.circuit):
@@ -80,7 +82,8 @@ class RoundUnrolling:
 
     def at_end(self, cone: Cone) -> list[Literal]:
         """Instantiate ``cone`` in the state after the last round."""
-        return self.system.at(cone, self._rounds[-1].state if self._rounds else self._initial, self.circuit)
+        state = self._rounds[-1].state if self._rounds else self._initial
+        return self.system.at(cone, state, self.circuit)
 
     @property
     def last_round_used(self) -> list[Literal]:
@@ -99,31 +102,40 @@ class RoundUnrolling:
         """Add a round if any run has one, and return whether it did. May raise ``GaveUp``."""
         if self.is_complete:
             return False
+
         previous = self._rounds[-1] if self._rounds else None
         state = list(previous.state if previous else self._initial)
         steps = self.system.steps
         enabled = [FALSE] * len(steps)
         taken = [FALSE] * len(steps)
         circuit = self.circuit
+
         for j, step in enumerate(steps):
             check_deadlines()
             is_enabled, *after = self.system.at(step.cone, state, circuit)
             fires = FALSE if is_enabled == FALSE else circuit.and_(is_enabled, circuit.input())
+
+            # Forbid the step if it could have been taken a round earlier. Since its slot there, the steps from j on
+            # have had their turn in that round, and those before j in this one.
             if previous is not None and fires != FALSE and previous.enabled[j] != FALSE:
                 since = [(previous.taken if k >= j else taken)[k] for k in self._dependent[j]]
                 is_late = circuit.and_(previous.enabled[j], circuit.any_of(since) ^ 1)
                 fires = circuit.and_(fires, is_late ^ 1)
+
             enabled[j] = is_enabled
             taken[j] = fires
             if fires != FALSE:
                 for bit, value in zip(step.writes, after, strict=True):
                     state[bit] = circuit.ite(fires, value, state[bit])
+
         any_taken = circuit.any_of(taken)
         if not self.clauses.is_sat(any_taken):
             self.is_complete = True
             return False
         if previous is not None:
+            # Only trailing rounds are empty.
             self.clauses.add_clause(any_taken ^ 1, previous.any_taken)
+
         if len(self) + 1 >= MIN_ROUNDS_FOR_CONSTANTS and self.system.bits <= MAX_BITS_FOR_CONSTANTS:
             state = self._with_constants(state)
         self._rounds.append(_Round(enabled, taken, state, any_taken))
@@ -134,6 +146,7 @@ class RoundUnrolling:
         solver = self.clauses.solver
         circuit = self.circuit
         unchanged = self._unchanged
+
         saved_limit = solver.max_conflicts
         solver.max_conflicts = min(solver.max_conflicts, HARD_CONFLICTS)
         try:
@@ -142,6 +155,8 @@ class RoundUnrolling:
                 if not self.clauses.is_sat(changed):
                     self.clauses.add_clause(changed ^ 1)
                     break
+
+                # One model usually shows many bits to change; drop them all before asking again.
                 values = self._values()
                 for reached in (state, *(past.state for past in self._rounds)):
                     for bit in [bit for bit, value in unchanged.items() if _is_true(values, reached[bit] ^ value)]:
@@ -150,6 +165,7 @@ class RoundUnrolling:
             unchanged.clear()
         finally:
             solver.max_conflicts = saved_limit
+
         return [unchanged.get(bit, literal) for bit, literal in enumerate(state)]
 
     def decode_run(self) -> tuple[CellState, list[int]]:
@@ -183,6 +199,7 @@ def dependent_steps(system: SystemCircuit) -> list[list[int]]:
         solver.add(encoding.well_typed)
         instances = [encoding.instances[step.instance] for step in system.steps]
         pairs = [(j, k) for j, k in pairs if not _commute(solver, encoding, instances[j], instances[k])]
+
     dependent = [[k] for k in range(len(system.steps))]
     for j, k in pairs:
         dependent[j].append(k)
@@ -199,7 +216,7 @@ def _conflicting_pairs(steps: Sequence[CircuitStep]) -> Iterator[tuple[int, int]
                 yield j, k
 
 
-def _commute(solver: Any, encoding: Encoding, a: EncodedInstance, b: EncodedInstance) -> bool:
+def _commute(solver: z3.Solver, encoding: Encoding, a: EncodedInstance, b: EncodedInstance) -> bool:
     """Return whether, in all well-typed states that enable both steps, both orders exist and end in one state."""
     now = encoding.now.terms
     diamond = [encoding.after(b.enabled, a), encoding.after(a.enabled, b)]
@@ -207,6 +224,7 @@ def _commute(solver: Any, encoding: Encoding, a: EncodedInstance, b: EncodedInst
         a_then_b = encoding.after(b.updates.get(index, now[index]), a)
         b_then_a = encoding.after(a.updates.get(index, now[index]), b)
         diamond.append(a_then_b == b_then_a)
+
     solver.push()
     solver.add(a.enabled, b.enabled, z3.Not(z3.And(diamond)))
     result = check(solver)

@@ -93,6 +93,7 @@ class Z3Solver(SatSolver):
 
 CONFLICTS_PER_CALL = 10_000
 """CaDiCaL returns after this many conflicts, and is then resumed."""
+
 QUICK_CONFLICTS = 3_000
 QUICK_CLAUSES = 200_000
 """Within these limits, CaDiCaL returns in half a second."""
@@ -121,8 +122,10 @@ class CadicalSolver(SatSolver):
                 check_deadlines()
                 if spent >= self.max_conflicts:
                     raise ConflictLimitReached("a question has become hard")
+
                 is_slow = spent > 0 or len(self._clauses) > QUICK_CLAUSES
-                conflicts = min(CONFLICTS_PER_CALL if is_slow else QUICK_CONFLICTS, self.max_conflicts - spent)
+                per_call = CONFLICTS_PER_CALL if is_slow else QUICK_CONFLICTS
+                conflicts = min(per_call, self.max_conflicts - spent)
                 result, self._model = self._solve(assumptions, conflicts, is_slow)
                 if result is not None:
                     return result
@@ -134,7 +137,8 @@ class CadicalSolver(SatSolver):
             self.close()
             memory = self.limits.memory
             self._solver = SubprocessWorker(Cadical, None if memory is None else memory << 20)
-            self._added = 0
+            self._added = 0  # The new solver has to be given all clauses again.
+
         solver = self._solver
         new = self._clauses[self._added :]
         if isinstance(solver, SubprocessWorker):
@@ -181,6 +185,7 @@ class TseitinEncoder:
 
     def values(self, inputs: Iterable[Literal]) -> dict[int, bool]:
         """Return the value of each input in the last model, by gate number."""
+        # An input that no query has needed is unknown to the solver. It is unconstrained, so False will do.
         encoded = self._encoded
         return {lit >> 1: lit >> 1 in encoded and self.solver.value((lit >> 1) + 1) for lit in inputs}
 
@@ -190,11 +195,13 @@ class TseitinEncoder:
         encoded = self._encoded
         gates = self.circuit.gates
         add = self.solver.add
+
         while stack:
             number = stack.pop()
             if number in encoded:
                 continue
             encoded.add(number)
+
             if number in gates:
                 a, b = gates[number]
                 out = number + 1
@@ -208,4 +215,5 @@ class TseitinEncoder:
 
 
 def _dimacs(literal: Literal) -> int:
-    return -((literal >> 1) + 1) if literal & 1 else (literal >> 1) + 1
+    variable = (literal >> 1) + 1
+    return -variable if literal & 1 else variable

@@ -62,6 +62,7 @@ class ProofScript:
         obligations = list[Obligation]()
         parts = list[str]()
         name = ""
+
         for keyword, command in commands(text):
             if keyword.startswith(("set-logic", "declare-", "define-")):
                 preamble.append(command)
@@ -75,6 +76,7 @@ class ProofScript:
                 name = ""
             elif parts:
                 raise NotSmtLib(f"{keyword} stands between an assertion and its check-sat")
+
         if parts:
             raise NotSmtLib("its last assertion has no check-sat")
         return ProofScript(preamble, obligations)
@@ -87,12 +89,14 @@ class ProofScript:
         proved = f"{plural(len(self.obligations), 'obligation')} proved by Z3"
         if find_spec("cvc5") is None:
             return f"{proved}; cvc5 is not installed"
+
         cvc5 = SubprocessWorker(Cvc5)
         try:
             with deadline_scope(deadline):
                 for obligation in self.obligations:
                     query = "\n".join([*self.preamble, *obligation.assertions, "(check-sat)"])
-                    if (output := cvc5.call("answer", query, options)) != "unsat":
+                    output = cvc5.call("answer", query, options)
+                    if output != "unsat":
                         raise Refused(f"cvc5 answers {output}")
         except GaveUp as error:
             raise Undecided(f"cvc5 did not decide all obligations: {error}") from None

@@ -23,8 +23,11 @@ def shrink_run(goal: SafetyGoal, start: CellState, run: Sequence[int]) -> Failin
     best, states = _replay(goal, start, run)
     kind = next((kind for kind in FAILURE_KINDS if _fails_as(goal, states[-1], kind)), None)
     assert kind is not None, "nothing is wrong at the end of a run that was to show it"
-    length = None
-    while length != (length := len(best)):
+
+    # One deletion can make another possible, so repeat until a pass deletes nothing.
+    previous_length = None
+    while len(best) != previous_length:
+        previous_length = len(best)
         for size in DELETION_SIZES:
             k = 0
             while k + size <= len(best):
@@ -34,7 +37,9 @@ def shrink_run(goal: SafetyGoal, start: CellState, run: Sequence[int]) -> Failin
                     states = states[:k] + rest_states
                 else:
                     k += 1
+
     if kind == "fault":
+        # The run ends with the step that has the model error.
         errors = evaluate([instance.error for instance in goal.encoding.system.instances], states[-1])
         best.append(next(k for k, error in enumerate(errors) if error))
     return FailingRun(kind, tuple(states), tuple(best))
@@ -62,10 +67,15 @@ def _fails_as(goal: SafetyGoal, cells: CellState, kind: str) -> bool:
     instances = goal.encoding.system.instances
     if kind != "fault":
         value, error = evaluate([goal.predicate.value, goal.predicate.error], cells)
-        if not error if kind == "undefined" else error or value:
+        if kind == "undefined":
+            predicate_fails = bool(error)
+        else:
+            predicate_fails = not (error or value)
+        if not predicate_fails:
             return False
         if goal.scope is Scope.ALWAYS:
             return True
+
     has_step_error = any(evaluate([step.error for step in instances], cells))
     if kind == "fault" or has_step_error:
         return kind == "fault" and has_step_error
@@ -87,20 +97,24 @@ def minimize_run(
 
     ``safe_depth`` is the depth known to be free of failures. May raise ``Interrupted``.
     """
+    # A unary counter of the steps in the first ``counted`` rounds: ``at_least[k]`` means more than k steps.
     at_least = [FALSE] * (len(best.cells) - 1)
-    counted = 0  # a unary counter of the steps in the counted rounds
+    counted = 0
     saved_limit = rounds.clauses.solver.max_conflicts
     rounds.clauses.solver.max_conflicts = MAX_CONFLICTS
+
     try:
         while len(best.cells) - 1 > safe_depth + 1:
             steps = len(best.cells) - 1
             if len(rounds) and len(rounds.circuit) * steps > MAX_GATES * len(rounds):
                 return best, False
+
             failures = rounds.at_end(rounds.system.cone(goal.violated, goal.undefined, goal.error))
             for taken in rounds.taken_since(counted):
                 pairs = zip(at_least, [TRUE, *at_least], strict=False)
                 at_least = [rounds.circuit.or_(reached, rounds.circuit.and_(taken, less)) for reached, less in pairs]
             counted = len(rounds)
+
             if rounds.clauses.is_sat(failures[list(FAILURE_KINDS).index(best.kind)], at_least[steps - 1] ^ 1):
                 best = shrink_run(goal, *rounds.decode_run())
             elif len(rounds) >= steps - 1 or not rounds.extend():

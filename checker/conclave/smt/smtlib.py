@@ -30,16 +30,21 @@ def tokenize(command: str) -> list[str]:
 
 def commands(text: str) -> Iterator[tuple[str, str]]:
     """Yield the keyword and the full text of each command. May raise ``NotSmtLib``."""
-    depth = start = 0
+    depth = 0
+    start = 0
     for position, token in _tokens(text):
         if depth == 0:
+            if token == ")":
+                raise NotSmtLib(") without (")
             if token != "(":
-                raise NotSmtLib(") without (" if token == ")" else f"{token} stands outside of any command")
+                raise NotSmtLib(f"{token} stands outside of any command")
             start = position
         depth += (token == "(") - (token == ")")
+
         if depth == 0:
             command = text[start : position + 1]
-            if (keyword := re.match(r"\(\s*([^\s()|;\"]+)", command)) is None:
+            keyword = re.match(r"\(\s*([^\s()|;\"]+)", command)
+            if keyword is None:
                 raise NotSmtLib(f"a command without a name: {command[:20]}")
             yield keyword[1], command
     if depth:

@@ -5,7 +5,6 @@ invariant is not trusted: fresh solvers check its obligations.
 """
 
 from functools import cached_property
-from typing import Any
 
 import z3
 
@@ -20,6 +19,7 @@ from conclave.smt.solvers import new_context, stoppable
 
 _DISABLED_TRANSFORMS = ("xform.slice", "xform.inline_linear", "xform.inline_eager")
 """These transformations would replace the relation whose invariant we need."""
+
 _BUDGET_SPENT = ("resource limit", "canceled")
 """Parts of the messages with which Spacer raises at its resource limit. Some of Z3's solvers only say "canceled"."""
 
@@ -33,7 +33,7 @@ class Spacer:
         self.is_refuted = False
 
     @cached_property
-    def _context(self) -> Any:
+    def _context(self) -> z3.Context:
         """A private context, since interrupting Spacer interrupts every solver in its context."""
         return new_context()
 
@@ -42,17 +42,21 @@ class Spacer:
         context = self._context
         engine, reachable, bad = self._horn_clauses(context)
         engine.set("rlimit", min(rlimit, NO_LIMIT))
+
         try:
             result = stoppable(lambda: engine.query(bad), context.interrupt)
         except z3.Z3Exception as error:
             if any(text in str(error) for text in _BUDGET_SPENT):
                 return None
             raise
+
         self.is_refuted = result == z3.sat
         if result != z3.unsat:
             return None
+
         goal = self._goal
-        encoding = self._goal.encoding
+        encoding = goal.encoding
+        # Level -1 holds the lemmas that are true at every depth.
         cover = engine.get_cover_delta(-1, reachable).translate(z3.main_ctx())
         invariant = _to_standard_ops(z3.simplify(z3.substitute_vars(cover, *encoding.now.terms)), {})
         if z3.is_true(invariant):
@@ -61,30 +65,36 @@ class Spacer:
             parts = invariant.children()
         else:
             parts = [invariant]
+
         if first_unmet(goal, full_invariant(goal, parts), self._limits) is not None:
             return None
+
         learned = f" and {plural(len(parts), 'learned clause')}" if parts else ""
         reason = f"every step preserves the property{learned}"
         return SymbolicResult(Outcome.HOLDS, reason, invariant=tuple(parts)).with_method("PDR (Z3's Spacer)")
 
-    def _horn_clauses(self, context: Any) -> tuple[Any, Any, Term]:
+    def _horn_clauses(self, context: z3.Context) -> tuple[z3.Fixedpoint, z3.FuncDeclRef, Term]:
         """Return the fixedpoint engine, the reachability relation and the query."""
         encoding = self._goal.encoding
         after = self._goal.encoding.vector("'")
         now, primed = ([term.translate(context) for term in state.terms] for state in (encoding.now, after))
         typed, initial, bad = (t.translate(context) for t in (encoding.well_typed, encoding.initial, self._goal.bad))
+
         engine = z3.Fixedpoint(ctx=context)
         engine.set("engine", "spacer")
         engine.set("ctrl_c", False)
         for name in _DISABLED_TRANSFORMS:
             engine.set(name, False)
+
         truth = z3.BoolSort(context)
         reachable = z3.Function("is reachable", *(term.sort() for term in now), truth)
         error = z3.Function("goes wrong", truth)
         engine.register_relation(reachable, error)
         engine.declare_var(*now, *primed)
+
         engine.rule(reachable(*now), [typed, initial])
         engine.rule(error(), [reachable(*now), typed, bad])
+
         steps = [z3.BoolVal(False)]
         for instance in encoding.instances:
             check_deadlines()

@@ -39,7 +39,9 @@ def type_constraints(type_: Type, leaves: Sequence[Translated]) -> list[Term]:
     if isinstance(type_, types.RecordType):
         fields = [leaves[start:end] for start, end in pairwise(type_.starts)]
         parts = [p for part, field in zip(type_.types, fields, strict=True) for p in type_constraints(part, field)]
-        return parts + _typed_union(type_, fields) if isinstance(type_, UnionType) else parts
+        if isinstance(type_, UnionType):
+            parts += _typed_union(type_, fields)
+        return parts
     if isinstance(type_, types.MapType):
         width = len(type_.element_type.leaves)
         elements = (leaves[k * width : (k + 1) * width] for k in range(len(type_.keys)))
@@ -52,6 +54,7 @@ def type_constraints(type_: Type, leaves: Sequence[Translated]) -> list[Term]:
     if isinstance(type_, types.FifoType):
         assert isinstance(leaves[0], SlotQueue)
         return _typed_queue(type_, leaves[0])
+
     leaf = leaves[0]
     if not isinstance(leaf, Number):
         return []
@@ -59,7 +62,7 @@ def type_constraints(type_: Type, leaves: Sequence[Translated]) -> list[Term]:
     if leaf.term is None:
         return [z3.BoolVal(bounds.low <= leaf.low <= bounds.high)]
     if leaf.low + (1 << leaf.width) - 1 <= bounds.high:
-        return []
+        return []  # Every bit pattern is a value.
     return [z3.ULE(leaf.term, bounds.high - leaf.low)]
 
 
@@ -69,13 +72,16 @@ def _typed_union(value_type: UnionType, fields: Sequence[Sequence[Translated]]) 
     for k, (variant, indices) in enumerate(zip(value_type.variants, value_type.field_indices, strict=True)):
         field_types = dict(zip(indices, variant.types, strict=True))
         conditions = [z3.Not(equals(fields[i][0], 0)) for i in indices if field_types[i] != value_type.types[i]]
+
         for i, part in enumerate(value_type.types[1:], start=1):
-            conditions += map(equals, fields[i], part.split(part.first)) if i not in field_types else []
+            if i not in field_types:  # A field of another variant has its default value.
+                conditions += map(equals, fields[i], part.split(part.first))
         parts.append(z3.Implies(equals(fields[0][0], k), z3.And(conditions)))
     return parts
 
 
 def _typed_bag(value_type: types.BagType, slots: Sequence[Number]) -> list[Term]:
+    """Require that the slots descend, so that a bag has one encoding. A slot is 0, or an element's code plus 1."""
     parts: list[Term] = []
     for k, slot in enumerate(slots):
         if k:
@@ -90,6 +96,7 @@ def _typed_bag(value_type: types.BagType, slots: Sequence[Number]) -> list[Term]
 
 
 def _typed_queue(value_type: types.FifoType, queue: SlotQueue) -> list[Term]:
+    """Require that the used slots come first and hold elements of the type, and that the others hold 0."""
     parts: list[Term] = []
     for k, used in enumerate(queue.used):
         if k:
@@ -110,6 +117,7 @@ def _typed_element(value_type: Type, packed: Number) -> list[Term]:
         bits = numbers.extract(packed, shift, bounds.bits) if bounds.bits else numbers.constant(0)
         scalars.append(Number(bits.term, bounds.low, bounds.low + bits.high))
         shift += bounds.bits
+
     lengths: list[Term] = []
 
     def queue(leaf: types.FifoLeaf, length: Number, slots: list[Number]) -> SlotQueue:

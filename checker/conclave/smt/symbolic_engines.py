@@ -42,7 +42,9 @@ class SymbolicEngines:
 
     @cached_property
     def system(self) -> TransitionSystem:
-        return self._source if isinstance(self._source, TransitionSystem) else self._source()
+        if isinstance(self._source, TransitionSystem):
+            return self._source
+        return self._source()
 
     @property
     def is_compiled(self) -> bool:
@@ -131,9 +133,12 @@ class SymbolicEngines:
             conflicts = sat.HARD_CONFLICTS if effort.rounds_only else TERMINATION_CONFLICTS
             search = BoundedSearch(goal, rounds, limits, replace(effort, rounds_only=True), max_conflicts=conflicts)
             result = search.search(effort.depth)
+
             if result.outcome is Outcome.HOLDS and not rounds.is_complete:
                 return replace(result, outcome=Outcome.UNKNOWN, reason="runs may go on for ever")
-            return result if result.initial is None else replace(result, loop_start=len(result.steps))
+            if result.initial is None:
+                return result
+            return replace(result, loop_start=len(result.steps))  # The run stutters in its last state.
 
         return _run_limited(effort, decide)
 

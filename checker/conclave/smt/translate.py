@@ -73,6 +73,7 @@ class Translator:
         is_bool = expr.kind is Sort.BOOL
         low = expr.low
         high = expr.high
+
         match expr.op:
             case Op.CONST:
                 return z3.BoolVal(bool(expr.data)) if is_bool else numbers.constant(expr.data)
@@ -87,23 +88,20 @@ class Translator:
             case Op.CONCAT:
                 return numbers.concatenate(list(zip(args, expr.data, strict=True)))
             case Op.PICK:
-                index = args[0]
-                picked = args[1] if is_bool else numbers.rebound(args[1], low, high)
-                for k, item in enumerate(args[2:], start=1):
-                    if is_bool or index.low <= k <= index.high:
-                        hit = numbers.equal(index, numbers.constant(k))
-                        picked = z3.If(hit, item, picked) if is_bool else numbers.choose(hit, item, picked, low, high)
-                return picked
+                return _pick(expr, args[0], args[1:])
             case op if op in _COMPARISONS:
                 return self._comparison(expr, args)
             case op if expr.kind is Sort.INT and op in _ARITHMETIC:
                 return _ARITHMETIC[op](*args, low, high)
-        return (_LOGIC if is_bool else _QUEUES)[expr.op](*args)
+
+        functions = _LOGIC if is_bool else _QUEUES
+        return functions[expr.op](*args)
 
     def _comparison(self, expr: Expr, args: list[Any]) -> Term:
         a, b = expr.args
         if a.kind is Sort.BOOL:
             return args[0] == args[1]
+
         # Comparing a queue's length with a constant needs only the flags of its slots.
         if a.op is Op.LENGTH and b.is_const:
             queue = self._cache[a.args[0]]
@@ -117,3 +115,20 @@ class Translator:
             if expr.op is not Op.EQ:
                 return queue_slots.at_least(queue, k + 1 if expr.op is Op.LT else k)
         return _COMPARISONS[expr.op](args[0], args[1])
+
+
+def _pick(expr: Expr, index: Number, items: list[Translated]) -> Translated:
+    """Select one of ``items`` by a chain of conditionals, with the first item as the default."""
+    if expr.kind is Sort.BOOL:
+        picked = items[0]
+        for k, item in enumerate(items[1:], start=1):
+            hit = numbers.equal(index, numbers.constant(k))
+            picked = z3.If(hit, item, picked)
+        return picked
+
+    picked = numbers.rebound(items[0], expr.low, expr.high)
+    for k, item in enumerate(items[1:], start=1):
+        if index.low <= k <= index.high:
+            hit = numbers.equal(index, numbers.constant(k))
+            picked = numbers.choose(hit, item, picked, expr.low, expr.high)
+    return picked

@@ -1,7 +1,6 @@
 """Unrolls the transition relation step by step, with a state vector per frame and one-hot instance selectors."""
 
 from collections.abc import Sequence
-from typing import Any
 
 import z3
 
@@ -49,19 +48,23 @@ class Unrolling:
         before = self.frames[-1]
         after = encoding.vector(f"@{k + 1}")
         self.frames.append(after)
+
         selectors = [z3.Bool(f"step {j}@{k}") for j in range(len(encoding.instances))]
         exactly_one(solver, selectors, f"number@{k}")
+
         writers: dict[int, list[Term]] = {}
         for selector, instance in zip(selectors, encoding.instances, strict=True):
             solver.add(z3.Implies(selector, self.at(instance.enabled, k)))
             for index, value in instance.updates.items():
                 solver.add(z3.Implies(selector, after.terms[index] == self.at(value, k)))
                 writers.setdefault(index, []).append(selector)
+
+        # The frame condition: a constant changes only if a step that writes it is selected.
         for index, (old, new) in enumerate(zip(before.terms, after.terms, strict=True)):
             solver.add(z3.Or(new == old, *writers.get(index, [])))
         self.selectors.append(selectors)
 
-    def instances(self, model: Any) -> tuple[CellState, list[int]]:
+    def instances(self, model: z3.ModelRef) -> tuple[CellState, list[int]]:
         """Return the first state and the instances taken in a Z3 model."""
         taken = [
             next(j for j, s in enumerate(selectors) if z3.is_true(model.eval(s, model_completion=True)))
@@ -69,16 +72,18 @@ class Unrolling:
         ]
         return self.frames[0].read(model), taken
 
-    def decode_run(self, model: Any) -> tuple[State, tuple[Step, ...]]:
+    def decode_run(self, model: z3.ModelRef) -> tuple[State, tuple[Step, ...]]:
         """Decode a Z3 model to an initial state and steps."""
         first, taken = self.instances(model)
         steps = (self.encoding.step(k, frame.read(model)) for k, frame in zip(taken, self.frames, strict=False))
         return self.encoding.system.decode(first), tuple(steps)
 
 
-def exactly_one(solver: Any, selectors: Sequence[Term], name: str) -> None:
+def exactly_one(solver: z3.Solver, selectors: Sequence[Term], name: str) -> None:
     """Assert that exactly one selector is true, by the binary encoding, with auxiliary bits prefixed by ``name``."""
     solver.add(z3.Or(*selectors))
+
+    # Each selector forces the bits to spell its index, so no two can be true.
     bits = [z3.Bool(f"{name} {b}") for b in range((len(selectors) - 1).bit_length())]
     for j, selector in enumerate(selectors):
         check_deadlines()

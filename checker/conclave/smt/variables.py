@@ -20,7 +20,9 @@ def literal(cell: Cell, value: Any) -> Translated:
     """Translate a concrete value of ``cell``."""
     if isinstance(cell.leaf, FifoLeaf):
         return queue_slots.literal(cell.leaf.bits, cell.leaf.capacity, value)
-    return z3.BoolVal(bool(value)) if cell.is_bool else numbers.constant(int(value))
+    if cell.is_bool:
+        return z3.BoolVal(bool(value))
+    return numbers.constant(int(value))
 
 
 def flatten(cell: Cell, value: Translated) -> list[Term]:
@@ -58,7 +60,7 @@ class StateVector:
         constants = self.system.constants
         return {**self.values, **{number: literal(cells[number], value) for number, value in constants.items()}}
 
-    def read(self, model: Any) -> CellState:
+    def read(self, model: z3.ModelRef) -> CellState:
         """Return the cell values in a Z3 model, constants included. Unconstrained variables are 0."""
         values = (model.eval(term, model_completion=True) for term in self.terms)
         return self.cells(int(z3.is_true(value)) if z3.is_bool(value) else value.as_long() for value in values)
@@ -74,6 +76,7 @@ class StateVector:
             elif not isinstance(value, Number):
                 encoded.append(int(cells[number]))
             elif value.term is not None:
+                # A term holds the distance from the lower bound.
                 encoded.append(int(cells[number]) - value.low)
         return encoded
 
@@ -87,7 +90,8 @@ class StateVector:
                 items = [next(remaining) for _ in value.items]
                 cells[number] = tuple(items[:count]) if value.bits else (0,) * count
             elif isinstance(value, Number):
-                cells[number] = value.low + (0 if value.term is None else next(remaining))
+                offset = 0 if value.term is None else next(remaining)
+                cells[number] = value.low + offset
             else:
                 cells[number] = next(remaining)
         return tuple(cells)
@@ -107,7 +111,7 @@ def state_vector(system: TransitionSystem, suffix: str = "") -> StateVector:
         elif cell.kind is Sort.BOOL:
             values[number] = z3.Bool(cell.name + suffix)
         else:
-            values[number] = Number(
-                z3.BitVec(cell.name + suffix, leaf.bits) if leaf.bits else None, leaf.low, leaf.high
-            )
+            # A cell with a single value has no bits, and Z3 has no bit vectors of width 0.
+            term = z3.BitVec(cell.name + suffix, leaf.bits) if leaf.bits else None
+            values[number] = Number(term, leaf.low, leaf.high)
     return StateVector(system, values)
