@@ -72,6 +72,7 @@ class CtlChecker:
         failing = graph.initial[~self.states(formula)[graph.initial]]
         if not failing.size:
             return None
+
         match formula:
             case And(left, right):
                 return self.counterexample(left) or self.counterexample(right)
@@ -94,7 +95,10 @@ def exists_until(graph: Graph, goal: BoolArray, through: BoolArray | None = None
     if not goal.any():
         return goal
     marked = goal.copy()
-    through = np.ones(graph.states, np.bool_) if through is None else through
+    if through is None:
+        through = np.ones(graph.states, np.bool_)
+
+    # A few sweeps usually reach the fixpoint, and need no transposed graph.
     for _ in range(MAX_SWEEPS):
         if not call(sweep_backward, graph.offsets, graph.targets, graph.states, through, marked):
             return marked

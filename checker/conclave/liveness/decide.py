@@ -79,16 +79,23 @@ def check(
     """
     fairness = fairness or FairnessGroups.none(graph.label_count)
     checker = TemporalChecker(graph, Valuation(atoms or {}, steps or {}), fairness, free_memory)
+
     original = as_formula(formula)
     uses_ctl = is_ctl(original)
     rewritten = rewrite(original)
     checker.valuation.validate(graph, rewritten)
     checker.fairness.validate(graph)
-    path = checker.ctl.counterexample(rewritten) if uses_ctl else None
-    lasso = None if uses_ctl else checker.counterexample(rewritten)
-    holds = lasso is None and path is None
-    vacuous = find_vacuity(original, lambda part: checker.holds(rewrite(part))) if holds and finds_vacuity else None
-    return TemporalResult(holds, lasso, path, vacuous)
+
+    if uses_ctl:
+        result = TemporalResult(False, path=checker.ctl.counterexample(rewritten))
+    else:
+        result = TemporalResult(False, lasso=checker.counterexample(rewritten))
+    if result.path is not None or result.lasso is not None:
+        return result
+
+    if not finds_vacuity:
+        return TemporalResult(True)
+    return TemporalResult(True, vacuous=find_vacuity(original, lambda part: checker.holds(rewrite(part))))
 
 
 @dataclass
@@ -118,10 +125,12 @@ class TemporalChecker:
 
     def is_refuted_by_sample(self, formula: Formula) -> bool:
         """Return whether one random lasso is a counterexample. This refutes most formulas that are expected to fail."""
-        is_large = self.graph.transitions >= threshold(MIN_TRANSITIONS_TO_SAMPLE, low=1)
-        lasso = random_lasso(self.graph) if is_large else None
+        if self.graph.transitions < threshold(MIN_TRANSITIONS_TO_SAMPLE, low=1):
+            return False
+        lasso = random_lasso(self.graph)
         if lasso is None:
             return False
+
         observed = observe(self.graph, lasso, formula, self.valuation, self.fairness)
         return not check_lasso(observed, formula, self.fairness.kinds)
 
@@ -153,12 +162,15 @@ class TemporalChecker:
         """Search for a counterexample in the product with the Büchi automaton of the negated formula."""
         abstracted, valuation = abstract_state_formulas(formula, self.valuation, self.graph.states)
         pairs, rest = split_negation(abstracted)
+
         try:
             automaton = to_buchi(rest)
         except UsageError:
             raise UsageError(f"{formula} needs too large an automaton: split it into parts") from None
         if not automaton.states:
+            # No run satisfies the negation.
             return None
+
         arena, roots = build_product(self.graph, automaton, valuation, self.fairness, self.free_memory)
         if pairs:
             return find_streett_lasso(pairs, arena, roots, valuation, self.free_memory)
@@ -181,6 +193,7 @@ class TemporalChecker:
             bits = self.states_satisfying(recurring).astype(np.int32) << k
             acceptance = acceptance | bits if k else bits
         arena = Arena.from_graph(graph, self.fairness, vertex_acceptance=acceptance, required=required)
+
         to_trigger = None
         if shape.trigger is None:
             roots = graph.initial[self.states_satisfying(shape.first)[graph.initial]]
@@ -193,6 +206,7 @@ class TemporalChecker:
             roots = roots[to_trigger.depth[roots] >= 0]
             if roots.size and shape.is_safety:
                 roots = roots[to_trigger.depth[roots] == to_trigger.depth[roots].min()]
+
         fair = self.fair_sccs(arena, region, roots)
         if not fair.count:
             return None
@@ -216,11 +230,14 @@ def find_vacuity(formula: Formula, holds: Callable[[Formula], bool]) -> str | No
         if is_global:
             never = AG(never) if is_ctl(formula) else Always(never)
         if holds(never):
-            where = "at any moment of any fair run" if is_global else "at the start of any fair run"
-            if is_ctl(formula):
-                where = "in any reachable state" if is_global else "in any initial state"
-            return f"{implication} holds only because {antecedent} is never true {where}"
+            return f"{implication} holds only because {antecedent} is never true {_describe_scope(formula, is_global)}"
     return None
+
+
+def _describe_scope(formula: Formula, is_global: bool) -> str:
+    if is_ctl(formula):
+        return "in any reachable state" if is_global else "in any initial state"
+    return "at any moment of any fair run" if is_global else "at the start of any fair run"
 
 
 def _antecedents(formula: Formula, is_global: bool) -> Iterator[tuple[Formula, Formula, bool]]:

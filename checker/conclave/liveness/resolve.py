@@ -20,11 +20,14 @@ def resolve_atoms(model: Model, formula: Formula) -> Formula:
 
 def _find_predicate(model: Model, atom: Atom) -> Callable[..., Any]:
     if atom.predicate is not None:
+        # A bound method would keep its own model, but the predicate is called with the model to check.
         return getattr(atom.predicate, "__func__", atom.predicate)
+
     name = atom.name.replace(" ", "_")
     method = getattr(type(model), name, None)
     if inspect.isfunction(method):
         return method
+
     methods = [name for name, value in inspect.getmembers(type(model), inspect.isfunction) if not name.startswith("_")]
     close = difflib.get_close_matches(name, methods, 1)
     hint = f"did you mean {close[0]}?" if close else "write a method that returns a truth value"

@@ -41,6 +41,7 @@ if TYPE_CHECKING:
     from conclave.search.memory.state_graph import StateGraph
 
 PREDICATES_PER_PASS = 62
+"""The values of one pass over the states are bits of one machine word."""
 
 _CYCLE_PROBE_STATES = 20_000
 """Number of states, from the start, in which to look for a cycle before searching the whole graph."""
@@ -73,21 +74,26 @@ class RunGraph:
         memory = request.memory
         self.free_memory = memory_after_graph(search.states, search.transitions, search.memory, memory)
         """Bytes left for products and other temporary graphs."""
+
         self.exploration = exploration
         raw = build_graph(search, request.threads, _reporter(exploration))
+
         heads = _fifo_heads(exploration)
         self._beyond = self._find_cut_steps(heads)
         may_pay = bool(exploration.model.counting or exploration.system.reduction)
         self.is_acyclic = may_pay and _is_acyclic(raw, self._first_horizon)
         """Computed only for a reduced search, and with counters, where it saves the analysis of growth and of heads."""
+
         messages = None  # the code of the FIFO message that each transition delivers, if fairness depends on it
         if heads and (self._beyond.steps or not self.is_acyclic):
             system = exploration.system
             zero = Terms().int(0)
             codes = [heads.get(system.block_of(instance.label).queue, zero) for instance in system.instances]
             messages = weigh_transitions(exploration, codes, raw.offsets)
+
         self.labels = Labels(exploration.system, raw.labels, messages, self._beyond.steps)
         self.graph = Graph.from_arrays(raw.offsets, raw.targets, self.labels.of_transitions, raw.initial)
+
         self._values: dict[Atom, AtomValues] = {}
         self._step_masks: dict[str, BoolArray] = {}
         self._variants: dict[str, StutteringGraph] = {}
@@ -112,6 +118,7 @@ class RunGraph:
         kinds = counter_types(self.exploration.model)
         if not kinds or self.is_acyclic:
             return {}
+
         search = exploration.search.all_in_memory
         max_mask = (1 << len(kinds)) - 1
         masks = weigh(search, exploration.native.advances, self.graph.offsets, max_mask, exploration.request.threads)
@@ -145,6 +152,7 @@ class RunGraph:
             kind = "ctl"
         if kind == "ltl" and self.sink is None:
             return self.ltl_graph
+
         if kind not in self._variants:
             graph = self.graph if self.sink is None else self.sink.graph
             if kind == "reachability":
@@ -159,10 +167,11 @@ class RunGraph:
         sink = self.sink
         atoms = valuation.atoms
         steps = valuation.steps
-        if sink is not None:
+        if sink is not None:  # The sink is the last state. No atom of the model holds in it.
             atoms = {name: np.append(values, False) for name, values in atoms.items()}
             atoms[IN_SINK.name] = np.arange(sink.graph.states) == sink.graph.states - 1
             steps = {**steps, TO_SINK.name: np.arange(self.labels.count) >= self.labels.steps}
+
         return Valuation(
             {name: variant.extend_states(values) for name, values in atoms.items()},
             {name: variant.extend_labels(values) for name, values in steps.items()},
@@ -182,18 +191,22 @@ class RunGraph:
         """Evaluate resolved atoms in all states. Raise ``ModelMistake`` if one does not compile."""
         missing = [atom for atom in dict.fromkeys(atoms) if atom not in self._values]
         never = Terms().false
+        # Each atom becomes two predicates: its value, and whether it has a model error.
         predicates: list[Predicate] = []
         for atom in missing:
             compiled = self.exploration.system.compile_predicate(atom.name, atom.predicate, atom.arguments)
             predicates.append(replace(compiled, checks=(), error=never))
             predicates.append(Predicate(atom.name, compiled.error, (), never))
+
         values = self._evaluate(predicates)
-        for atom, holds, has_error in zip(missing, values, values, strict=True):
-            self._values[atom] = AtomValues(holds, int(np.argmax(has_error)) if has_error.any() else -1)
+        for atom, holds, has_error in zip(missing, values, values, strict=True):  # two at a time from one iterator
+            error_state = int(np.argmax(has_error)) if has_error.any() else -1
+            self._values[atom] = AtomValues(holds, error_state)
 
     def _find_cut_steps(self, heads: Mapping[int | None, Expr]) -> CutTransitions:
         system = self.exploration.system
         if system.horizon and not self.exploration.search.all_in_memory.taken[-len(HORIZONS) :].any():
+            # The search has taken no horizon pseudo-rule, so no bound cuts off a step.
             system = replace(system, cut_off=())
         return find_cut_transitions(system, self._evaluate, heads)
 
@@ -201,7 +214,9 @@ class RunGraph:
     def _first_horizon(self) -> int:
         """The first label of the ``HORIZONS`` pseudo-rules, which come last."""
         system = self.exploration.system
-        return system.rule_start[-1 - len(HORIZONS)] if system.horizon else system.labels
+        if not system.horizon:
+            return system.labels
+        return system.rule_start[-1 - len(HORIZONS)]
 
     def _evaluate(self, predicates: Sequence[Predicate]) -> Iterator[BoolArray]:
         """Yield the value of each predicate in all states."""
@@ -213,16 +228,24 @@ class RunGraph:
             masks = evaluate(self.exploration.search.all_in_memory, address, self.exploration.request.threads)
             any_state = int(np.bitwise_or.reduce(masks, initial=0))
             for bit in range(len(batch)):
-                byte = masks.view(np.uint8)[bit // 8 :: 8]  # the lowest byte of a word comes first
-                yield byte & np.uint8(1 << bit % 8) != 0 if any_state >> bit & 1 else np.zeros(masks.size, np.bool_)
+                if any_state >> bit & 1:
+                    byte = masks.view(np.uint8)[bit // 8 :: 8]  # the lowest byte of a word comes first
+                    yield byte & np.uint8(1 << bit % 8) != 0
+                else:
+                    yield np.zeros(masks.size, np.bool_)
 
     def decide(self, formula: Formula, valuation: Valuation) -> TemporalResult:
         """Decide ``formula``, given a valuation from ``extend_valuation``."""
         view = self.graph_for(formula)
-        atoms = valuation.atoms
-        steps = valuation.steps
-        memory = self.free_memory
-        return check(view.graph, formula, atoms, steps, view.fairness, free_memory=memory, rewrite=self.weaken)
+        return check(
+            view.graph,
+            formula,
+            atoms=valuation.atoms,
+            steps=valuation.steps,
+            fairness=view.fairness,
+            free_memory=self.free_memory,
+            rewrite=self.weaken,
+        )
 
     @cached_property
     def all_end_at_horizon(self) -> bool:
@@ -236,7 +259,9 @@ class RunGraph:
 
     def extend_to_sink(self, values: BoolArray) -> BoolArray:
         """Extend a mask over the transitions of ``graph`` to the graph with the sink."""
-        return values if self.sink is None else np.insert(values[self.sink.kept], self.sink.inserted, False)
+        if self.sink is None:
+            return values
+        return np.insert(values[self.sink.kept], self.sink.inserted, False)
 
     def weaken(self, formula: Formula) -> Formula:
         """Weaken ``formula`` for runs that a bound cuts off, if there are any."""
@@ -257,6 +282,7 @@ class RunGraph:
                 sources.append(number)
                 labels.append(self.labels.original(label))
             number = variant.original(target)
+
         states = np.stack([self.exploration.search.state(source) for source in sources or [initial]])
         return self.exploration.decode_path(states, np.array(labels, np.uint32))
 
@@ -267,19 +293,23 @@ class RunGraph:
     def lasso(self, lasso: Lasso) -> tuple[State, list[Step], int]:
         """Return the initial state, the model's steps and the prefix length for a lasso."""
         initial, steps = self.decode_path(lasso.initial, (*lasso.prefix, *lasso.loop))
-        return initial, steps, len(steps) if lasso.stutters else len(lasso.prefix)
+        prefix_length = len(steps) if lasso.stutters else len(lasso.prefix)
+        return initial, steps, prefix_length
 
 
 def _is_acyclic(graph: Graph | StateGraph, first_horizon: int) -> bool:
     """Return whether the graph is acyclic, ignoring the edges of horizon pseudo-rules."""
     offsets = graph.offsets
     targets = graph.targets
-    if (horizon_edges := np.flatnonzero(graph.labels >= first_horizon)).size:
+    horizon_edges = np.flatnonzero(graph.labels >= first_horizon)
+    if horizon_edges.size:
         offsets = offsets - np.searchsorted(horizon_edges, offsets)
         targets = np.delete(targets, horizon_edges)
+
     region = np.zeros(offsets.size - 1, np.int32)
     if region.size > 8 * _CYCLE_PROBE_STATES:  # most cyclic graphs have an early cycle
         early = np.where(np.arange(region.size) < _CYCLE_PROBE_STATES, region, -1)
+        # Fewer SCCs than states means that some states share a cycle.
         if find_sccs(offsets, targets, early, np.arange(_CYCLE_PROBE_STATES)).bounds.size <= _CYCLE_PROBE_STATES:
             return False
     return not has_cycle(offsets, targets, region)
@@ -308,6 +338,7 @@ def _reporter(exploration: Exploration) -> Callable[[int, int], None]:
         used = search.memory + BYTES_PER_TRANSITION * transitions
         remaining = search.states - states
         title = f"{request.title}, all runs"
+
         progress = Progress(title, states, transitions, search.depth, remaining, used, request.memory, rate, seconds)
         if request.on_progress is not None:
             request.on_progress(replace(progress, has_all_states=True))
@@ -358,20 +389,24 @@ def check_growing(
     graph = variant.graph
     labels = variant.label + 1
     offsets = (runs.graph if runs.sink is None else runs.sink.graph).offsets
+
     for fair, raising in runs.growth_cases():
         growth = np.zeros(graph.transitions, np.uint32)
         growth_of_label = np.arange(labels << len(raising)) // labels
         steps = {name: np.tile(values, 1 << len(raising)) for name, values in valuation.steps.items()}
         goal = runs.weaken(formula)
+        # Accept the runs in which one of the minimums stops growing, so that a violation has all of them grow.
         for k, grows in enumerate(raising):
             raises = np.insert(runs.extend_to_sink(grows), offsets[variant.idle + 1], False)
             growth |= raises.astype(np.uint32) << np.uint32(k)
             step = StepAtom(f"minimum {k} grows")
             steps[step.name] = growth_of_label >> k & 1 == 1
             goal |= Eventually(Always(~step))
+
         split = Graph(graph.offsets, graph.targets, graph.labels + np.uint32(labels) * growth, graph.initial)
         groups = np.tile(np.append(fair.group_of_label, np.int32(-1)), 1 << len(raising))
         fairness = FairnessGroups(groups, fair.kinds)
+
         result = check(split, goal, valuation.atoms, steps, fairness, finds_vacuity=False, free_memory=runs.free_memory)
         if result.lasso is not None:
             parts = result.lasso.prefix, result.lasso.loop

@@ -30,34 +30,51 @@ SCALE = 1 << 40
 BRANCH_BUDGET = 1 << 30
 SWEEP_OVERHEAD = 1 << 16
 """Approximate limit on the branches that the kernel visits, and the fixed cost of a sweep, in branches."""
+
 MAX_LISTED_COST = 4096
 """Up to this cost, every value of the distribution is listed."""
+
 MAX_EXACT_SIZE = 1_500
 EXACT_BUDGET = 300_000
 """Limits for rational arithmetic: on the distinct branches of the MDP, and on the branches visited in total."""
+
 MAX_PERIOD = 24
 """The tail may be periodic, if runs can end only at multiples of some cost."""
+
 _NEGLIGIBLE = Decimal(-1000)
 """The logarithm below which probabilities are not distinguished."""
+
+_TAIL_CHECK_INTERVAL = 64
+"""Number of layers between two attempts to recognize a geometric tail."""
+
+_MAX_MARKS = 12
 
 
 def cost_distribution(
     counter: str, mdp: QuotientMdp, weights: UInt32Array, initial: Int64Array, mean: Fraction
 ) -> Distribution | None:
     """Return the distribution, or None if it takes too long. ``mean`` is the maximum expected cost."""
-    result = _rational_cdf(counter, mdp, weights, initial, mean) if mdp.states <= MAX_EXACT_SIZE else None
-    if result is None and mdp.fits_kernels:
-        worst, best = _fixed_point_cdf(mdp, weights, initial)
-        quantile = len(worst) - 1 if worst and _reaches_quantile(worst[-1]) else None
-        marks = tuple((k, worst[k], best[k]) for k in _round_numbers(len(worst) - 1))
-        result = Distribution(counter, worst, best, marks, quantile) if worst else None
-    return result
+    if mdp.states <= MAX_EXACT_SIZE:
+        exact = _rational_cdf(counter, mdp, weights, initial, mean)
+        if exact is not None:
+            return exact
+    if not mdp.fits_kernels:
+        return None
+
+    worst, best = _fixed_point_cdf(mdp, weights, initial)
+    if not worst:
+        return None
+
+    last_cost = len(worst) - 1
+    quantile = last_cost if _reaches_quantile(worst[-1]) else None
+    marks = tuple((k, worst[k], best[k]) for k in _round_numbers(last_cost))
+    return Distribution(counter, worst, best, marks, quantile)
 
 
 def _round_numbers(below: int) -> list[int]:
     """Return the last twelve of 1, 2, 5, 10, 20, ... that are less than ``below``."""
     numbers = takewhile(below.__gt__, (first * 10**power for power in count() for first in (1, 2, 5)))
-    return [*numbers][-12:]
+    return [*numbers][-_MAX_MARKS:]
 
 
 # Large MDPs.
@@ -76,9 +93,11 @@ def _fixed_point_cdf(
     # For each scheduler, a sliding window of the values for the last costs; the current one is last.
     rows = np.zeros((2, span + 1, states), np.int64)
     arrays = *mdp.arrays, weights, states
+
     cdf: list[list[Fraction]] = []
     budget = 16 * BRANCH_BUDGET  # zero-cost cycles need repeated sweeps
     max_listed = min(MAX_LISTED_COST, BRANCH_BUDGET // (weights.size + SWEEP_OVERHEAD))
+
     while len(cdf) < max_listed and not (cdf and _reaches_quantile(cdf[-1][0])):
         rows[:, :-1] = rows[:, 1:]
         rows[:, -1, GOAL] = SCALE
@@ -91,6 +110,7 @@ def _fixed_point_cdf(
                 check_deadlines()
                 budget -= weights.size + 4 * SWEEP_OVERHEAD
             pair.append(Fraction(int(extreme(rows[is_max, -1, initial])), SCALE))
+
         if budget <= 0:
             break
         cdf.append(pair)
@@ -135,17 +155,21 @@ def _rational_cdf(
     size = sum(len(choice) for options in choices for choice in options)
     if size > MAX_EXACT_SIZE:
         return None
+
     bits = 2 * math.ceil(mean).bit_length() + 200
     with localcontext(prec=bits // 3):
         layers = _SurvivalSolver(choices, list(mdp_sccs(mdp, weights == 0)), initial.tolist(), bits)
-        worst = layers.survival(True, EXACT_BUDGET // (size + 20))
+        max_layers = EXACT_BUDGET // (size + 20)
+        worst = layers.survival(maximize=True, max_layers=max_layers)
         if worst is None:
             return None
+
         quantile = worst.quantile()
-        is_chain = all(len(options) < 2 for options in choices)
-        best = worst if is_chain else layers.survival(False, EXACT_BUDGET // (size + 20), quantile)
+        is_chain = all(len(options) < 2 for options in choices)  # then there is only one scheduler
+        best = worst if is_chain else layers.survival(maximize=False, max_layers=max_layers, up_to=quantile)
         if best is None:
             return None
+
     with localcontext(prec=30):
         listed = range(quantile + 1 if quantile < MAX_LISTED_COST else len(worst.prefix))
         cdfs = [tuple(1 - survival.at(k) for k in listed) for survival in (worst, best)]
@@ -171,14 +195,24 @@ class _SurvivalSolver:
         layers: list[list[Rational]] = []
         prefix: list[Fraction] = []
         span = max((weight for options in self.choices for choice in options for _, weight in choice), default=0)
+
         for weight in range(max_layers):
             layers.append(self._next_layer(layers, maximize))
-            probability = (max if maximize else min)(layers[-1][state] for state in self.initial)
+            extreme = max if maximize else min
+            probability = extreme(layers[-1][state] for state in self.initial)
             prefix.append(_fraction(probability))
-            if prefix[-1] <= 1 - QUANTILE_LEVEL if up_to is None else weight >= up_to:
+
+            if up_to is None:
+                is_done = prefix[-1] <= 1 - QUANTILE_LEVEL
+            else:
+                is_done = weight >= up_to
+            if is_done:
                 return _Survival(prefix)
-            if weight % 64 == 63 and (tail := self._geometric_tail(layers, span)) is not None:
-                return _Survival(prefix, *tail)
+
+            if (weight + 1) % _TAIL_CHECK_INTERVAL == 0:
+                tail = self._geometric_tail(layers, span)
+                if tail is not None:
+                    return _Survival(prefix, *tail)
         return None
 
     def _next_layer(self, layers: list[list[Rational]], maximize: bool) -> list[Rational]:
@@ -189,8 +223,10 @@ class _SurvivalSolver:
             constant = ZERO
             factors = {}
             for (target, weight), p in choice.items():
-                if weight:
-                    constant += p if weight > len(layers) else p * layers[-weight][target]
+                if weight > len(layers):  # this branch alone exceeds the cost
+                    constant += p
+                elif weight:
+                    constant += p * layers[-weight][target]
                 elif target in scc:
                     factors[target] = p
                 else:
@@ -201,8 +237,10 @@ class _SurvivalSolver:
             if self.choices[scc[0]]:
                 rows = {state: [row_of(choice, scc) for choice in self.choices[state]] for state in scc}
                 for state, value in solve_scc(rows, maximize, check_deadlines).items():
-                    is_long = value.q.bit_length() > self.bits
-                    values[state] = fmpq((value * (1 << self.bits)).ceil(), 1 << self.bits) if is_long else value
+                    if value.q.bit_length() > self.bits:  # or the fractions would grow with each layer
+                        values[state] = fmpq((value * (1 << self.bits)).ceil(), 1 << self.bits)
+                    else:
+                        values[state] = value
         check_deadlines()
         return values
 
@@ -228,4 +266,6 @@ def _fraction(number: Rational) -> Fraction:
 
 
 def _logarithm(number: Fraction) -> Decimal:
-    return (Decimal(number.numerator) / number.denominator).ln() if number else Decimal("-Infinity")
+    if not number:
+        return Decimal("-Infinity")
+    return (Decimal(number.numerator) / number.denominator).ln()

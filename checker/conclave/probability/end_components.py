@@ -42,16 +42,20 @@ def maximal_end_components(mdp: Mdp, inside: BoolArray, allowed: BoolArray | Non
     arrays = mdp.choices, mdp.branches, mdp.targets
     component = np.full(mdp.states, -1, np.int32)
     stays = np.zeros(mdp.branches.size - 1, np.bool_)
+
     if not call(prune_leaving_states, *arrays, mdp.states, region):
         return EndComponents(component, stays)
+
     component[region == 1] = 0
     sources = mdp.sources
     branch_source = np.repeat(sources, np.diff(mdp.branches))
     while True:
+        # Drop the choices that may leave their component. That may split it, which makes further choices leave.
         is_inner = (component[mdp.targets] == component[branch_source]) & (component[branch_source] >= 0)
         stays = mdp.all_branches(is_inner if allowed is None else is_inner & allowed)
         can_stay = np.zeros(mdp.states, np.bool_)
         can_stay[sources[stays]] = True
+
         kept = np.repeat(stays, np.diff(mdp.branches))
         degrees = np.bincount(branch_source[kept], minlength=mdp.states)
         offsets = np.concatenate([[0], np.cumsum(degrees)])
@@ -75,6 +79,7 @@ def find_traps(
     is_fair = np.zeros(mdp.states, np.bool_)
     of_state = components.of_state
     stays = components.stays
+
     while (of_state >= 0).any():
         sizes = np.bincount(of_state[of_state >= 0])
         fair_choices = np.flatnonzero((of_state[sources] >= 0) & (groups >= 0))
@@ -86,17 +91,20 @@ def find_traps(
         )
         component, group = np.divmod(keys, max(strong.size, 1))
         is_starved = np.bincount(key_index, stays[fair_choices], keys.size) == 0
+
         is_unfair = np.zeros(sizes.size, np.bool_)
         is_unfair[component[is_starved & ~strong[group] & (enabled_count == sizes[component])]] = True
         for required in needed:
             is_met = np.zeros(sizes.size, np.bool_)
             is_met[of_state[sources[stays & required & (of_state[sources] >= 0)]]] = True
             is_unfair |= ~is_met
+
         # Streett refinement: remove the states that enable a starved, strongly fair group.
         is_removed = np.zeros(mdp.states, np.bool_)
         is_removed[sources[fair_choices[(is_starved & strong[group])[key_index]]]] = True
         shrinks = np.zeros(sizes.size, np.bool_)
         shrinks[of_state[is_removed]] = True
+
         member = of_state >= 0
         is_fair[member] |= ~(is_unfair | shrinks)[of_state[member]]
         undecided = member & ~is_removed
@@ -104,7 +112,11 @@ def find_traps(
         refined = maximal_end_components(mdp, undecided)
         of_state = refined.of_state
         stays = refined.stays
-    return np.isin(components.of_state, np.unique(components.of_state[is_fair])) if is_fair.any() else is_fair
+
+    if not is_fair.any():
+        return is_fair
+    # From anywhere in a maximal end component, a scheduler can reach its fair part with probability 1.
+    return np.isin(components.of_state, np.unique(components.of_state[is_fair]))
 
 
 @dataclass(frozen=True)
@@ -141,6 +153,7 @@ def collapse(
     mdp: Mdp, before_goal: BoolArray, goal: BoolArray, components: EndComponents, trap: BoolArray
 ) -> QuotientMdp:
     """Collapse the goal, the ``trap`` states, and each end component before the goal into one state each."""
+    # Every member of an end component gets the number of the first.
     state_map: Int64Array = np.full(mdp.states, -1, np.int64)
     state_map[before_goal] = np.arange(int(before_goal.sum()))
     member = np.flatnonzero(components.of_state >= 0)
@@ -148,6 +161,8 @@ def collapse(
         first = np.full(int(components.of_state.max()) + 1, mdp.states)
         np.minimum.at(first, components.of_state[member], state_map[member])
         state_map[member] = first[components.of_state[member]]
+
+    # Close the gaps in the numbering, leaving 0 and 1 to ``GOAL`` and ``TRAP``.
     state_map[trap] = -1
     is_kept = state_map >= 0
     used = np.zeros(mdp.states, np.bool_)
@@ -155,10 +170,11 @@ def collapse(
     state_map[is_kept] = (np.cumsum(used) + 1)[state_map[is_kept]]
     state_map[goal] = GOAL
     state_map[trap] = TRAP
+
     sources = state_map[mdp.sources]
     kept = np.flatnonzero((sources > TRAP) & ~components.stays)
     if member.size:
-        kept = kept[np.argsort(sources[kept], kind="stable")]
+        kept = kept[np.argsort(sources[kept], kind="stable")]  # The choices of a merged state must be adjacent.
     branches, origin = select_branches(mdp, kept)
     states = int(used.sum()) + 2
     choices = np.searchsorted(sources[kept], np.arange(states + 1))

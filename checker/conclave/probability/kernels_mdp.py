@@ -23,6 +23,7 @@ def prune_leaving_states(choices: Longs, branches: Longs, targets: Halves, state
             state = states - 1 - i
             if inside[state] == 0:
                 continue
+
             stays = False
             for choice in range(choices[state], choices[state + 1]):
                 stays = True
@@ -32,6 +33,7 @@ def prune_leaving_states(choices: Longs, branches: Longs, targets: Halves, state
                         break
                 if stays:
                     break
+
             if stays:
                 remaining += 1
             else:
@@ -64,6 +66,7 @@ def bellman_sweep(
     """
     grown = 0
     for i in range(states):
+        # Backwards, since values flow from successors, which mostly have higher numbers.
         state = states - 1 - i
         best = TOO_LARGE
         for choice in range(choices[state], choices[state + 1]):
@@ -78,10 +81,12 @@ def bellman_sweep(
                     share = odds[branch]
                 total += share * (values[row + targets[branch] - weight * stride] + weight * scale)
                 total_odds += share
+
             if total_odds > 1:
                 total = udiv(total, total_odds)
             if best < 0 or (total > best if maximize != 0 else total < best):
                 best = total
+
         if best > values[row + state]:
             if best > limit:
                 return TOO_LARGE

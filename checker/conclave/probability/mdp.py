@@ -17,6 +17,7 @@ from conclave.liveness.run_graph import RunGraph
 
 MDP_BYTES_PER_TRANSITION = 96
 """Memory for the MDP, including its analysis."""
+
 MAX_TOTAL_ODDS = 1 << 20
 """Limit on the sum of a choice's odds, so that their products with values fit into a machine word."""
 
@@ -103,7 +104,9 @@ def build_mdp(runs: RunGraph) -> ModelMdp:
     graph = runs.graph
     if runs.free_memory < MDP_BYTES_PER_TRANSITION * graph.transitions:
         raise MemoryError(f"probabilities take {MDP_BYTES_PER_TRANSITION * graph.transitions >> 20} MB more")
+
     choice_of_label, rules = runs.labels.choices()
+    # Stuttering is a self-loop with a label of its own.
     idle = idle_states(graph.offsets, graph.labels, runs.fairness.group_of_label)
     stuttering = np.union1d(idle, np.flatnonzero(graph.terminal))
     label = choice_of_label.size
@@ -112,6 +115,8 @@ def build_mdp(runs: RunGraph) -> ModelMdp:
     targets = extended.targets
     labels = extended.labels
     transitions = np.insert(np.arange(graph.transitions), graph.offsets[stuttering + 1], -1)
+
+    # The branches of a choice must be adjacent.
     chosen = np.append(choice_of_label, np.int32(len(rules)))[labels]
     starts_choice = np.zeros(targets.size, np.bool_)
     starts_choice[offsets[:-1]] = True
@@ -121,20 +126,25 @@ def build_mdp(runs: RunGraph) -> ModelMdp:
         labels = labels[order]
         transitions = transitions[order]
         chosen = chosen[order]
+
     starts_choice[1:] |= chosen[1:] != chosen[:-1]
     first = np.flatnonzero(starts_choice)
     branches = np.append(first, targets.size)
     _check_complete(rules, chosen[first], np.diff(branches))
+
     labels_or_none = np.where(labels[first] == label, -1, labels[first].astype(np.int64))
     mdp = ModelMdp(np.searchsorted(branches, offsets), branches, targets, labels_or_none, transitions)
     is_weighted = any(parameter.probabilities for rule in rules for parameter in rule.parameters)
-    return replace(mdp, odds=_odds(runs, labels, label)) if is_weighted else mdp
+    if not is_weighted:
+        return mdp
+    return replace(mdp, odds=_odds(runs, labels, label))
 
 
 def _odds(runs: RunGraph, labels: UInt32Array, stutter_label: int) -> NDArray[Any]:
     """Return the odds of the random outcome that each label stands for."""
     system = runs.exploration.system
-    (used, index_of) = np.unique(labels, return_inverse=True)
+    used, index_of = np.unique(labels, return_inverse=True)
+
     odds = [1] * used.size
     for k, label in enumerate(used[used != stutter_label].tolist()):
         block = system.block_of(runs.labels.original(label))
@@ -143,7 +153,9 @@ def _odds(runs: RunGraph, labels: UInt32Array, stutter_label: int) -> NDArray[An
             if parameter.probabilities:
                 common = math.lcm(*(p.denominator for _, p in parameter.probabilities))
                 odds[k] *= int(dict(parameter.probabilities)[values[parameter.name]] * common)
-    return np.asarray(np.array(odds, np.int64 if max(odds) <= MAX_TOTAL_ODDS else object)[index_of])
+
+    dtype = np.int64 if max(odds) <= MAX_TOTAL_ODDS else object  # Python's integers cannot overflow.
+    return np.asarray(np.array(odds, dtype)[index_of])
 
 
 def _check_complete(rules: list[Rule], chosen: Int32Array, sizes: Int64Array) -> None:
@@ -153,6 +165,7 @@ def _check_complete(rules: list[Rule], chosen: Int32Array, sizes: Int64Array) ->
         for parameter in rule.parameters:
             if parameter.is_random:
                 expected[k] *= len(parameter.probabilities) or parameter.type.size
+
     incomplete = np.flatnonzero(sizes != expected[chosen])
     if incomplete.size:
         rule = rules[chosen[incomplete[0]]]

@@ -39,8 +39,9 @@ def merged_choices(mdp: Mdp, weights: UInt32Array, state: int) -> list[dict[tupl
     for first, end in pairwise(mdp.branches[mdp.choices[state] : mdp.choices[state + 1] + 1].tolist()):
         odds = [1] * (end - first) if mdp.odds is None else mdp.odds[first:end].tolist()
         sums: dict[tuple[int, int], int] = defaultdict(int)
-        for *key, share in zip(mdp.targets[first:end].tolist(), weights[first:end].tolist(), odds, strict=True):
-            sums[key[0], key[1]] += share
+        branches = zip(mdp.targets[first:end].tolist(), weights[first:end].tolist(), odds, strict=True)
+        for target, weight, share in branches:
+            sums[target, weight] += share
         total = sum(odds)
         choices.append({key: fmpq(share, total) for key, share in sums.items()})
     return choices
@@ -64,6 +65,7 @@ def exact_values(
     """Return the maximum or minimum expected total weight from each state."""
     values = [fmpq(terminals.get(state, 0)) for state in range(mdp.states)]
     solved = 0
+
     for component in mdp_sccs(mdp):
         inside = set(component)
 
@@ -71,9 +73,11 @@ def exact_values(
             constant = ZERO
             factors = dict[int, Rational]()
             for (target, weight), p in choice.items():
-                constant += p * (weight if target in inside else weight + values[target])
                 if target in inside:
+                    constant += p * weight
                     factors[target] = factors.get(target, ZERO) + p
+                else:  # Its SCC is already solved.
+                    constant += p * (weight + values[target])
             return constant, factors
 
         def poll(solved: int = solved, size: int = len(component)) -> None:
@@ -84,6 +88,7 @@ def exact_values(
         for state in component:
             poll()
             rows[state] = [row_of(choice) for choice in merged_choices(mdp, weights, state)]
+
         if rows[component[0]]:
             for state, value in solve_scc(rows, maximize, poll).items():
                 values[state] = value
@@ -95,9 +100,11 @@ def solve_scc(rows: Mapping[int, Sequence[Row]], maximize: bool, poll: Callable[
     """Solve one SCC by policy iteration. Staying in it forever must be impossible, or the worst possible outcome."""
     best = max if maximize else min
     if len(rows) == 1:
+        # v = constant + p * v has the solution constant / (1 - p), unless the choice never leaves.
         ((state, choices),) = rows.items()
         loops = [(constant, 1 - factors.get(state, ZERO)) for constant, factors in choices]
         return {state: best(constant / p_exit for constant, p_exit in loops if p_exit)}
+
     policy = _proper_policy(rows)
     while True:
         values = _eliminate(policy, poll)
@@ -123,6 +130,8 @@ def _proper_policy(rows: Mapping[int, Sequence[Row]]) -> dict[int, Row]:
                 policy[state] = row
             for target in row[1]:
                 predecessors[target].append((state, row))
+
+    # Search backwards from the states with an exit, giving each state a choice that leads closer to one.
     reached = list(policy)
     for target in reached:  # the list grows during the loop
         for state, row in predecessors[target]:
@@ -140,17 +149,21 @@ def _eliminate(rows: Mapping[int, Row], poll: Callable[[], None]) -> dict[int, R
     for state, row in factors.items():
         for target in row:
             readers[target].add(state)
+
     heap = sorted((len(readers[state]) * len(factors[state]), state) for state in rows)
     eliminated: list[tuple[int, dict[int, Rational]]] = []
+
     while heap:
         poll()
         queued_cost, state = heapq.heappop(heap)
         fill_in = len(readers[state]) * len(factors[state])
+        # The heap is updated lazily: an entry whose cost has risen goes back in.
         if fill_in > queued_cost:
             heapq.heappush(heap, (fill_in, state))
             continue
         if fill_in > MAX_FILL_IN and len(factors) <= MAX_DENSE_STATES:
             break
+
         terms = factors.pop(state)
         if state in terms:
             p_exit = 1 - terms.pop(state)
@@ -158,6 +171,7 @@ def _eliminate(rows: Mapping[int, Row], poll: Callable[[], None]) -> dict[int, R
             constants[state] = constants[state] / p_exit
         for target in terms:
             readers[target].discard(state)
+
         for reader in readers.pop(state) - {state}:
             reader_row = factors[reader]
             p = reader_row.pop(state)
@@ -166,6 +180,8 @@ def _eliminate(rows: Mapping[int, Row], poll: Callable[[], None]) -> dict[int, R
                 reader_row[target] = reader_row.get(target, ZERO) + p * factor
                 readers[target].add(reader)
         eliminated.append((state, terms))
+
+    # Solve what is left, then substitute backwards.
     values = _solve_dense(constants, factors) if factors else {}
     for state, terms in reversed(eliminated):
         poll()

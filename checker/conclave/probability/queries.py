@@ -48,18 +48,21 @@ class ReachabilityQuery:
         self.initial = initial
         self.goal = goal
         self.solver = solver or MdpSolver(lambda message: None)
+
         tree = breadth_first(mdp.branches[mdp.choices], mdp.targets, region_of(~goal), initial[~goal[initial]])
         self.before_goal: BoolArray = tree.depth >= 0
         self.components = maximal_end_components(mdp, self.before_goal)
         self.traps = find_traps(mdp, self.components, fairness)
-        for growth_fairness, raising in growing if self.components.exist else ():
-            needed = [~mdp.all_branches(mdp.weights(grows) == 0) for grows in raising]
-            self.traps |= find_traps(mdp, self.components, growth_fairness, needed)
+        if self.components.exist:
+            for growth_fairness, raising in growing:
+                needed = [~mdp.all_branches(mdp.weights(grows) == 0) for grows in raising]
+                self.traps |= find_traps(mdp, self.components, growth_fairness, needed)
 
     def probability(self) -> tuple[Value, Value]:
         """Return the minimum and the maximum probability of reaching the goal."""
         if not self.traps.any():
             return Value.exactly(1), Value.exactly(1)
+        # A fair scheduler can miss the goal only by staying in a trap.
         failure = self._max_failure[0]
         return Value(1 - failure.high, 1 - failure.low), self._max_success[0]
 
@@ -83,12 +86,14 @@ class ReachabilityQuery:
         that run is short. Pass ``has_maximum=False`` if the maximum is known to be infinite.
         """
         quotient, weights, is_unbounded = self._cost_quotient(costs)
-        low, best = self.solver.value(quotient, weights, False, self.initial)
+        low, best = self.solver.value(quotient, weights, maximize=False, initial=self.initial)
         if is_unbounded or not has_maximum:
             return Average(counter, low, None), None
-        high, worst = self.solver.value(quotient, weights, True, self.initial, minimum=best)
+
+        high, worst = self.solver.value(quotient, weights, maximize=True, initial=self.initial, minimum=best)
         if low == high:
             return Average(counter, low, high), None
+
         weights = self.mdp.weights(costs)
         threshold = ceil(high.low)
         return Average(counter, low, high), witness_run(self.mdp, worst, self.initial, self.goal, weights, threshold)
@@ -99,6 +104,7 @@ class ReachabilityQuery:
         probability, solution = self._max_success
         if probability.low < 1:
             return None
+
         number = solution.mdp.state_map
         is_sure = (number >= 0) & (solution.values == solution.scale)[number]
         mdp = restrict_to(self.mdp, is_sure, self.goal)
@@ -111,7 +117,7 @@ class ReachabilityQuery:
         if chain.traps.any():
             return None
         quotient, weights, _ = chain._cost_quotient(costs)
-        return self.solver.value(quotient, weights, True, self.initial, is_mean=True)[0]
+        return self.solver.value(quotient, weights, maximize=True, initial=self.initial, is_mean=True)[0]
 
     @cached_property
     def _uniform_chain(self) -> ReachabilityQuery:
@@ -159,9 +165,13 @@ class ReachabilityQuery:
 def uniform_chain(mdp: ModelMdp) -> ModelMdp:
     """Return the Markov chain of the scheduler that picks uniformly among the enabled choices."""
     totals = mdp.totals if mdp.odds is None else mdp.totals.astype(object)
+    # Scale the odds of a state's choices to a common total, so that each choice weighs the same.
     lcm = np.repeat(np.lcm.reduceat(totals, mdp.choices[:-1]), np.diff(mdp.choices))
-    odds = np.repeat(lcm // totals, np.diff(mdp.branches)) * (1 if mdp.odds is None else mdp.odds)
+    odds = np.repeat(lcm // totals, np.diff(mdp.branches))
+    if mdp.odds is not None:
+        odds = odds * mdp.odds
     odds = odds.astype(np.int64) if odds.max() <= MAX_TOTAL_ODDS else odds.astype(object)
+
     arrays = np.arange(mdp.states + 1), mdp.branches[mdp.choices], mdp.targets
     return ModelMdp(*arrays, np.full(mdp.states, -1), mdp.transitions, odds=odds)
 
@@ -196,17 +206,20 @@ def witness_run(
     """
     if weights is not None and threshold > MAX_WITNESS_STEPS * int(weights.max(initial=0)):
         return witness_run(mdp, solution, initial, until)
+
     quotient = solution.mdp
     chosen = solution.scheduler()
     start = initial[quotient.state_map[initial] == solution.best_initial(quotient.state_map[initial])][:1]
     taken = np.repeat(quotient.stays, np.diff(mdp.branches))
     taken[quotient.origin[select_branches(quotient, chosen[chosen >= 0])[1]]] = True
+
     state_offsets = mdp.branches[mdp.choices]
     kept = np.flatnonzero(taken & ~np.repeat(until, np.diff(state_offsets)))
     first = np.searchsorted(kept, state_offsets)
     if weights is None or kept.size * (threshold + 1) > MAX_WITNESS_BRANCHES:
         weights = np.zeros(mdp.targets.size, np.uint32)
         threshold = 0
+
     # Search the product of the states with the cost so far, capped at the threshold.
     span = threshold + 1
     sizes = np.repeat(np.diff(first), span)
@@ -214,12 +227,14 @@ def witness_run(
     branches = kept[np.repeat(np.repeat(first[:-1], span) - offsets[:-1], sizes) + np.arange(offsets[-1])]
     sums = np.repeat(np.tile(np.arange(span), mdp.states), sizes) + weights[branches]
     targets = (mdp.targets[branches].astype(np.int64) * span + np.minimum(sums, threshold)).astype(np.uint32)
+
     tree = breadth_first(offsets, targets, np.zeros(sizes.size, np.int32), start * span)
     ends = np.flatnonzero(until) * span + threshold
     ends = ends[tree.depth[ends] >= 0]
     path = tree.path(int(ends[np.argmin(tree.depth[ends])]))
     if threshold and len(path) - 1 > MAX_WITNESS_STEPS:
         return witness_run(mdp, solution, initial, until)
+
     run = []
     for source, target in pairwise(path):
         edge = offsets[source] + np.argmax(targets[offsets[source] : offsets[source + 1]] == target)

@@ -35,10 +35,12 @@ def umb_archive(mdp: ModelMdp, initial: Int64Array, goal: BoolArray, weights: Ma
     targets = mdp.targets[order]
     choice = choice[order]
     first = np.flatnonzero(np.append(True, (choice[1:] != choice[:-1]) | (targets[1:] != targets[:-1])))
+
     sizes = np.diff(mdp.branches)
     odds = np.ones(targets.size, np.int64) if mdp.odds is None else mdp.odds
     branch_probability = (odds / np.repeat(mdp.totals, sizes)).astype(np.float64)
     probability = (np.add.reduceat(odds[order], first) / mdp.totals[choice[first]]).astype(np.float64)
+
     names = reward_names(weights)
     starts = np.zeros(mdp.states, np.bool_)
     starts[initial] = True
@@ -51,9 +53,15 @@ def umb_archive(mdp: ModelMdp, initial: Int64Array, goal: BoolArray, weights: Ma
         "branch-to-probability.bin": probability.astype("<f8").tobytes(),
         "annotations/aps/goal/states/values.bin": _pack_bits(goal),
     }
+
     for counter, costs in weights.items():
         mean = np.add.reduceat(mdp.weights(costs) * branch_probability, mdp.branches[:-1])
         files[f"annotations/rewards/{names[counter]}/choices/values.bin"] = mean.astype("<f8").tobytes()
+
+    return _tar(files)
+
+
+def _tar(files: Mapping[str, bytes]) -> bytes:
     buffer = io.BytesIO()
     with tarfile.open(fileobj=buffer, mode="w") as archive:
         for name, data in files.items():
@@ -68,7 +76,8 @@ def reward_names(counters: Iterable[str]) -> dict[str, str]:
     names: dict[str, str] = {}
     for counter in counters:
         name = re.sub(r"[^a-z0-9_]+", "_", counter.lower())[:40].strip("_")
-        name = name if name[:1].isalpha() and name not in _KEYWORDS else f"count_{name}".rstrip("_")
+        if not name[:1].isalpha() or name in _KEYWORDS:
+            name = f"count_{name}".rstrip("_")
         options = chain([name], (f"{name}_{k}" for k in count(2)))
         names[counter] = next(option for option in options if option not in names.values())
     return names

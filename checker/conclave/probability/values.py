@@ -29,8 +29,10 @@ from conclave.runs.probabilistic_results import Value
 
 ASSUMED_RUN_LENGTH = 1000
 """Guesses assume an error of at most this many units, which holds if runs are no longer than this on average."""
+
 MAX_EXACT_STATES = 300
 """Smaller MDPs skip value iteration."""
+
 PRECISION = 10**8
 """An interval is accepted if the value, and for a probability also its complement, is this many times its width."""
 
@@ -68,13 +70,15 @@ class Solution:
         return Fraction(int(value.numerator), int(value.denominator) * self.scale)
 
     def best_initial(self, initial: Int64Array) -> int:
-        return int(initial[(np.argmax if self.maximize else np.argmin)(self.values[initial])])
+        position_of_best = np.argmax if self.maximize else np.argmin
+        return int(initial[position_of_best(self.values[initial])])
 
     def scheduler(self) -> Int64Array:
         """Return an optimal choice for each state, or -1 if it has no choices."""
         mdp = self.mdp
         gaps = residuals(mdp, self.weights, self.values, self.scale)
         is_optimal = gaps == 0 if self.is_exact else gaps // mdp.totals == 0
+        # Reversed, so that the assignment below leaves the first optimal choice of each state.
         best = np.flatnonzero(is_optimal)[::-1]
         chosen: Int64Array = np.full(mdp.states, -1, np.int64)
         chosen[mdp.sources[best]] = best
@@ -117,16 +121,20 @@ class MdpSolver:
             self._report(f"iteration has come to {float(self.lower_bound):.6g}")
 
         if minimum and minimum.is_exact and is_fixpoint(mdp, weights, maximize, minimum.values, minimum.scale):
-            result = Solution(mdp, weights, maximize, minimum.values, minimum.scale, True)
+            result = Solution(mdp, weights, maximize, minimum.values, minimum.scale, is_exact=True)
         else:
             result = _iterate(mdp, weights, maximize, trap_value, on_sweep)
+
         error = None if result is None else _error_bound(result, starts)
         if result is not None and error is not None:
             low = initial_value(result)
-            if error * PRECISION <= (min(low, 1 - low - error) if trap_value else low):
+            magnitude = min(low, 1 - low - error) if trap_value else low
+            if error * PRECISION <= magnitude:
                 return Value(low, low + error), result
+
+        # Iteration is not worthwhile or not precise enough.
         values = np.array(exact_values(mdp, weights, maximize, {TRAP: trap_value}, self._report), object)
-        result = Solution(mdp, weights, maximize, values, 1, True)
+        result = Solution(mdp, weights, maximize, values, scale=1, is_exact=True)
         return Value.exactly(initial_value(result)), result
 
 
@@ -136,6 +144,7 @@ def _iterate(
     """Solve by value iteration. Return None if the MDP is small, or its values overflow or converge too slowly."""
     if mdp.states <= MAX_EXACT_STATES or not mdp.fits_kernels:
         return None
+
     limit = MAX_VALUE // int(mdp.totals.max(initial=1))
     arrays = *mdp.arrays, weights, mdp.states, maximize
     for bits in FRACTION_BITS:
@@ -143,16 +152,22 @@ def _iterate(
         headroom = limit - int(weights.max(initial=0)) * scale
         values = np.zeros(mdp.states, np.int64)
         values[TRAP] = trap_value * scale
+
         previous = last = values
         for sweep in range(1, MAX_SWEEPS + 1):
             check_deadlines()
             previous = last
             last = values.copy()
             on_sweep(last, scale)
-            grown = call(bellman_sweep, *arrays, scale, 0, 0, headroom, values) if headroom > 0 else TOO_LARGE
+            if headroom <= 0:
+                break
+            grown = call(bellman_sweep, *arrays, scale, 0, 0, headroom, values)
             if grown == TOO_LARGE:
                 break
-            if grown == 0 or (sweep >= 4 and sweep & (sweep - 1) == 0):
+
+            # A guess has to be verified on the whole MDP, so guess only at powers of two, and at the end.
+            is_time_to_guess = sweep >= 4 and sweep & (sweep - 1) == 0
+            if grown == 0 or is_time_to_guess:
                 exact = _guess_exact(mdp, weights, maximize, _extrapolate(previous, last, values) / scale, scale)
                 if grown == 0 or exact is not None:
                     return exact or Solution(mdp, weights, maximize, values, scale, is_exact=False)
@@ -178,7 +193,10 @@ def _error_bound(solution: Solution, initial: Int64Array) -> Fraction | None:
     length = _iterate(mdp, np.ones(mdp.targets.size, np.uint32), True, 0, lambda values, scale: None)
     if length is None:
         return None
-    return Fraction(int(length.values[initial].max()), (length.scale - (not length.is_exact)) * solution.scale)
+
+    # A rounded length is too small itself, by less than one unit per step. A smaller scale makes up for that.
+    length_scale = length.scale if length.is_exact else length.scale - 1
+    return Fraction(int(length.values[initial].max()), length_scale * solution.scale)
 
 
 def _guess_exact(
@@ -189,9 +207,11 @@ def _guess_exact(
     largest = float(estimate.max()) + int(weights.max(initial=0))
     if common is None or largest * common * int(mdp.totals.max(initial=1)) > MAX_VALUE:
         return None
+
     values = np.rint(estimate * common).astype(np.int64)
-    is_solution = is_fixpoint(mdp, weights, maximize, values, common)
-    return Solution(mdp, weights, maximize, values, common, is_exact=True) if is_solution else None
+    if not is_fixpoint(mdp, weights, maximize, values, common):
+        return None
+    return Solution(mdp, weights, maximize, values, common, is_exact=True)
 
 
 # The Bellman equations: the value of a state is that of its best choice.
@@ -202,7 +222,9 @@ def residuals(mdp: QuotientMdp, weights: UInt32Array, values: ValueArray, scale:
     if not mdp.targets.size:
         return np.empty(0, np.int64)
     branch_values = values[mdp.targets] + weights.astype(values.dtype) * scale
-    choice_values = np.add.reduceat(branch_values if mdp.odds is None else branch_values * mdp.odds, mdp.branches[:-1])
+    if mdp.odds is not None:
+        branch_values = branch_values * mdp.odds
+    choice_values = np.add.reduceat(branch_values, mdp.branches[:-1])
     return np.asarray(choice_values - values[mdp.sources] * mdp.totals)
 
 
@@ -210,7 +232,8 @@ def is_fixpoint(mdp: QuotientMdp, weights: UInt32Array, maximize: bool, values: 
     """Return whether ``values`` solves the Bellman equations. Without end components, the solution is unique."""
     gaps = residuals(mdp, weights, values, scale)
     first = mdp.choices[:-1][np.diff(mdp.choices) > 0]
-    return not gaps.size or not (np.maximum if maximize else np.minimum).reduceat(gaps, first).any()
+    best = np.maximum if maximize else np.minimum
+    return not gaps.size or not best.reduceat(gaps, first).any()
 
 
 # Rational reconstruction.
@@ -225,6 +248,8 @@ def common_denominator(numbers: NDArray[np.float64], uncertainty: float) -> int 
         worst = int(np.argmax(distance))
         if distance[worst] <= uncertainty * common:
             return common
+
+        # Take in the simplest denominator that explains the worst number, and try again.
         middle = Fraction(scaled[worst])
         radius = Fraction(uncertainty * common)
         common *= simplest_fraction(middle - radius, middle + radius).denominator

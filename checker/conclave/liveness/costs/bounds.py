@@ -80,8 +80,10 @@ def cheapest_run(graph: Graph, goal: ArrayLike, edge_weights: ArrayLike) -> Extr
     weights = _validate_weights(graph, edge_weights)
     # Each step adds 1, and weights are scaled so that the length of a simple path only breaks ties.
     unit = graph.states + 1
-    cheapest, _ = _minimum_costs(graph, np.ascontiguousarray(goal, np.bool_), weights, unit, 1)
-    return cheapest if cheapest.value is None else Extremum(cheapest.value // unit, cheapest.path)
+    cheapest, _ = _minimum_costs(graph, np.ascontiguousarray(goal, np.bool_), weights, unit=unit, step=1)
+    if cheapest.value is None:
+        return cheapest
+    return Extremum(cheapest.value // unit, cheapest.path)
 
 
 def _validate_weights(graph: Graph, edges: ArrayLike) -> UInt32Array:
@@ -132,13 +134,17 @@ class _CostAnalysis:
         """Whether each SCC contains an edge of positive weight."""
 
     def bounds(self) -> CostBounds:
-        max_to_goal, max_to_end, max_any, min_to_goal, min_to_end = costs = np.empty((5, self.heavy.size), np.int64)
+        costs = np.empty((5, self.heavy.size), np.int64)
+        max_to_goal, max_to_end, max_any, min_to_goal, min_to_end = costs
         call(compute_scc_costs, *self.arrays, self.goal, *self.sccs, self.heavy.size, *costs, self.heavy)
+
+        # The kernel treats moves inside an SCC as free, so its minima may be too low if one is heavy.
         if self.heavy.any():
             fewest_to_goal, fewest_to_end = _minimum_costs(self.graph, self.goal, self.weights)
         else:
             fewest_to_goal = self.optimum(min_to_goal, maximize=False, ends=False)
             fewest_to_end = self.optimum(min_to_end, maximize=False, ends=True)
+
         most_to_goal = self.maximum(max_to_goal, ends=False)
         most_to_end = self.maximum(max_to_end, ends=True)
         most = self.maximum(max_any, ends=False, anywhere=True)
@@ -151,6 +157,7 @@ class _CostAnalysis:
             return self.optimum(best, maximize=True, ends=ends, anywhere=anywhere)
         if anywhere and (lasso := self.fair_lasso()):
             return Extremum(lasso=lasso, fair=True)
+
         lasso = self.positive_cycle(heavy)
         run = observe(self.graph, lasso, TRUE, Valuation({}, {}), self.fairness)
         return Extremum(lasso=lasso, fair=not starved_groups(run, self.fairness.kinds))
@@ -164,6 +171,7 @@ class _CostAnalysis:
         at_goal = initial[self.goal[initial]]
         values = best[self.component[self.roots]]
         is_defined = values >= 0
+
         value = None
         start = -1
         if is_defined.any():
@@ -172,9 +180,12 @@ class _CostAnalysis:
             index = int(np.argmax(values) if maximize else np.argmin(values))
             value = int(values[index])
             start = int(roots[index])
+
+        # An initial state that is a goal belongs to no SCC, and gives a run of cost 0.
         if at_goal.size and not ends and (value is None or (not maximize and value > 0)):
             value = 0
             start = int(at_goal[0])
+
         if value is None:
             return Extremum()
         return Extremum(value, self.witness(best, start, value, to_goal=not ends, anywhere=anywhere))
@@ -182,10 +193,11 @@ class _CostAnalysis:
     def witness(self, best: Int64Array, start: int, value: int, *, to_goal: bool, anywhere: bool) -> Path:
         """Build a run of cost ``value`` from ``start``, leaving each SCC by an optimal edge."""
         graph = self.graph
-        (_, order, bounds) = self.sccs
+        _, order, bounds = self.sccs
         edge = np.empty(1, np.int64)
         steps = list[tuple[int, int]]()
         state = start
+
         while not self.goal[state] and not (anywhere and value == 0):
             members = order[bounds[self.component[state]] : bounds[self.component[state] + 1]]
             scc = (self.component, members, members.size)
@@ -195,7 +207,7 @@ class _CostAnalysis:
                 break
             steps.append(graph.step(edge[0]))
             state = steps[-1][1]
-            value = value - int(self.weights[edge[0]])
+            value -= int(self.weights[edge[0]])
         return Path(start, tuple(steps))
 
     def steps_inside(self, source: int, target: int) -> Steps:
@@ -221,6 +233,7 @@ class _CostAnalysis:
 
     def fair_lasso(self) -> Lasso | None:
         """Return a fair run of infinite cost that never reaches the goal, if there is one."""
+        # A run has infinite cost exactly if it takes positive edges infinitely often: an acceptance set.
         positive = (self.weights > 0).astype(np.int32)
         arena = Arena.from_graph(self.graph, self.fairness, edge_acceptance=positive, required=1)
         fair = find_fair_sccs(arena, self.region, self.roots)

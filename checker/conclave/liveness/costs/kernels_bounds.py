@@ -46,6 +46,7 @@ def compute_scc_costs(
         goal_min = -1
         end_min = -1
         is_heavy = False
+
         for i in range(bounds[scc], bounds[scc + 1]):
             state = order[i]
             begin = offsets[state]
@@ -53,6 +54,7 @@ def compute_scc_costs(
             if begin == end:
                 end_max = max(end_max, 0)
                 end_min = 0
+
             for edge in range(begin, end):
                 target = targets[edge]
                 weight = weights[edge]
@@ -61,10 +63,12 @@ def compute_scc_costs(
                     any_max = max(any_max, weight)
                     goal_min = min_cost(goal_min, weight)
                     continue
+
                 next_scc = component[target]
                 if next_scc == scc:
                     is_heavy = is_heavy or weight > 0
                     continue
+                # The SCCs come in reverse topological order, so the costs of ``next_scc`` are final.
                 any_max = max(any_max, weight + max_any[next_scc])
                 if max_to_goal[next_scc] >= 0:
                     goal_max = max(goal_max, weight + max_to_goal[next_scc])
@@ -72,6 +76,7 @@ def compute_scc_costs(
                 if max_to_end[next_scc] >= 0:
                     end_max = max(end_max, weight + max_to_end[next_scc])
                     end_min = min_cost(end_min, weight + min_to_end[next_scc])
+
         max_to_goal[scc] = goal_max
         max_to_end[scc] = end_max
         max_any[scc] = any_max
@@ -177,16 +182,19 @@ def run_dijkstra(
         heap_size = heap_push(totals, vertices, heap_size, 0, initial[k])
     nearest[0] = -1
     nearest[1] = -1
+
     while heap_size > 0:
         total = totals[0]
         vertex = vertices[0]
         heap_size = heap_pop(totals, vertices, heap_size)
+        # An improved distance is pushed as a new entry, which leaves the old one stale.
         if total > distance[vertex]:
             continue
         if goal[vertex] != 0:
             if nearest[0] < 0:
                 nearest[0] = vertex
             continue
+
         begin = offsets[vertex]
         end = offsets[vertex + 1]
         if begin == end and nearest[1] < 0:
@@ -229,6 +237,7 @@ def heap_pop(totals: Longs, vertices: Longs, size: int) -> int:
     total = totals[last]
     vertex = vertices[last]
     i = 0
+
     while 2 * i + 1 < last:
         child = 2 * i + 1
         if child + 1 < last and heap_less(totals[child + 1], vertices[child + 1], totals[child], vertices[child]):
@@ -238,6 +247,7 @@ def heap_pop(totals: Longs, vertices: Longs, size: int) -> int:
         totals[i] = totals[child]
         vertices[i] = vertices[child]
         i = child
+
     totals[i] = total
     vertices[i] = vertex
     return last

@@ -121,4 +121,4 @@ class Graph:
 
 def region_of(mask: BoolArray) -> Int32Array:
     """Return the ``region`` argument that restricts a graph algorithm to the vertices in ``mask``."""
-    return np.subtract(mask, 1, dtype=np.int32)
+    return np.subtract(mask, 1, dtype=np.int32)  # 0 inside, -1 outside

@@ -38,12 +38,15 @@ def call(kernel: Callable[..., int], *arguments: NDArray[Any] | int) -> int:
             )
         raw_arguments.append(argument.ctypes.data)
         size += argument.nbytes
+
     native: Callable[..., int] = getattr(load_kernels(), kernel.__name__)
 
     def run(_: object = arguments) -> int:  # an abandoned thread must keep the arrays alive
         return native(*raw_arguments)
 
-    return run() if size < MIN_BYTES_FOR_THREAD else await_result(start_in_thread(run))
+    if size < MIN_BYTES_FOR_THREAD:
+        return run()
+    return await_result(start_in_thread(run))
 
 
 @cache

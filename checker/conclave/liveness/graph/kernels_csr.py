@@ -5,6 +5,7 @@ from __future__ import annotations
 from conclave.native.kernels.kernel_language import Bytes, Halves, Ints, Longs, export
 
 SETTLED = 255
+"""The in-degree that marks a vertex as removed by a sweep."""
 
 
 @export
@@ -41,6 +42,7 @@ def trim_sources(offsets: Longs, targets: Halves, region: Ints, vertices: int, i
                 if count == SETTLED:
                     return -1  # the in-degree does not fit into a byte
                 in_degree[targets[edge]] = count
+
     # Sweeps read memory sequentially, so they beat the queue as long as each removes many vertices.
     is_productive = True
     while is_productive:
@@ -53,6 +55,7 @@ def trim_sources(offsets: Longs, targets: Halves, region: Ints, vertices: int, i
                     in_degree[targets[edge]] -= 1
         remaining -= removed
         is_productive = removed * 32 > vertices
+
     tail = 0
     for vertex in range(vertices):
         if in_degree[vertex] == 0 and region[vertex] >= 0:
@@ -84,6 +87,7 @@ def reverse_edges(offsets: Longs, targets: Halves, states: int, reverse: Longs, 
     for state in range(states):
         cursor[state] = reverse[state]
         reverse[state + 1] += reverse[state]
+
     for state in range(states):
         for edge in range(offsets[state], offsets[state + 1]):
             target = targets[edge]

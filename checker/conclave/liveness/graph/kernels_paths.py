@@ -30,6 +30,7 @@ def search_breadth_first(
     while head < tail or started < count:
         if head == tail:
             level = start[started]
+        # A source joins the search when the level reaches its initial depth.
         while started < count:
             if start[started] > level:
                 break
@@ -40,6 +41,7 @@ def search_breadth_first(
                 parent[source] = -1
                 queue[tail] = source
                 tail += 1
+
         end = tail
         while head < end:
             vertex = queue[head]
@@ -97,6 +99,7 @@ def search_backward(offsets: Longs, sources: Halves, through: Bytes, marked: Byt
         if marked[state] != 0:
             queue[tail] = state
             tail += 1
+
     head = 0
     while head < tail:
         state = queue[head]
@@ -127,15 +130,19 @@ def remove_dead_ends(
         if kept[state] != 0:
             begin = offsets[state]
             end = offsets[state + 1]
+            # A terminal state stutters, so it is its own successor.
             count = int(begin == end)
             for edge in range(begin, end):
                 count += kept[targets[edge]]
             out_degree[state] = count
+
     for state in range(states):
         if kept[state] != 0 and out_degree[state] == 0:
             kept[state] = 0
             queue[tail] = state
             tail += 1
+
+    # Removing a state may leave its predecessors without a successor.
     head = 0
     while head < tail:
         state = queue[head]
@@ -213,11 +220,13 @@ def walk_to_nearest(
     seeks_disabled = False
     for group in range(groups):
         seeks_disabled = seeks_disabled or disable[group] != 0
+
     queue[0] = start
     tail = 1
     head = 0
     last = -1
     origin = -1
+
     while head < tail and last < 0:
         vertex = queue[head]
         head += 1
@@ -236,6 +245,7 @@ def walk_to_nearest(
                     is_goal = vertex_acceptance[target] & acceptance != 0
                 if seeks_disabled and not is_goal:
                     state = states[target]
+                    # Stamping each enabled group with the vertex saves clearing ``enabled_at`` between vertices.
                     for state_edge in range(state_offsets[state], state_offsets[state + 1]):
                         group = group_of_label[state_labels[state_edge]]
                         if group >= 0:
@@ -243,6 +253,7 @@ def walk_to_nearest(
                     for group in range(groups):
                         if disable[group] != 0 and enabled_at[group] != target:
                             is_goal = True
+
             if is_goal:
                 last = edge
                 origin = vertex
@@ -252,6 +263,7 @@ def walk_to_nearest(
                 parent[target] = vertex
                 queue[tail] = target
                 tail += 1
+
     length = 0
     if last >= 0:
         walk[0] = last
@@ -260,6 +272,8 @@ def walk_to_nearest(
             walk[length] = parent_edge[origin]
             length += 1
             origin = parent[origin]
+
+    # Reset only what this walk has touched, so that a short walk stays cheap in a large SCC.
     for i in range(tail):
         parent_edge[queue[i]] = -1
     return length

@@ -41,6 +41,7 @@ def tarjan(
     visits = 0
     depth = 0
     bounds[0] = 0
+
     for k in range(root_count):
         root = roots[k]
         if low[root] != 0 or region[root] < 0:
@@ -53,6 +54,7 @@ def tarjan(
         pending[stack_size] = root
         stack_size += 1
         depth = 1
+
         while depth > 0:
             vertex = path[depth - 1]
             edge = path_edge[depth - 1]
@@ -65,6 +67,7 @@ def tarjan(
                 target_low = low[target]
                 if target_low == 0:
                     if region[target] == region[vertex]:
+                        # Suspend this vertex at its next edge, and descend.
                         low[vertex] = lowest
                         path_edge[depth - 1] = edge
                         visits += 1
@@ -78,11 +81,14 @@ def tarjan(
                         descended = True
                         break
                 else:
+                    # A finished target has the low-link ``DONE``, and so changes nothing.
                     lowest = min(lowest, target_low)
             if descended:
                 continue
+
             low[vertex] = lowest
             depth -= 1
+            # Nothing below the vertex leads further up, so it is the root of an SCC.
             if lowest == path_visit[depth]:
                 while True:
                     stack_size -= 1
@@ -142,6 +148,7 @@ def classify_components(
     roots = 0
     members = 0
     fair_count = 0
+
     for c in range(count):
         first = bounds[c]
         last = bounds[c + 1]
@@ -167,6 +174,7 @@ def classify_components(
                     has_self_loop = True
             if not has_self_loop:
                 continue
+
         # Collect the acceptance sets visited, the groups taken, and how many vertices enable each group.
         accepted = 0
         touched_count = 0
@@ -193,6 +201,9 @@ def classify_components(
                         touched[touched_count] = group
                         touched_count += 1
                     enabled[group] += 1
+
+        # A starved weak group that every vertex enables spoils each loop in the SCC. A starved strong group
+        # spoils only the loops through the vertices that enable it.
         is_unfair = accepted & required != required
         must_refine = False
         for k in range(touched_count):
@@ -202,6 +213,7 @@ def classify_components(
                     must_refine = True
                 elif enabled[group] == size:
                     is_unfair = True
+
         if not is_unfair and not must_refine:
             for i in range(first, last):
                 fair[members] = order[i]
@@ -225,11 +237,14 @@ def classify_components(
                     next_region[vertex] = c
                     next_roots[roots] = vertex
                     roots += 1
+
+        # Clear the buffers for the next SCC.
         for k in range(touched_count):
             group = touched[k]
             enabled[group] = 0
             enabled_at[group] = -1
             taken[group] = 0
+
     counts[0] = roots
     counts[1] = fair_count
     return members

@@ -56,19 +56,26 @@ class Labels:
         beyond: the steps that a bound cuts off. Their labels come last, starting at ``self.steps``.
         """
         self.system = system
+        # A key combines a label and a message, as ``label * span + message``.
         self._span = 1 if messages is None else int(messages.max(initial=0)) + 1
         self.dense = messages is not None or system.labels > MAX_SPARSE_LABELS
         if self.dense:
-            self._keys, self.of_transitions = _renumber(used, messages, system.labels, self._span)
-            self.count = self._keys.size
+            keys, self.of_transitions = _renumber(used, messages, system.labels, self._span)
+            self._keys: NDArray[Any] = keys
+            self.count = keys.size
         else:
             assume_all = system.labels <= MAX_UNSCANNED_LABELS and all(block.count == 1 for block in system.blocks)
-            self._keys = np.arange(system.labels) if assume_all else _occurring(used, system.labels)
+            if assume_all:
+                self._keys = np.arange(system.labels)
+            else:
+                self._keys = _occurring(used, system.labels)
             self.of_transitions = used
             self.count = system.labels
+
         self.steps = self.count
         self._beyond = beyond
         self.count += len(beyond)
+
         firsts = np.array([block.first for block in system.blocks], np.int64)
         self._block: NDArray[np.int64] = np.searchsorted(firsts, self._keys // self._span, side="right") - 1
 
@@ -86,17 +93,21 @@ class Labels:
         groups: dict[tuple[Any, ...], int] = {}
         kinds: list[Fairness] = []
         group_of_label: Int32Array = np.full(self.count, -1, np.int32)
+
         for index, label, message, block in self._entries():
             rule = self.system.rules[block.rule]
             if not rule.is_fair:
                 continue
             key = self._choice_key(block, label, message)
-            if (group := rule.fairness_group(block.arguments)) is not None:
+
+            group = rule.fairness_group(block.arguments)
+            if group is not None:
                 key = (group,)
             elif growing and (erased := _without_counters(growing, block, label, message)):
                 if rule.fairness is not Fairness.STRONG:
                     continue
-                key = (*key[:2], *erased)
+                key = (*key[:2], *erased)  # the rule and its parameters, with the erased message
+
             if key not in groups:
                 groups[key] = len(kinds)
                 kinds.append(rule.fairness)
@@ -165,7 +176,8 @@ class Labels:
         blocks = self.system.blocks
         for k, (key, block) in enumerate(zip(self._keys.tolist(), self._block.tolist(), strict=True)):
             label, message = divmod(key, self._span)
-            yield (k if self.dense else label), label, message, blocks[block]
+            index = k if self.dense else label
+            yield index, label, message, blocks[block]
         for k, (label, message, cut_block) in enumerate(self._beyond, start=self.steps):
             yield k, label, message, cut_block
 
@@ -179,9 +191,15 @@ class Labels:
 
 def _without_counters(kinds: Collection[CounterType], block: LabelBlock, label: int, message: int) -> list[Plain]:
     """Return the delivered message with its unbounded counters of these types set to 0, or nothing if it has none."""
-    if block.message is None or not counters_in(carried := block.message[1]):
+    if block.message is None:
         return []
-    value = carried.unpack(message if block.queue is not None else label - block.first)
+    _, carried = block.message
+    if not counters_in(carried):
+        return []
+
+    # The label tells the message of an unordered link, but not the head of a FIFO link.
+    code = label - block.first if block.queue is None else message
+    value = carried.unpack(code)
     if not any(kind in kinds for kind, _ in counter_values(carried, value)):
         return []
     return [map_counters(carried, value, lambda kind, number: 0 if kind in kinds else number)]
@@ -198,6 +216,7 @@ def _renumber(
         number_of_key = np.zeros(labels * span, np.uint32)
         number_of_key[occurring] = np.arange(occurring.size)
         return occurring, number_of_key[packed]
+
     keys = used if messages is None else used.astype(np.uint64) * np.uint64(span) + messages
     unique = np.unique(keys)
     return unique, np.searchsorted(unique, keys).astype(np.uint32)
@@ -223,9 +242,10 @@ def queues_with_unstable_head(system: TransitionSystem) -> frozenset[int]:
         if rule.action is RuleAction.LOSE:
             assert rule.network is not None
             if model.networks[rule.network].losses != UNLIMITED:
-                continue
+                continue  # finitely many losses replace the head only finitely often
         if rule.action is RuleAction.DUPLICATE:
             continue  # the copy equals the head
+
         unstable.update(
             cell
             for cell, update in instance.updates.items()
@@ -240,4 +260,6 @@ def _keeps_head(queue: Expr, cell: int, may_be_empty: bool = True) -> bool:
         return all(_keeps_head(side, cell, may_be_empty) for side in queue.args[1:])
     if queue.op is Op.PUSH:
         return _keeps_head(queue.args[0], cell, may_be_empty=False)
-    return may_be_empty if queue.op is Op.FIFO_EMPTY else cell_of(queue) == cell
+    if queue.op is Op.FIFO_EMPTY:
+        return may_be_empty
+    return cell_of(queue) == cell

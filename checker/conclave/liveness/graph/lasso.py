@@ -58,6 +58,7 @@ def random_lasso(graph: Graph) -> Lasso | None:
     """Walk at random, with a fixed seed, until a state repeats. Return None if that takes too many steps."""
     if not graph.initial.size:
         return None
+
     random = Random(0)
     state = int(graph.initial[0])
     position_of = {state: 0}
@@ -66,7 +67,8 @@ def random_lasso(graph: Graph) -> Lasso | None:
         steps.append(random.choice(list(graph.successors(state)) or [(STUTTER, state)]))
         state = steps[-1][1]
         if state in position_of:
-            return Lasso(int(graph.initial[0]), tuple(steps[: position_of[state]]), tuple(steps[position_of[state] :]))
+            loop_start = position_of[state]
+            return Lasso(int(graph.initial[0]), tuple(steps[:loop_start]), tuple(steps[loop_start:]))
         position_of[state] = len(steps)
     return None
 
@@ -75,10 +77,14 @@ def fold_lasso(lasso: Lasso) -> Lasso:
     """Return the shortest lasso that denotes the same infinite run."""
     prefix = list(lasso.prefix)
     loop = list(lasso.loop)
+
+    # A loop that repeats a shorter one is cut to one period.
     for period in range(1, len(loop)):
         if len(loop) % period == 0 and loop == loop[:period] * (len(loop) // period):
             loop = loop[:period]
             break
+
+    # While prefix and loop end with the same step from the same state, the loop can begin a step earlier.
     while prefix and prefix[-1] == loop[-1]:
         before = prefix[-2][1] if len(prefix) > 1 else lasso.initial
         if before != loop[-2 % len(loop)][1]:

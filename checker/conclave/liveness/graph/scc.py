@@ -32,6 +32,7 @@ def find_sccs(offsets: Int64Array, targets: UInt32Array, region: Int32Array, roo
     vertices = offsets.size - 1
     component = np.full(vertices, -1, np.int32)
     low = np.zeros(vertices, np.int32)
+
     order, bounds, pending, path, path_visit = np.empty((5, vertices + 1), np.int32)
     path_edge = np.empty(vertices, np.int64)
     stacks = (pending, path, path_edge, path_visit)
@@ -44,8 +45,11 @@ def has_cycle(offsets: Int64Array, targets: UInt32Array, region: Int32Array) -> 
     vertices = region.size
     members = np.flatnonzero(region == 0)
     buffers = np.zeros(vertices, np.uint8), np.empty(vertices, np.int32)
-    if (remaining := call(trim_sources, offsets, targets, region, vertices, *buffers)) >= 0:
+    remaining = call(trim_sources, offsets, targets, region, vertices, *buffers)
+    if remaining >= 0:
         return remaining > 0
+
+    # An in-degree is too large for trimming. A cycle is a self-loop, or puts several vertices into one SCC.
     sources = np.repeat(np.arange(vertices, dtype=np.uint32), np.diff(offsets))
     has_loop = bool((region[sources[sources == targets]] == 0).any())
     return has_loop or find_sccs(offsets, targets, region, members).bounds.size - 1 < members.size

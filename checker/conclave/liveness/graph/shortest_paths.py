@@ -29,16 +29,23 @@ class PathTree:
         path = [vertex]
         while (parent := int(self.parent[path[-1]])) >= 0:
             path.append(parent)
-        return path[::-1] if self.before is None else self.before.path(path.pop()) + path[::-1]
+        path.reverse()
+
+        if self.before is None:
+            return path
+        return self.before.path(path[0]) + path[1:]  # The source ends the one path and begins the other.
 
 
 def breadth_first(
     offsets: Int64Array, targets: UInt32Array, region: Int32Array, sources: Int64Array, before: PathTree | None = None
 ) -> PathTree:
     """Search from ``sources``, each within its region. The paths continue those of ``before``, if given."""
-    if before is not None:
+    if before is None:
+        start = np.zeros(sources.size, np.int32)
+    else:  # The kernel needs the sources in ascending order of depth.
         sources = sources[np.argsort(before.depth[sources], kind="stable")]
-    start = np.zeros(sources.size, np.int32) if before is None else before.depth[sources]
+        start = before.depth[sources]
+
     depth = np.full(offsets.size - 1, -1, np.int32)
     parent, queue = np.empty((2, depth.size), np.int32)
     call(search_breadth_first, offsets, targets, region, sources, start, sources.size, depth, parent, queue)

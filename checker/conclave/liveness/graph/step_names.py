@@ -19,6 +19,11 @@ from conclave.language.steps import Argument
 _MAX_VALUES = 100_000
 """Arguments of a larger type are not validated."""
 
+_MIN_CACHED_VALUES = 50
+
+_MAX_LISTED_VALUES = 8
+"""A message lists only the first few of more values, and the last."""
+
 
 @dataclass(frozen=True)
 class StepName:
@@ -97,9 +102,12 @@ def _values_of(rule: Rule, name: str, domain: Type) -> Collection[str] | None:
     for parameter in rule.parameters:
         if parameter.name == name and parameter.probabilities:
             return [domain.show(value) for value in parameter.values()]
+
     if domain.size > _MAX_VALUES:
         return None
-    return [domain.show(value) for value in domain.values()] if domain.size < 50 else _shown_values(domain)
+    if domain.size >= _MIN_CACHED_VALUES:
+        return _shown_values(domain)
+    return [domain.show(value) for value in domain.values()]
 
 
 @lru_cache(maxsize=16)
@@ -112,7 +120,9 @@ def _may_widen_to(value_type: Type, value: str) -> bool:
 
     def is_open(part: object) -> bool:
         inner = [*getattr(part, "types", ()), getattr(part, "element_type", None)]
-        return part.is_open if isinstance(part, IntType) else isinstance(part, Type) and any(map(is_open, inner))
+        if isinstance(part, IntType):
+            return part.is_open
+        return isinstance(part, Type) and any(map(is_open, inner))
 
     def form(text: str) -> str:
         return re.sub(r"(?<!\w)-?[1-9]\d*", "0", text)
@@ -123,9 +133,15 @@ def _may_widen_to(value_type: Type, value: str) -> bool:
 def _suggestion(value: str, values: Collection[str]) -> str:
     by_lower_case = {shown.lower(): shown for shown in values}
     bare = re.sub(r"\w+\.|['\"]", "", value.lower())
-    close = [] if value.lstrip("-").isdigit() else difflib.get_close_matches(bare, by_lower_case, 1)
-    listed = list(values) if len(values) <= 8 else [*list(values)[:4], "...", list(values)[-1]]
-    return f"did you mean {by_lower_case[close[0]]}?" if close else f"its values are: {', '.join(listed)}"
+    if not value.lstrip("-").isdigit():  # Similar digits do not make a similar number.
+        close = difflib.get_close_matches(bare, by_lower_case, 1)
+        if close:
+            return f"did you mean {by_lower_case[close[0]]}?"
+
+    listed = list(values)
+    if len(listed) > _MAX_LISTED_VALUES:
+        listed = [*listed[:4], "...", listed[-1]]
+    return f"its values are: {', '.join(listed)}"
 
 
 def _argument_types(model: Model, rule: Rule) -> dict[str, Type]:
@@ -134,5 +150,6 @@ def _argument_types(model: Model, rule: Rule) -> dict[str, Type]:
     if rule.network is None:
         return parameters
     links = model.networks[rule.network]
+    # The receiver, the sender and, unless it is the head of a FIFO link, the message.
     encoded = 2 if links.order is Order.FIFO else 3
     return dict(zip(rule.message_names[:encoded], (links.node, links.node, links.carries), strict=False)) | parameters

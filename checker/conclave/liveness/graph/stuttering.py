@@ -34,11 +34,15 @@ class StutteringGraph:
 
     def original(self, state: int) -> int:
         """Map a copy to its idle state, and any other state to itself."""
-        return int(self.idle[state - self.first]) if state >= self.first else state
+        if state < self.first:
+            return state
+        return int(self.idle[state - self.first])
 
     def extend_states(self, values: BoolArray) -> BoolArray:
         """Extend a mask over the original states to the copies."""
-        return np.concatenate([values, values[self.idle]]) if self.copies else values
+        if not self.copies:
+            return values
+        return np.concatenate([values, values[self.idle]])
 
     def extend_labels(self, values: BoolArray) -> BoolArray:
         """Extend a mask over the original labels to the stuttering label, which matches no step."""
@@ -49,7 +53,7 @@ def without_stuttering(graph: Graph, fairness: FairnessGroups) -> StutteringGrap
     """Wrap the graph unchanged, for pure reachability formulas."""
     label = int(fairness.group_of_label.size)
     extended = FairnessGroups(np.append(fairness.group_of_label, np.int32(-1)), fairness.kinds)
-    return StutteringGraph(graph, extended, np.empty(0, np.int64), label, graph.states, False)
+    return StutteringGraph(graph, extended, idle=np.empty(0, np.int64), label=label, first=graph.states, copies=False)
 
 
 def with_stuttering(graph: Graph, fairness: FairnessGroups, copies: bool) -> StutteringGraph:
@@ -58,8 +62,14 @@ def with_stuttering(graph: Graph, fairness: FairnessGroups, copies: bool) -> Stu
     idle = idle_states(graph.offsets, graph.labels, fairness.group_of_label)
     if not idle.size:
         return plain
-    states = graph.states + (idle.size if copies else 0)
-    extended = graph.with_edges(idle, np.arange(graph.states, states) if copies else idle, plain.label, states)
+
+    if copies:
+        states = graph.states + idle.size
+        targets = np.arange(graph.states, states)
+    else:
+        states = graph.states
+        targets = idle
+    extended = graph.with_edges(idle, targets, plain.label, states)
     return replace(plain, graph=extended, idle=idle, copies=copies)
 
 

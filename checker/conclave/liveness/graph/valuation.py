@@ -47,6 +47,7 @@ class Valuation:
             if self.atoms[name].size != graph.states:
                 values = plural(self.atoms[name].size, "value")
                 raise UsageError(f"the predicate '{name}' has {values} for {plural(graph.states, 'state')}")
+
         for name in steps_of(formula):
             _require_name("step", name, self.steps)
             if self.steps[name].size < labels:
@@ -86,15 +87,20 @@ def evaluate_connectives(formula: Formula, count: int, leaf: Callable[[Formula],
 def _require_name(kind: str, name: str, defined: Mapping[str, BoolArray]) -> None:
     if name not in defined:
         close = difflib.get_close_matches(name, defined, 1)
-        hint = f"did you mean '{close[0]}'?" if close else f"known are: {', '.join(sorted(defined)) or 'none'}"
+        if close:
+            hint = f"did you mean '{close[0]}'?"
+        else:
+            hint = f"known are: {', '.join(sorted(defined)) or 'none'}"
         raise UsageError(f"there is no {kind} '{name}' here; {hint}")
 
 
 def holds_somewhere(graph: Graph, formula: Formula, valuation: Valuation) -> bool:
     """Return whether a non-temporal formula holds at some position. All states are assumed to be reachable."""
+    # A terminal state is a position without a step, which the loop over transitions would miss.
     terminals = np.flatnonzero(graph.terminal)
     if terminals.size and evaluate_at(formula, valuation, terminals, None).any():
         return True
+
     for first in range(0, graph.transitions, CHUNK):
         edges = np.arange(first, min(first + CHUNK, graph.transitions))
         sources = np.searchsorted(graph.offsets, edges, side="right") - 1
@@ -115,8 +121,10 @@ def initially_met_goal(graph: Graph, formula: Formula, valuation: Valuation) -> 
             goals = (initially_met_goal(graph, part, valuation) for part in (left, right))
             return next((met for met in goals if met is not None), None)
         case And(left, right):
-            lhs, rhs = (initially_met_goal(graph, part, valuation) for part in (left, right))
-            return None if lhs is None or rhs is None else And(lhs, rhs)
+            lhs = initially_met_goal(graph, left, valuation)
+            rhs = initially_met_goal(graph, right, valuation)
+            if lhs is not None and rhs is not None:
+                return And(lhs, rhs)
     return None
 
 
@@ -128,6 +136,9 @@ def evaluate_at(formula: Formula, valuation: Valuation, states: NDArray[Any], la
             return np.take(valuation.atoms[part.name], states)
         if not isinstance(part, StepAtom):
             raise UsageError(f"{part} does not speak of one moment alone")
-        return np.zeros(states.size, np.bool_) if labels is None else np.asarray(valuation.steps[part.name])[labels]
+        if labels is None:
+            return np.zeros(states.size, np.bool_)
+        is_named: BoolArray = np.asarray(valuation.steps[part.name])[labels]
+        return is_named
 
     return evaluate_connectives(formula, states.size, leaf)

@@ -19,15 +19,19 @@ TO_SINK = StepAtom(HORIZON.name)
 
 def up_to_horizon(formula: Formula) -> Formula:
     """Weaken ``formula`` so that nothing beyond the horizon can refute it."""
-    return _weaken(formula, True)
+    return _weaken(formula, is_positive=True)
 
 
 def _weaken(formula: Formula, is_positive: bool) -> Formula:
     match formula:
+        case Atom() if is_positive:
+            return formula | IN_SINK
         case Atom():
-            return formula | IN_SINK if is_positive else formula & ~IN_SINK
+            return formula & ~IN_SINK
+        case StepAtom() if is_positive:
+            return formula | TO_SINK | IN_SINK
         case StepAtom():
-            return formula | TO_SINK | IN_SINK if is_positive else formula & ~TO_SINK & ~IN_SINK
+            return formula & ~TO_SINK & ~IN_SINK
         case Not(operand):
             return Not(_weaken(operand, not is_positive))
         case Implies(left, right) | LeadsTo(left, right):

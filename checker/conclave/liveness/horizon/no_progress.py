@@ -45,9 +45,14 @@ class NoProgressCandidates:
         self._runs = runs
         self._valuation = valuation
         self._obligation = obligation
-        self._full_graph = graph = runs.sink.graph
+        graph = runs.sink.graph
+        self._full_graph = graph
         self._all_steps = all_steps
-        usable = graph if all_steps else graph.restricted((runs.fairness.group_of_label >= 0)[graph.labels])
+
+        usable = graph
+        if not all_steps:
+            is_fair = runs.fairness.group_of_label >= 0
+            usable = graph.restricted(is_fair[graph.labels])
         is_hopeless = ~exists_until(usable, self._goal_states(obligation.goals, usable))
         self._hopeless = usable.restricted(np.repeat(is_hopeless, np.diff(usable.offsets)))
         """The subgraph of the states that cannot reach a goal. It is closed under successors."""
@@ -60,27 +65,35 @@ class NoProgressCandidates:
         empty = np.zeros(self._runs.graph.states, np.bool_)
         if not hopeless.transitions:
             return AttemptMasks(empty, empty, empty)
+
         rules = self._runs.exploration.system.rules
         is_fault = np.array([rule.kind is RuleKind.FAULT for rule in rules])[self._rule_of]
         is_cut, masks = self._count_attempts(hopeless.restricted(~is_fault[hopeless.labels]))
         if self._all_steps and (exists_until(hopeless, self._is_sink) & ~is_cut).any():  # only faults continue
             _, with_faults = self._count_attempts(hopeless)
             masks = AttemptMasks(*(np.where(is_cut, a, b) for a, b in zip(masks, with_faults, strict=True)))
+
         if not masks.once.any():
             return AttemptMasks(empty, empty, empty)
-        is_open = (self.depth >= 0) & (self._triggers if self._obligation.is_immediate else True)
+        is_open = self.depth >= 0
+        if self._obligation.is_immediate:
+            is_open &= self._triggers
         return AttemptMasks(*(mask[:-1] & is_open for mask in masks))
 
     def _count_attempts(self, graph: Graph) -> tuple[BoolArray, AttemptMasks]:
         """Return the states of ``graph`` that reach the sink, and the attempts that they make."""
         reaches_sink = exists_until(graph, self._is_sink)
         cut_rules = np.unique(self._rule_of[graph.labels[self._is_cut[graph.labels]]])
+        # Keep the steps of other rules, and the cut-off steps themselves, which lead to the sink.
         without_attempts = graph.restricted((np.isin(self._rule_of, cut_rules) == self._is_cut)[graph.labels])
         no_attempt = exists_until(without_attempts, self._is_sink)
+
         by_all = reaches_sink & ~no_attempt
-        for rule in cut_rules if by_all.any() and cut_rules.size > 1 else ():
-            without_rule = graph.restricted(((self._rule_of == rule) == self._is_cut)[graph.labels])
-            by_all &= ~exists_until(without_rule, self._is_sink)
+        if by_all.any() and cut_rules.size > 1:
+            for rule in cut_rules:
+                without_rule = graph.restricted(((self._rule_of == rule) == self._is_cut)[graph.labels])
+                by_all &= ~exists_until(without_rule, self._is_sink)
+
         one_attempt = exists_until(without_attempts, no_attempt | exists_next(graph, no_attempt))
         return reaches_sink, AttemptMasks(reaches_sink & ~no_attempt, by_all, reaches_sink & ~one_attempt)
 
@@ -131,6 +144,7 @@ class NoProgressCandidates:
         to_trigger = paths_from(graph, graph.initial)
         if self._obligation.is_immediate:
             return to_trigger
+
         is_open = ~self._goal_states(self._obligation.met, self._full_graph)[:-1]
         roots = np.flatnonzero(self._triggers & is_open)
         return breadth_first(graph.offsets, graph.targets, region_of(is_open), roots, to_trigger)

@@ -1,6 +1,7 @@
 """Extracts the progress obligations of a temporal formula: goals that a run must reach to satisfy it."""
 
 from dataclasses import dataclass, replace
+from itertools import product
 
 from conclave.language.formulas.formula import (
     TRUE,
@@ -61,9 +62,12 @@ def _extract(formula: Formula, positive: bool) -> list[ProgressObligation]:
             rhs = _extract(right, positive)
             if isinstance(formula, And) == positive:
                 return [*lhs, *rhs]
-            return [merged for a in lhs for b in rhs if (merged := _disjunction(a, b)) is not None]
+            merged = (_disjunction(a, b) for a, b in product(lhs, rhs))
+            return [obligation for obligation in merged if obligation is not None]
         case Always(body) | Eventually(body):
-            return _always(body, positive) if isinstance(formula, Always) == positive else _eventually(body, positive)
+            if isinstance(formula, Always) == positive:  # Negation swaps the two operators.
+                return _always(body, positive)
+            return _eventually(body, positive)
         case Until(_, body) | CtlFormula(path="A", operator="F", operands=(body,)) if positive:
             return _eventually(body, positive)
         case CtlFormula(path="A", operator="G", operands=(body,)) if positive:
@@ -78,10 +82,16 @@ def _always(operand: Formula, positive: bool) -> list[ProgressObligation]:
 
 
 def _eventually(body: Formula, positive: bool) -> list[ProgressObligation]:
-    if (goal := _as_goal(body, positive)) is not None:
+    goal = _as_goal(body, positive)
+    if goal is not None:
         return [ProgressObligation(met=(goal,), goals=(goal,))]
-    if isinstance(body, Always if positive else Eventually) and (goal := _as_goal(body.parts[0], positive)) is not None:
-        return [ProgressObligation(is_anywhere=True, goals=(goal,))]
+
+    # For FG p, having met p once is not enough.
+    if isinstance(body, Always if positive else Eventually):
+        goal = _as_goal(body.parts[0], positive)
+        if goal is not None:
+            return [ProgressObligation(is_anywhere=True, goals=(goal,))]
+
     return [ob for ob in _extract(body, positive) if ob.is_unconditional and not ob.is_immediate]
 
 
@@ -92,7 +102,9 @@ def _as_goal(operand: Formula, positive: bool) -> Formula | None:
         positive = not positive
     if is_propositional(operand):
         return operand if positive else Not(operand)
-    return operand if positive and isinstance(operand, StepAtom) else None
+    if positive and isinstance(operand, StepAtom):
+        return operand
+    return None
 
 
 def _disjunction(a: ProgressObligation, b: ProgressObligation) -> ProgressObligation | None:
@@ -105,5 +117,7 @@ def _disjunction(a: ProgressObligation, b: ProgressObligation) -> ProgressObliga
             return replace(rest, goals=goals)
     if a.is_anywhere or b.is_anywhere:
         return None
-    start = And(a.start, b.start)
-    return ProgressObligation(start, False, (*a.met, *b.met), goals, a.is_immediate or b.is_immediate)
+
+    return ProgressObligation(
+        start=And(a.start, b.start), met=(*a.met, *b.met), goals=goals, is_immediate=a.is_immediate or b.is_immediate
+    )

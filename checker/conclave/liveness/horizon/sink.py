@@ -38,19 +38,23 @@ def find_cut_transitions(
     states = [np.empty(0, np.int64)]
     indices = [np.empty(0, np.uint32)]
     index_of = dict[CutStep, int]()
+
+    # Only predicates can be evaluated, so each step becomes its condition, followed by the bits of its message.
     terms = Terms()
     messages = (step.message_code or heads.get(step.block.queue, terms.int(0)) for step in system.cut_off)
     bits = [[terms.truth(terms.extract(code, k, 1)) for k in range(code.high.bit_length())] for code in messages]
     conditions = [part for step, own in zip(system.cut_off, bits, strict=True) for part in (step.condition, *own)]
     values = evaluate([Predicate("", condition, (), terms.false) for condition in conditions])
+
     for step, own in zip(system.cut_off, bits, strict=True):
         enabling = np.flatnonzero(next(values))
         codes = sum((next(values)[enabling].astype(np.int64) << k for k in range(len(own))), np.zeros_like(enabling))
         is_label = step.block.message is not None and step.block.queue is None
         for code in np.unique(codes).tolist():
-            key = (code if is_label else 0, 0 if is_label else code, step.block)
+            key = (code, 0, step.block) if is_label else (0, code, step.block)
             states.append(enabling[codes == code])
             indices.append(np.full(states[-1].size, index_of.setdefault(key, len(index_of)), np.uint32))
+
     sources = np.concatenate(states)
     step_indices = np.concatenate(indices)
     order = np.lexsort((step_indices, sources))

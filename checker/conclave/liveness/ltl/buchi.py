@@ -37,6 +37,9 @@ from conclave.liveness.graph.scc import find_sccs
 MAX_STATES = 5_000
 MAX_EXPANSIONS = 1_500
 """Limit on the tableau expansions of one automaton state."""
+MAX_ATOMS = 60
+MAX_UNTILS = 30
+"""The product stores atoms as bits of an int64, and acceptance sets as bits of an int32."""
 
 FormulaSet = frozenset[Nnf]
 
@@ -82,38 +85,49 @@ class Expansion(NamedTuple):
 def to_buchi(formula: Formula) -> BuchiAutomaton:
     """Build the automaton of an LTL formula. Raise ``UsageError`` if it is too large."""
     start = _conjuncts(to_nnf(formula))
-    numbers: dict[FormulaSet, int] = {start: 0}
-    table: list[list[Expansion]] = []
-    queue = [start]
-    for pending in queue:  # the list grows during the loop
-        expansions = list(islice(_expand(sorted(pending, key=repr), Expansion(), frozenset()), MAX_EXPANSIONS + 1))
-        if len(expansions) > MAX_EXPANSIONS or len(numbers) > MAX_STATES:
-            raise UsageError(f"{formula} needs too large an automaton: split it into parts")
-        table.append(_drop_subsumed(expansions))
-        for branch in table[-1]:
-            if branch.pending not in numbers:
-                numbers[branch.pending] = len(numbers)
-                queue.append(branch.pending)
+    numbers, table = _tableau(formula, start)
+
     untils = sorted({until for row in table for branch in row for until in branch.delayed}, key=repr)
     atoms = sorted({literal.atom for row in table for branch in row for literal in branch.literals}, key=repr)
-    if len(atoms) > 60 or len(untils) > 30:
+    if len(atoms) > MAX_ATOMS or len(untils) > MAX_UNTILS:
         raise UsageError(
             f"{formula} has {plural(len(atoms), 'atom')} and {plural(len(untils), 'obligation')}: split it into parts"
         )
+
     bit = {atom: 1 << k for k, atom in enumerate(atoms)}
     rows = [
         {
             BuchiTransition(
-                sum(bit[literal.atom] for literal in branch.literals if literal.positive),
-                sum(bit[literal.atom] for literal in branch.literals if not literal.positive),
-                numbers[branch.pending],
-                sum(1 << k for k, until in enumerate(untils) if until not in branch.delayed),
+                positive=sum(bit[literal.atom] for literal in branch.literals if literal.positive),
+                negative=sum(bit[literal.atom] for literal in branch.literals if not literal.positive),
+                target=numbers[branch.pending],
+                accepts=sum(1 << k for k, until in enumerate(untils) if until not in branch.delayed),
             )
             for branch in row
         }
         for row in table
     ]
     return BuchiAutomaton(tuple(atoms), _minimize(rows, len(untils)), len(untils))
+
+
+def _tableau(formula: Formula, start: FormulaSet) -> tuple[dict[FormulaSet, int], list[list[Expansion]]]:
+    """Number the automaton states that are reachable from ``start``, and list the expansions of each."""
+    numbers: dict[FormulaSet, int] = {start: 0}
+    table: list[list[Expansion]] = []
+    queue = [start]
+    for pending in queue:  # the list grows during the loop
+        # Sorted, so that the automaton does not depend on the iteration order of sets.
+        branches = _expand(sorted(pending, key=repr), Expansion(), frozenset())
+        expansions = list(islice(branches, MAX_EXPANSIONS + 1))
+        if len(expansions) > MAX_EXPANSIONS or len(numbers) > MAX_STATES:
+            raise UsageError(f"{formula} needs too large an automaton: split it into parts")
+
+        table.append(_drop_subsumed(expansions))
+        for branch in table[-1]:
+            if branch.pending not in numbers:
+                numbers[branch.pending] = len(numbers)
+                queue.append(branch.pending)
+    return numbers, table
 
 
 def _conjuncts(formula: Nnf) -> FormulaSet:
@@ -127,8 +141,10 @@ def _expand(todo: Sequence[Nnf], branch: Expansion, done: FormulaSet) -> Iterato
     if not todo:
         yield branch
         return
+
     formula, *rest = todo
-    done, is_done = done | {formula}, formula in done
+    is_done = formula in done
+    done = done | {formula}
     match formula:
         case _ if is_done or formula == NNF_TRUE:
             yield from _expand(rest, branch, done)
@@ -163,6 +179,7 @@ def _minimize(rows: list[set[BuchiTransition]], sets: int) -> tuple[tuple[BuchiT
     """Remove the states whose language is empty, and merge bisimilar states."""
     useful = _useful_states(rows, sets)
     live = [{t for t in row if t.target in useful} if state in useful else set() for state, row in enumerate(rows)]
+
     # Partition refinement: states share a block while their transitions agree up to blocks.
     block = [0] * len(rows)
     while True:
@@ -175,9 +192,11 @@ def _minimize(rows: list[set[BuchiTransition]], sets: int) -> tuple[tuple[BuchiT
         if len(numbers) == len(set(block)):
             break
         block = refined
+
     merged = {block[s]: {replace(t, target=block[t.target]) for t in live[s]} for s in sorted(useful)}
     if 0 not in useful:
         return ()
+
     # Renumber the reachable blocks breadth first.
     new_number = {block[0]: 0}
     order = [block[0]]
@@ -200,6 +219,7 @@ def _useful_states(rows: list[set[BuchiTransition]], sets: int) -> set[int]:
         component = set(order[begin:end].tolist())
         outgoing = [t for state in component for t in rows[state]]
         inside = [t.accepts for t in outgoing if t.target in component]
-        if (inside and reduce(or_, inside) == (1 << sets) - 1) or any(t.target in useful for t in outgoing):
+        is_accepting = bool(inside) and reduce(or_, inside) == (1 << sets) - 1
+        if is_accepting or any(t.target in useful for t in outgoing):
             useful |= component
     return useful

@@ -110,12 +110,15 @@ def find_fair_sccs(arena: Arena, region: Int32Array, roots: Int64Array) -> FairS
     terminals = accepting_terminals(arena, region)
     if core_size == 0 and not terminals.size:
         return FairSccs(EMPTY, np.zeros(1, np.int64))
+    # Trimming has not helped enough to pay for the search of reachable vertices below.
     if core_size < 0 or core_size > MAX_CORE_FRACTION * arena.vertices:
         return _refine_sccs(arena, region, roots)
+
     tree = breadth_first(arena.offsets, arena.targets, region, roots)
     singletons = terminals[(tree.depth[terminals] >= 0) & ~on_cycles[terminals]]
     core = on_cycles & (tree.depth >= 0)
     sccs = _refine_sccs(arena, np.where(core, region, np.int32(-1)), np.flatnonzero(core))
+
     vertices = np.concatenate([singletons.astype(np.int32), sccs.vertices])
     bounds = np.concatenate([np.arange(singletons.size, dtype=np.int64), sccs.bounds + singletons.size])
     return FairSccs(vertices, bounds, tree)
@@ -129,13 +132,16 @@ def _refine_sccs(arena: Arena, region: Int32Array, roots: Int64Array) -> FairScc
     groups = arena.fairness.groups
     group_of_label = arena.fairness.group_of_label
     per_group = np.zeros(groups, np.int64), np.full(groups, -1, np.int64), np.zeros(groups, np.bool_)
+
     while roots.size:
         component, order, bounds = find_sccs(arena.offsets, arena.targets, region, roots)
+        # Weak fairness never needs a second decomposition, so the kernel writes no region then.
         region = EMPTY if weak.all() else np.full(arena.vertices, -1, np.int32)
         roots = np.empty(order.size, np.int64)
         counts = np.zeros(2, np.int64)
         fair = np.empty_like(order)
         fair_sizes = np.empty(bounds.size, np.int64)
+
         members = call(
             classify_components,
             *(arena.offsets, arena.targets, arena.labels),
@@ -147,6 +153,7 @@ def _refine_sccs(arena: Arena, region: Int32Array, roots: Int64Array) -> FairScc
             *(*per_group, np.empty(groups, np.int32)),
             *(region, roots, fair, fair_sizes, counts),
         )
+
         roots = roots[: counts[0]].copy()
         vertices.append(fair[:members].copy())
         sizes.append(fair_sizes[: counts[1]].copy())
@@ -192,21 +199,16 @@ def build_product(
         raise MemoryError(
             f"the product of {plural(graph.states, 'state')} with an automaton of {automaton.states} has no room"
         )
-    state_atoms = np.zeros(graph.states, np.int64)
-    label_atoms = np.zeros(graph.label_count, np.int64)
-    step_mask = 0
-    for k, atom in enumerate(automaton.atoms):
-        if isinstance(atom, Atom):
-            state_atoms |= np.asarray(valuation.atoms[atom.name], np.int64) << k
-        else:
-            label_atoms |= np.asarray(valuation.steps[atom.name], np.int64)[: label_atoms.size] << k
-            step_mask |= 1 << k
+
+    state_atoms, label_atoms, step_mask = _atom_bits(graph, automaton, valuation)
+
     transitions = [transition for row in automaton.transitions for transition in row]
     first = np.cumsum([0, *map(len, automaton.transitions)], dtype=np.int64)
     want = np.array([t.positive for t in transitions], np.int64)
     care = np.array([t.positive | t.negative for t in transitions], np.int64)
     successor = np.array([t.target for t in transitions], np.int32)
     accepts = np.array([t.accepts for t in transitions], np.int32)
+
     arrays = (graph.offsets, graph.states, graph.targets, graph.labels)
     inputs = (*arrays, state_atoms, label_atoms, step_mask, first, want, care, successor, accepts, NO_STEP)
 
@@ -220,6 +222,7 @@ def build_product(
     automaton_of[:roots] = 0
     vertex_of = np.zeros(graph.states * automaton.states, np.int32)
     vertex_of[initial] = np.arange(1, roots + 1)
+
     progress = np.array([0, roots, 0], np.int64)
     outcome = FULL if roots * BYTES_PER_VERTEX <= budget else OUT_OF_MEMORY
     while outcome == FULL:
@@ -228,18 +231,35 @@ def build_product(
         if outcome == FULL:
             state_of, automaton_of = (np.append(a, np.empty(capacity, np.int32)) for a in (state_of, automaton_of))
             capacity *= 2
+
     vertices = int(progress[VERTICES])
     edges = int(progress[EDGES])
     if outcome == OUT_OF_MEMORY:
         raise MemoryError(f"the product with the automaton, {plural(vertices, 'node')} and more, has no room")
 
     state_of = state_of[:vertices].copy()
-    offsets, targets, labels, acceptance = outputs = _edge_arrays(vertices, edges)
+    outputs = _edge_arrays(vertices, edges)
+    offsets, targets, labels, acceptance = outputs
     numbering = (vertex_of, state_of, automaton_of, vertices, NO_LIMIT, np.array([0, vertices, 0], np.int64))
     call(expand_vertices, *inputs, *numbering, True, *outputs)
+
     required = (1 << automaton.sets) - 1
     arena = Arena(graph, fairness, offsets, targets, labels, state_of, EMPTY, acceptance, required, stutters=False)
     return arena, np.arange(roots, dtype=np.int64)
+
+
+def _atom_bits(graph: Graph, automaton: BuchiAutomaton, valuation: Valuation) -> tuple[Int64Array, Int64Array, int]:
+    """Return the bit set of the true atoms for each state and for each label, and the bit set of all step atoms."""
+    state_atoms = np.zeros(graph.states, np.int64)
+    label_atoms = np.zeros(graph.label_count, np.int64)
+    step_mask = 0
+    for k, atom in enumerate(automaton.atoms):
+        if isinstance(atom, Atom):
+            state_atoms |= np.asarray(valuation.atoms[atom.name], np.int64) << k
+        else:
+            label_atoms |= np.asarray(valuation.steps[atom.name], np.int64)[: label_atoms.size] << k
+            step_mask |= 1 << k
+    return state_atoms, label_atoms, step_mask
 
 
 def _edge_arrays(vertices: int, edges: int) -> tuple[Int64Array, UInt32Array, UInt32Array, Int32Array]:

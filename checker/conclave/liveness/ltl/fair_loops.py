@@ -17,11 +17,14 @@ from conclave.liveness.ltl.emptiness import EMPTY, Arena
 Loop = list[int]
 """A sequence of edge indices of an SCC."""
 
+MAX_EXACT_VERTICES = 200
+"""In a larger SCC, loops are built greedily."""
 
 MAX_EXACT_VISITS = 1_500
-MAX_LENGTH_TO_SHORTEN = 100
+"""The exact search gives up after this many values of ``LoopProgress``."""
 
-MAX_EXACT_VERTICES = 200
+MAX_LENGTH_TO_SHORTEN = 100
+"""Longer greedy loops keep their detours, since finding them is quadratic in the length."""
 
 
 class LoopProgress(NamedTuple):
@@ -53,16 +56,19 @@ class LoopFinder:
         local = np.full(arena.vertices, -1, np.int32)
         local[members] = np.arange(size, dtype=np.int32)
         max_edges = int((arena.offsets[members + 1] - arena.offsets[members]).sum())
+
         self.offsets = np.empty(size + 1, np.int64)
         self.targets, self.labels = np.empty((2, max_edges), np.uint32)
         self.edge_acceptance = np.empty(max_edges if arena.edge_acceptance.size else 0, np.int32)
         graph = (arena.offsets, arena.targets, arena.labels, arena.edge_acceptance, arena.edge_acceptance.size)
         call(copy_subgraph, *graph, members, size, local, self.offsets, self.targets, self.labels, self.edge_acceptance)
+
         self.vertex_acceptance = arena.vertex_acceptance[members] if arena.vertex_acceptance.size else EMPTY
         self.states = np.ascontiguousarray(arena.state_of[members] if arena.state_of.size else members, np.int32)
         self.exact = size <= MAX_EXACT_VERTICES
         self.strong = frozenset(np.flatnonzero(arena.fairness.is_strong).tolist())
         self._enabled: dict[int, frozenset[int]] = {}
+
         self._parent_edge = np.full(size, -1, np.int64)  # each walk resets it to -1
         self._parent, self._queue = np.empty((2, size), np.int32)
         self._walk = np.empty(size + 1, np.int64)
@@ -78,19 +84,26 @@ class LoopFinder:
         """Return the acceptance sets of ``vertex``, and the fairness groups that it enables."""
         if vertex not in self._enabled:
             self._enabled[vertex] = self.arena.fairness.enabled(self.arena.graph, int(self.states[vertex]))
-        return int(self.vertex_acceptance[vertex]) if self.vertex_acceptance.size else 0, self._enabled[vertex]
+        sets = int(self.vertex_acceptance[vertex]) if self.vertex_acceptance.size else 0
+        return sets, self._enabled[vertex]
 
     def _begin(self, start: int) -> LoopProgress:
         sets, enabled = self._visit(start)
         return LoopProgress(
-            start, self.arena.required & ~sets, enabled - self.strong, enabled & self.strong, frozenset()
+            vertex=start,
+            acceptance=self.arena.required & ~sets,
+            weak=enabled - self.strong,
+            enabled=enabled & self.strong,
+            taken=frozenset(),
         )
 
     def _advance(self, progress: LoopProgress, edge: int) -> LoopProgress:
         target = int(self.targets[edge])
         group = self.arena.fairness.group(int(self.labels[edge]))
         sets, enabled = self._visit(target)
-        sets |= int(self.edge_acceptance[edge]) if self.edge_acceptance.size else 0
+        if self.edge_acceptance.size:
+            sets |= int(self.edge_acceptance[edge])
+
         weak = (progress.weak & enabled) - {group}
         strong = progress.enabled | (enabled & self.strong)
         return LoopProgress(target, progress.acceptance & ~sets, weak, strong, progress.taken | ({group} & self.strong))
@@ -115,11 +128,14 @@ class LoopFinder:
         graph = self.arena.graph
         fairness = self.arena.fairness
         masks = np.zeros((2, fairness.groups), np.bool_)
-        masks[0, list(take)] = masks[1, list(disable)] = True
+        masks[0, list(take)] = True
+        masks[1, list(disable)] = True
+
         sets = (self.vertex_acceptance, self.vertex_acceptance.size, self.edge_acceptance, self.edge_acceptance.size)
         groups = (self.states, graph.offsets, graph.labels, fairness.group_of_label, fairness.group_of_label.size)
         goals = (start, goal, acceptance, *masks, fairness.groups, np.full(fairness.groups, -1, np.int64))
         buffers = (self._parent_edge, self._parent, self._queue, self._walk)
+
         length = call(walk_to_nearest, self.offsets, self.targets, self.labels, *sets, *groups, *goals, *buffers)
         return [int(edge) for edge in self._walk[:length][::-1]]
 
@@ -129,7 +145,8 @@ class LoopFinder:
         progress = self._begin(start)
         while not (loop and progress.is_fair and progress.vertex == start):
             vertex, acceptance, weak, enabled, taken = progress
-            edges = self.walk(vertex, start if progress.is_fair else -1, acceptance, weak | (enabled - taken), weak)
+            goal = start if progress.is_fair else -1  # Return only once nothing else is left to do.
+            edges = self.walk(vertex, goal, acceptance, take=weak | (enabled - taken), disable=weak)
             loop = loop + edges
             progress = reduce(self._advance, edges, progress)
         return loop
@@ -154,6 +171,7 @@ class LoopFinder:
         visits = [self.source(edge) for edge in loop]
         cycles = [(j - i, i, j) for i, j in combinations(range(len(loop)), 2) if visits[i] == visits[j]]
         for _, i, j in sorted(cycles, reverse=True):
+            # Cutting at a repeated vertex leaves two loops, and either may be fair by itself.
             for shorter in (loop[i:j], loop[:i] + loop[j:]):
                 if reduce(self._advance, shorter, self._begin(self.source(shorter[0]))).is_fair:
                     return self.remove_detours(shorter)

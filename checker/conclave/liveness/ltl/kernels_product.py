@@ -69,6 +69,7 @@ def expand_vertices(
     vertex = progress[NEXT]
     vertices = progress[VERTICES]
     edges = progress[EDGES]
+
     while vertex < vertices:
         state = state_of[vertex]
         buchi_state = automaton_of[vertex]
@@ -78,10 +79,13 @@ def expand_vertices(
             if not state_matches(state_atoms[state], want[transition], care[transition], step_mask):
                 continue
             step_want = want[transition] & step_mask
+            # A terminal state stutters, which no step atom matches.
             if begin == end and step_want != 0:
                 continue
+
             base = successor[transition] * states
             tests_step = (care[transition] & step_mask) != 0
+            # A terminal state gets one pass, for its stuttering edge.
             for edge in range(begin, max(end, begin + 1)):
                 target = state
                 label = no_step
@@ -90,6 +94,7 @@ def expand_vertices(
                     if tests_step and (label_atoms[label] & care[transition]) != step_want:
                         continue
                     target = targets[edge]
+
                 if writes_edges != 0:
                     out_targets[edges] = vertex_of[base + target] - 1
                     out_labels[edges] = label
@@ -105,6 +110,7 @@ def expand_vertices(
                     automaton_of[vertices] = successor[transition]
                     vertices += 1
                     vertex_of[base + target] = vertices
+
         vertex += 1
         progress[EDGES] = edges
         if writes_edges != 0:
@@ -112,5 +118,6 @@ def expand_vertices(
         if vertex < vertices and vertices * BYTES_PER_VERTEX + edges * BYTES_PER_EDGE > free_memory:
             progress[VERTICES] = vertices
             return OUT_OF_MEMORY
+
     progress[VERTICES] = vertices
     return ALL_NUMBERED

@@ -80,12 +80,14 @@ def check_run(graph: Graph, lasso: Lasso) -> list[str]:
     problems = []
     if lasso.initial not in graph.initial:
         problems.append(f"state {lasso.initial} is not initial")
+
     state = lasso.initial
     for label, target in (*lasso.prefix, *lasso.loop):
         successors = list(graph.successors(state)) or [(STUTTER, state)]
         if (label, target) not in successors:
             problems.append(f"no step {label} leads from state {state} to state {target}")
         state = target
+
     if not lasso.loop or state != lasso.loop_state:
         problems.append("the loop does not close")
     return problems
@@ -95,6 +97,7 @@ def check_lasso(run: ObservedRun, formula: Formula, kinds: Sequence[Fairness]) -
     """Return the reasons why ``run`` is not a fair counterexample to an LTL formula, if any."""
     if not 0 <= run.loop_start < len(run.positions):
         return ["the loop has no steps"]
+
     problems = []
     loop = run.positions[run.loop_start :]
     if run.final_state != loop[0].state:
@@ -113,7 +116,8 @@ def starved_groups(run: ObservedRun, kinds: Sequence[Fairness]) -> list[int]:
     for group in sorted(frozenset().union(*(position.enabled for position in loop))):
         taken = any(group in position.taken for position in loop)
         enabled = [group in position.enabled for position in loop]
-        if not taken and (all(enabled) if kinds[group] is Fairness.WEAK else any(enabled)):
+        is_owed = all(enabled) if kinds[group] is Fairness.WEAK else any(enabled)
+        if is_owed and not taken:
             starved.append(group)
     return starved
 
@@ -135,6 +139,7 @@ def evaluate(run: ObservedRun, formula: Formula) -> list[bool]:
     always_true = [True] * count
     never = [False] * count
     parts = [evaluate(run, part) for part in formula.parts]
+
     match formula:
         case Constant(value):
             return [value] * count

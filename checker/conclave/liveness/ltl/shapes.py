@@ -62,9 +62,13 @@ def shape_of(formula: Formula) -> FormulaShape | None:
                 shape = FormulaShape(None, hold, recur, _conjunction(first))
             else:
                 shape = FormulaShape(_conjunction(trigger + within + lasting), hold)
+
             # The shape may lose information, so accept it only if it translates back to the same formula.
             forever = Always(_balanced_tree(And, [shape.hold, *map(Eventually, shape.recur)]))
-            meaning = shape.first & forever if shape.trigger is None else Eventually(_conjunction(trigger) & forever)
+            if shape.trigger is None:
+                meaning = shape.first & forever
+            else:
+                meaning = Eventually(_conjunction(trigger) & forever)
             return shape if to_nnf(meaning) == violation else None
     return None
 
@@ -76,7 +80,8 @@ def _conjunction(parts: Sequence[Nnf]) -> Formula:
 def _to_formula(state: Nnf) -> Formula:
     if isinstance(state, NnfAnd | NnfOr):
         operands = [*map(_to_formula, sorted_operands(state.parts))]
-        return _balanced_tree(And if isinstance(state, NnfAnd) else Or, operands)
+        operator = And if isinstance(state, NnfAnd) else Or
+        return _balanced_tree(operator, operands)
     if isinstance(state, Literal):
         return state.atom if state.positive else ~state.atom
     assert isinstance(state, NnfConstant)

@@ -15,7 +15,7 @@ MAX_SCCS_TRIED = 6
 MAX_STARTS_PER_SCC = 12
 
 MAX_STEPS_TO_SHORTEN = 60
-
+"""Longer lassos are not shortened, since every pair of their positions is a candidate."""
 MAX_SHORTCUTS_TRIED = 300
 
 VERTEX_BUDGET = 400_000
@@ -35,18 +35,21 @@ def shortest_lasso(arena: Arena, fair: FairSccs, tree: PathTree, prefix_arena: A
     reached = np.flatnonzero(nearest < np.iinfo(np.int64).max)
     by_depth = reached[np.argsort(nearest[reached], kind="stable")][:MAX_SCCS_TRIED]
     by_size = reached[np.lexsort((nearest[reached], sizes[reached]))][:MAX_SCCS_TRIED]
-    best: tuple[tuple[int, int], int, Steps] | None = None
+
+    best: tuple[tuple[int, int], int, Steps] | None = None  # rank (total length, loop length), entry, loop
     for scc in dict.fromkeys([*by_depth.tolist(), *by_size.tolist()]):
         if best is not None and int(nearest[scc]) + 1 > best[0][0]:
-            continue
+            continue  # Even a loop of one step would not do better.
         members = fair.members(scc)
         distance = depth[fair.bounds[scc] : fair.bounds[scc + 1]]
         for entry, loop in loops_in(arena, members, distance):
             rank = (int(distance[entry]) + len(loop), len(loop))
             if best is None or rank < best[0]:
                 best = (rank, int(members[entry]), loop)
+
     assert best is not None
-    return _assemble(prefix_arena or arena, tree, best[1], best[2])
+    _, best_entry, best_loop = best
+    return _assemble(prefix_arena or arena, tree, best_entry, best_loop)
 
 
 def chained_lasso(arenas: Sequence[Arena], fair: FairSccs, tree: PathTree, prefix_arena: Arena) -> Lasso:
@@ -65,11 +68,14 @@ def loops_in(arena: Arena, members: Int32Array, distance: Int64Array) -> list[tu
     first = int(members[0])
     if members.size == 1 and arena.offsets[first] == arena.offsets[first + 1]:
         return [(0, ((STUTTER, first),))]
+
     finder = LoopFinder(arena, members)
+    # Half of the starts are the nearest vertices; the others are spread over all distances.
     by_distance = np.argsort(distance, kind="stable")
     half = max(1, min(MAX_STARTS_PER_SCC, VERTEX_BUDGET // members.size) // 2)
     spread = by_distance[np.linspace(0, by_distance.size - 1, half, dtype=np.int64)]
     starts = dict.fromkeys([*by_distance[:half].tolist(), *spread.tolist()])
+
     loops = []
     for start in starts:
         loop = finder.loop(start)
@@ -86,6 +92,7 @@ def _assemble(arena: Arena, tree: PathTree, entry: int, loop: Steps) -> Lasso:
     for vertex, successor in pairwise(vertices):
         edges = slice(arena.offsets[vertex], arena.offsets[vertex + 1])
         steps.append((int(arena.labels[edges][arena.targets[edges] == successor][0]), successor))
+
     run = tuple((STUTTER if label == NO_STEP else label, arena.state(vertex)) for label, vertex in (*steps, *loop))
     return fold_lasso(Lasso(arena.state(vertices[0]), run[: len(steps)], run[len(steps) :]))
 
@@ -95,6 +102,7 @@ def shorten_lasso(lasso: Lasso, is_counterexample: Callable[[Lasso], bool]) -> L
     steps = (*lasso.prefix, *lasso.loop)
     if len(steps) > MAX_STEPS_TO_SHORTEN:
         return lasso
+
     states = (*lasso.states, lasso.loop_state)
     shorter: list[Lasso] = []
     for i, j in combinations(range(len(states)), 2):
@@ -104,6 +112,7 @@ def shorten_lasso(lasso: Lasso, is_counterexample: Callable[[Lasso], bool]) -> L
                 shorter.append(Lasso(lasso.initial, steps[:i] + lasso.prefix[j:], lasso.loop))
             elif i >= len(lasso.prefix) and j - i < len(lasso.loop):
                 shorter.append(Lasso(lasso.initial, lasso.prefix, steps[len(lasso.prefix) : i] + steps[j:]))
+
     by_length = sorted(shorter, key=lambda run: (len(run.labels), len(run.loop)))
     for candidate in by_length[:MAX_SHORTCUTS_TRIED]:
         if len(candidate.labels) >= len(steps):

@@ -56,7 +56,9 @@ def split_negation(formula: Formula) -> tuple[list[StreettPair], Formula]:
     """Split the negation of ``formula`` into a conjunction of Streett pairs and a remaining formula."""
     parts = [(part, _as_pair(part)) for part in _operands(~formula, And)]
     rest = [part for part, pair in parts if pair is None]
-    return [pair for _, pair in parts if pair is not None], reduce(And, rest) if rest else TRUE
+    pairs = [pair for _, pair in parts if pair is not None]
+    remaining = reduce(And, rest) if rest else TRUE
+    return pairs, remaining
 
 
 def _operands(formula: Formula, operator: type[Formula]) -> Iterator[Formula]:
@@ -89,6 +91,8 @@ def _as_pair(formula: Formula) -> StreettPair | None:
                     return StreettPair(p, goal)
                 case Always(p) if _is_non_temporal(p):
                     return StreettPair(TRUE, Or(~p, goal))
+
+    # Otherwise look for ``FG !request | GF response``. Several responses merge, since GF distributes over or.
     requests = list[Formula]()
     responses = list[Formula]()
     for part in _operands(formula, Or):
@@ -103,9 +107,12 @@ def _as_pair(formula: Formula) -> StreettPair | None:
                 requests.append(p)
             case _:
                 return None
+
     if len(requests) > 1 or not all(map(_is_non_temporal, (*requests, *responses))):
         return None
-    return StreettPair(requests[0] if requests else TRUE, reduce(Or, responses) if responses else FALSE)
+    request = requests[0] if requests else TRUE
+    response = reduce(Or, responses) if responses else FALSE
+    return StreettPair(request, response)
 
 
 def _is_non_temporal(formula: Formula) -> bool:
@@ -133,6 +140,7 @@ def find_streett_lasso(
     fair = find_fair_sccs(product, np.zeros(product.vertices, np.int32), roots)
     if fair.count and free_memory is not None and _BYTES_PER_EDGE * product.targets.size > free_memory:
         raise MemoryError(f"there is no room to look at {plural(product.targets.size, 'transition')} under assumptions")
+
     arena = product
     while fair.count:
         inside = _SccEdges(arena, fair, valuation)
@@ -141,6 +149,7 @@ def find_streett_lasso(
             is_kept &= inside.any_in_scc(inside.holds(pair.response)) | ~inside.holds(pair.request)
         arena = inside.restrict(is_kept)
         if is_kept.all():
+            # The prefix may use the edges that were removed: only the loop has to avoid them.
             tree = breadth_first(product.offsets, product.targets, np.zeros(product.vertices, np.int32), roots)
             return _build_lasso(pairs, inside, arena, tree, product)
         fair = find_fair_sccs(arena, inside.component, fair.vertices.astype(np.int64))
@@ -155,12 +164,14 @@ class _SccEdges:
         self.fair = fair
         self.component = np.full(arena.vertices, -1, np.int32)
         self.component[fair.vertices] = np.repeat(np.arange(fair.count), np.diff(fair.bounds))
+
         sources = np.repeat(np.arange(arena.vertices, dtype=np.int32), np.diff(arena.offsets))
         source_scc = self.component[sources]
         self.edges = np.flatnonzero((source_scc >= 0) & (source_scc == self.component[arena.targets]))
         self._sources = sources[self.edges]
         self._scc_of_edge = source_scc[self.edges]
         self._states = arena.state_of[self._sources]
+
         labels = arena.labels[self.edges]
         self._labels = np.where(labels == NO_STEP, -1, labels.astype(np.int64))  # -1 is stuttering: no atom holds
         steps = {name: np.append(values, False).astype(np.bool_) for name, values in valuation.steps.items()}
@@ -191,6 +202,8 @@ def _build_lasso(
     """Build a lasso into SCCs that answer every request, treating each response as an acceptance set."""
     satisfied = (inside.holds(pair.response) | ~inside.any_in_scc(inside.holds(pair.request)) for pair in pairs)
     sets = [edges for edges in satisfied if not edges.all()]
+
+    # Acceptance sets are bits of one integer. If there are too many, each batch gets its own arena.
     first_bit = arena.required.bit_length()
     batch_size = max(MAX_ACCEPTANCE_SETS - first_bit, 1)
     arenas = []
@@ -200,6 +213,7 @@ def _build_lasso(
         for k, edges in enumerate(batch, start=first_bit):
             accepts |= edges.astype(np.int32) << k
         arenas.append(replace(arena, edge_acceptance=accepts, required=(1 << first_bit + len(batch)) - 1))
+
     if len(arenas) == 1:
         return shortest_lasso(arenas[0], inside.fair, tree, product)
     return chained_lasso(arenas, inside.fair, tree, product)

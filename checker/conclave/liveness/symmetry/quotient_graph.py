@@ -65,6 +65,7 @@ class QuotientGraph(RunGraph):
         search = exploration.search
         system = exploration.system
         assert isinstance(search, QuotientSearch)
+
         self.search = search
         self.can_permute_labels = not self.labels.dense
         """False if the labels are renumbered, since then only those that occur are known."""
@@ -83,10 +84,13 @@ class QuotientGraph(RunGraph):
             operands = (part for outer in formula.walk() if isinstance(outer, CtlFormula) for part in outer.parts)
             self.formulas.require_invariant(formula, *operands)
             return super().decide(formula, valuation)
+
         self.formulas.register(formula)
         is_open = self.exploration.model.counting or self.sink is not None
-        if not self.can_permute_labels or self.search.symmetry.group.nodes > MAX_PERMUTED_NODES or is_open:
+        has_too_many_nodes = self.search.symmetry.group.nodes > MAX_PERMUTED_NODES
+        if not self.can_permute_labels or has_too_many_nodes or is_open:
             raise NeedsFullGraph  # growing counters change the fairness constraints
+
         variant = self.ltl_graph
         checker = _QuotientChecker(variant.graph, valuation, variant.fairness, self.free_memory, runs=self)
         lasso = checker.counterexample(formula)
@@ -124,6 +128,7 @@ class QuotientGraph(RunGraph):
         offsets = self.graph.offsets
         address = search.symmetry.names_step
         threads = self.exploration.request.threads
+
         inverses = weigh(search.quotient, address, offsets, (1 << 32) - 1, threads)
         if self.ltl_graph.graph.transitions > inverses.size:  # stuttering edges get the identity
             identity = pack_names(range(search.symmetry.group.nodes))
@@ -138,12 +143,16 @@ class QuotientGraph(RunGraph):
         for k, image in enumerate(self.search.prover.proved[perm].images):
             source = system.instances[k]
             target = system.instances[image]
-            has_message = source.message_code is not None
-            messages = self._permute_messages(source.rule, perm) if has_message else np.zeros(1, np.int64)
+            if source.message_code is None:
+                messages = np.zeros(1, np.int64)
+            else:
+                messages = self._permute_messages(source.rule, perm)
             label_image[source.label : source.label + messages.size] = target.label + messages
+
         group_image = np.arange(self.fairness.groups)
         fair_labels = np.flatnonzero(group_of >= 0)
         group_image[group_of[fair_labels]] = group_of[label_image[fair_labels]]
+        # The image is well defined only if all labels of a group go to one group.
         if (group_image[group_of[fair_labels]] != group_of[label_image[fair_labels]]).any():
             raise NeedsFullGraph
         return group_image
@@ -158,6 +167,7 @@ class QuotientGraph(RunGraph):
         if not carried.is_numbered:
             raise NeedsFullGraph
         renaming = Renaming(Terms(), self.search.prover.node, permutation)
+
         images = np.arange(1 << carried.bits)
         for k in range(carried.size):
             image = renaming.image_index(declared.carries, carried, k)  # type: ignore[attr-defined]
@@ -189,6 +199,7 @@ class _QuotientChecker(TemporalChecker):
             is_fair = (self.fairness.group_of_label[self.avoided] >= 0).any()
             if is_fair or not self.runs.formulas.is_invariant(finite_steps):
                 raise NeedsFullGraph
+
         for part in conjuncts(formula):
             shape = shape_of(part)
             if shape is None or (finite_steps is not None and shape.trigger is not None):
@@ -213,15 +224,19 @@ class _QuotientChecker(TemporalChecker):
             offsets = np.concatenate([[0], np.cumsum(is_kept)])[arena.offsets]
             arena = replace(arena, offsets=offsets, targets=arena.targets[kept], labels=arena.labels[kept])
             permutations = lambda transitions: runs.permutations(kept[transitions])  # noqa: E731
+
         self.threads = ThreadAnalysis(arena, runs.search.symmetry.group.nodes, permutations, self.action)
         return replace(self.threads.fair_sccs(region, roots), tree=tree)
 
     def _group_action(self, shape: FormulaShape, runs: QuotientGraph) -> GroupAction:
         """Return the action of the symmetries on the fairness groups and acceptance sets."""
-        invariants = (shape.hold, shape.first, *([] if shape.trigger is None else [shape.trigger]))
+        invariants = [shape.hold, shape.first]
+        if shape.trigger is not None:
+            invariants.append(shape.trigger)
         recur = runs.formulas.images_of(shape.recur)
         if recur is None or not all(map(runs.formulas.is_invariant, invariants)):
             raise NeedsFullGraph
+
         images = {}
         for permutation, recur_image in zip(runs.search.prover.proved, recur, strict=True):
             groups = runs.permute_groups(permutation)
@@ -267,8 +282,9 @@ class FormulaSymmetry:
         """Return how each symmetry permutes ``formulas``, as indices, or None if an image is not among them."""
         originals = [_canonical_key(formula, None) for formula in formulas]
         renamed = [[_canonical_key(formula, images) for formula in formulas] for images in self._images]
-        is_closed = all(key in originals for keys in renamed for key in keys)
-        return [[originals.index(key) for key in keys] for keys in renamed] if is_closed else None
+        if not all(key in originals for keys in renamed for key in keys):
+            return None
+        return [[originals.index(key) for key in keys] for keys in renamed]
 
     def require_invariant(self, formula: Formula, *parts: Formula) -> None:
         """Register ``formula``, and raise ``NeedsFullGraph`` unless it and its ``parts`` are invariant."""
@@ -296,6 +312,7 @@ class FormulaSymmetry:
         """Return the instances that a step atom matches, or None if the labels or the atom distinguish messages."""
         if self._runs.labels.dense:
             return None
+
         system = self._runs.exploration.system
         is_named = self._runs.step_mask(atom.name)
         matches = {block.first: set(is_named[block.first : block.first + block.count]) for block in system.blocks}
@@ -310,6 +327,8 @@ def _canonical_key(expr: Formula, images: Mapping[AnyAtom, AnyAtom] | None) -> A
         return expr if images is None else images.get(expr, object())
     if isinstance(expr, And | Or):
         return type(expr), frozenset(_canonical_key(part, images) for part in _operands(expr, type(expr)))
+
+    head: tuple[str, str] | str | None
     if isinstance(expr, CtlFormula):
         head = (expr.path, expr.operator)
     elif not expr.parts:

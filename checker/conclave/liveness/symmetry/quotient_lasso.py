@@ -85,6 +85,8 @@ def unfold(threads: ThreadAnalysis, scc: AnnotatedScc) -> UnfoldedScc | None:
     size = members.size
     if len(perms) * size > MAX_UNFOLDED_VERTICES:
         return None
+
+    # Gather the edges of the members. A target outside the SCC becomes -1.
     member_index = np.full(arena.vertices, -1, np.int64)
     member_index[members] = np.arange(size)
     counts = arena.offsets[members + 1] - arena.offsets[members]
@@ -92,9 +94,11 @@ def unfold(threads: ThreadAnalysis, scc: AnnotatedScc) -> UnfoldedScc | None:
     edges = np.arange(sources.size) + np.repeat(arena.offsets[members] - (np.cumsum(counts) - counts), counts)
     targets = member_index[arena.targets[edges]]
     inner = np.flatnonzero(targets >= 0)
+
     cycle_perms = threads.cycle_permutations(edges[inner], scc.frames[sources[inner]], scc.frames[targets[inner]])
     generators, generator_of = unique_rows(cycle_perms)
     index_of = {perm: k for k, perm in enumerate(perms)}
+
     # Number the fairness groups and acceptance sets as the root does.
     groups = arena.fairness.groups
     group = arena.fairness.group_of_label[arena.labels[edges]]
@@ -103,9 +107,11 @@ def unfold(threads: ThreadAnalysis, scc: AnnotatedScc) -> UnfoldedScc | None:
     root_group = np.where(group >= 0, to_root[sources, group], -1) if groups else group
     bits = to_root.shape[1] - groups
     accepted = [arena.vertex_acceptance[members] >> bit & 1 for bit in range(bits)]
+
     all_targets = []
     all_labels = []
     acceptance = np.zeros(len(perms) * size + 1, np.int32)
+
     # Copy the SCC once per permutation. An edge's label is its fairness group plus one, or 0 for none.
     for k, perm in enumerate(perms):
         composed = np.array([index_of[compose(perm, tuple(generator))] for generator in generators.tolist()], np.int64)
@@ -116,6 +122,7 @@ def unfold(threads: ThreadAnalysis, scc: AnnotatedScc) -> UnfoldedScc | None:
         all_labels.append(np.where(root_group >= 0, np.append(action, 0)[root_group] + 1, 0))
         for bit, is_accepting in enumerate(accepted):
             acceptance[k * size : (k + 1) * size] |= is_accepting << (action[to_root[:, groups + bit]] - groups)
+
     offsets = np.concatenate([[0], np.cumsum(np.tile(counts, len(perms))), [len(perms) * edges.size]])
     graph = Graph.from_arrays(offsets, np.concatenate(all_targets), np.concatenate(all_labels), [0])
     fairness = FairnessGroups.from_array(np.arange(groups + 1) - 1, arena.fairness.kinds)
@@ -131,6 +138,7 @@ def lift_lasso(
     """
     depth = tree.depth.astype(np.int64)
     candidates: list[_Candidate] = []
+
     for index in np.argsort(np.diff(fair.bounds), kind="stable").tolist():
         members = fair.members(index)
         scc = fair.annotations[index]
@@ -143,6 +151,7 @@ def lift_lasso(
             break
         elif unfolded := unfold(threads, scc):
             candidates += _find_candidates(unfolded, depth)
+
     if not candidates:
         raise NeedsFullGraph
     return _concretize(search, ltl_graph, threads, tree, min(candidates, key=lambda candidate: candidate.length))
@@ -151,7 +160,7 @@ def lift_lasso(
 def _find_candidates(unfolded: UnfoldedScc, depth: Int64Array) -> Iterator[_Candidate]:
     arena = unfolded.arena
     region = np.zeros(arena.vertices, np.int32)
-    region[-1] = -1
+    region[-1] = -1  # the vertex for all states outside the SCC
     fair = find_fair_sccs(arena, region, np.arange(arena.vertices - 1))
     members = fair.members(0)  # the other SCCs are symmetric to this one
     distance = depth[unfolded.scc.members[members % unfolded.scc.members.size]]
@@ -167,6 +176,7 @@ def _concretize(
     numbers = [ltl_graph.original(vertex) for vertex in tree.path(choice.entry)]
     if choice.unfolded is None and len(numbers) > 1 and numbers[-1] == numbers[-2]:
         numbers.pop()  # stuttering is not a step
+
     representatives = np.stack([search.quotient.state(number) for number in numbers])
     prefix, steps = search.runs.lift(representatives)
     states = list(prefix)
@@ -187,6 +197,8 @@ def _concretize(
             index = int(np.flatnonzero(fits)[0])
             states.append(successors[index].copy())
             labels.append(int(options[index]))
+
     run = np.stack(states)
     taken = np.array(labels, np.uint32)
+    # The inherited fields are placeholders: ``QuotientGraph.lasso`` reads only the concrete ones.
     return QuotientLasso(0, (), ((STUTTER, 0),), concrete_states=run, concrete_labels=taken, prefix_length=before)

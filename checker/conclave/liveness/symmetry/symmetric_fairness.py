@@ -82,11 +82,13 @@ class ThreadAnalysis:
         terminals = accepting_terminals(arena, region)
         if terminals.size:
             terminals = terminals[breadth_first(arena.offsets, arena.targets, region, roots).depth[terminals] >= 0]
+
         sccs: list[AnnotatedScc] = []
         while core_size != 0 and roots.size:
             fair, region = _CyclicSccs(self, find_sccs(arena.offsets, arena.targets, region, roots)).classify()
             sccs += fair
             roots = np.flatnonzero(region >= 0)
+
         sizes = [0, *[1] * terminals.size, *(scc.members.size for scc in sccs)]
         members = np.concatenate([terminals.astype(np.int32), *(scc.members for scc in sccs)])
         return AnnotatedFairSccs(members, np.cumsum(sizes), None, (*[None] * terminals.size, *sccs))
@@ -103,13 +105,16 @@ class _CyclicSccs:
         component, order, bounds = sccs
         self.threads = threads
         self.arena = threads.arena
+
         sources = np.repeat(np.arange(self.arena.vertices), np.diff(self.arena.offsets))
         source_scc = component[sources]
         is_inner = (source_scc == component[self.arena.targets]) & (source_scc >= 0)
+
         is_cyclic = np.zeros(bounds.size, np.bool_)  # the last entry stands for SCC -1
         is_cyclic[source_scc[is_inner]] = True
         self.component = np.where(is_cyclic, np.cumsum(is_cyclic) - 1, -1)[component]
         """The SCC of each vertex, or -1."""
+
         self.members = [order[bounds[k] : bounds[k + 1]] for k in np.flatnonzero(is_cyclic)]
         self.count = len(self.members)
         self.edges = np.flatnonzero(is_cyclic[source_scc])
@@ -122,14 +127,17 @@ class _CyclicSccs:
         region = np.full(self.arena.vertices, -1, np.int32)
         if not self.edges.size:
             return [], region
+
         frames = self._frames()
         generators = self._generators(frames)
         thread_of = np.tile(np.arange(self.threads.action(tuple(range(self.threads.nodes))).size), (self.count, 1))
         for scc, perms in generators.items():
             thread_of[scc] = _orbit_minima(thread_of.shape[1], map(self.threads.action, perms))
+
         is_fair, is_removed = self._check_threads(frames, thread_of)
         is_undecided = np.zeros(self.count, np.bool_)
         is_undecided[self.component[is_removed]] = True
+
         fair = []
         for scc in np.flatnonzero(is_fair).tolist():
             members = self.members[scc]
@@ -147,9 +155,12 @@ class _CyclicSccs:
         targets = arena.targets[inner]
         roots = np.array([members[0] for members in self.members], np.int64)
         tree = breadth_first(arena.offsets, arena.targets, self.component.astype(np.int32), roots)
+
+        # The frame of a vertex is that of its parent, followed by the tree edge between them.
         edge_to = np.zeros(arena.vertices, np.int64)
         is_tree_edge = (tree.parent[targets] == sources) & (tree.depth[targets] > 0)
         edge_to[targets[is_tree_edge]] = inner[is_tree_edge]
+
         frames = np.tile(np.arange(self.threads.nodes, dtype=np.uint8), (arena.vertices, 1))
         by_depth = np.argsort(tree.depth, kind="stable")
         starts = np.searchsorted(tree.depth[by_depth], np.arange(1, int(tree.depth.max()) + 2))
@@ -205,18 +216,21 @@ class _CyclicSccs:
         inside = is_fair_edge & self.is_inner
         taken[thread_index(self.sources[inside], group[inside])] = True
         is_starved = (counts > 0) & ~taken.reshape(self.count, size)
+
         # A starved weak thread makes the SCC unfair if every vertex enables all of its groups.
         thread_size = np.zeros_like(counts)
         np.add.at(thread_size, (np.arange(self.count)[:, None], thread_of), 1)
         weak = np.pad(~fairness.is_strong, (0, size - groups))
         always_enabled = counts == thread_size * np.array([members.size for members in self.members])[:, None]
         is_fair = ~(is_starved & weak & always_enabled).any(axis=1)
+
         # Every thread of acceptance sets must be visited.
         visited = np.zeros(self.count * size, np.bool_)
         for bit in range(size - groups):
             accepting = cyclic[arena.vertex_acceptance[cyclic] >> bit & 1 == 1]
             visited[thread_index(accepting, np.full(accepting.size, groups + bit))] = True
         is_fair &= np.take_along_axis(visited.reshape(self.count, size), thread_of[:, groups:], axis=1).all(axis=1)
+
         enables_starved = (is_starved & ~weak).ravel()[thread_index(vertices, group_ids)]
         is_removed = np.zeros(arena.vertices, np.bool_)
         is_removed[vertices[enables_starved]] = True
@@ -236,6 +250,7 @@ def invert_rows(permutations: Permutations) -> Permutations:
 
 def unique_rows(rows: Permutations) -> tuple[Permutations, Int64Array]:
     """Return the distinct rows, and the index of each row among them."""
+    # Four bits per node make one integer of a row, which is faster to sort than rows.
     keys = sum((rows[:, k].astype(np.int64) << 4 * k for k in range(rows.shape[1])), np.zeros(len(rows), np.int64))
     _, first, index_of_row = np.unique(keys, return_index=True, return_inverse=True)
     return rows[first], index_of_row
