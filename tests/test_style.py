@@ -21,7 +21,7 @@ def nodes_of(package: str) -> Iterator[tuple[str, ast.AST]]:
 
 
 def joins_unrelated_assignments(node: ast.AST) -> bool:
-    """``a, b = x, y`` is fine only if it has to be simultaneous, as in a swap: a later value reads an earlier target."""
+    """``a, b = x, y`` is fine only if it has to be simultaneous, as in a swap: a value reads an earlier target."""
     if not (isinstance(node, ast.Assign) and isinstance(node.value, ast.Tuple)):
         return False
     target = node.targets[0]

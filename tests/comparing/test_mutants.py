@@ -62,6 +62,7 @@ def counter(tmp_path: Path) -> type[Model]:
     return find_model(str(file))
 
 
+@pytest.mark.quick
 def test_only_rules_are_mutated(counter: type[Model]) -> None:
     found = [(one.position.line, one.kind, one.lines[1]) for one in mutants_of(counter)]
     assert found == [

@@ -47,6 +47,7 @@ terminal = 6
 """
 
 
+@pytest.mark.quick
 def test_as_expected(tmp_path: Path) -> None:
     (checked,) = check(write(tmp_path, CHANG_ROBERTS))
     assert checked.as_expected

@@ -6,9 +6,10 @@ from typing import Any
 from conclave.actors.actor import has_local_is_rightful, overrides
 from conclave.actors.numbered_types import numbered_types
 from conclave.actors.tables import Tables
+from conclave.language.tables import Constants
 
 
-class ActorConstants:
+class ActorConstants(Constants):
     """The constants of a bound model. This is no dataclass, which the compiler would take apart at every access.
 
     parameters: the value of each parameter of the model.

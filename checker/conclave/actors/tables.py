@@ -19,7 +19,7 @@ from conclave.base.annotations import signature_of
 from conclave.base.errors import ModelFault, UsageError
 from conclave.language.data.sizes import INFINITE_SIZE, Overflow, Size
 from conclave.language.diagnostics.source_positions import position_of
-from conclave.language.tables import WORD_BITS, Table
+from conclave.language.tables import WORD_BITS, Constants, Table
 
 TABLES = Size("tables")
 """The open size whose values are the generations of ``TableShape``."""
@@ -44,7 +44,7 @@ class Radices(NamedTuple):
     kind: int
 
 
-class Tables:
+class Tables(Constants):
     """The tables for one shape. ``predicates`` pairs each predicate on all actors with its number of results."""
 
     def __init__(

@@ -4,7 +4,7 @@ import inspect
 from dataclasses import dataclass, replace
 from functools import cached_property
 from operator import attrgetter
-from types import FunctionType
+from types import FunctionType, ModuleType
 from typing import Any
 
 from conclave.compiler import parts
@@ -38,6 +38,7 @@ from conclave.language.data.domains import Domain
 from conclave.language.model import Model
 from conclave.language.params import Parameter
 from conclave.language.party import OneParty
+from conclave.language.tables import Constants
 
 _MODEL_API = ("disconnect", "is_up", "forget_party", "wake_party")
 """The methods of ``Model`` that a rule may call."""
@@ -121,7 +122,7 @@ def _static_attribute(evaluator: Evaluator, base: Static, name: str, node: Node)
     if isinstance(namespace, Model) and (parameters := evaluator.call_stack[0].function.parameters):
         problem = f"{node.text} reads the model from outside of the predicate, where it has no state"
         raise node.refuse(problem, f"use the predicate's own parameter: write {parameters[0]}.{name}")
-    is_fixed = inspect.ismodule(namespace) or isinstance(namespace, type) or type(namespace).__module__ == "logging"
+    is_fixed = isinstance(namespace, ModuleType | type | Constants) or type(namespace).__module__ == "logging"
     if not is_fixed or not hasattr(namespace, name):
         names = [name for name in dir(namespace) if not name.startswith("_")] if isinstance(namespace, type) else []
         remedy = (

@@ -21,6 +21,10 @@ ROW_LOCK = threading.RLock()
 """Held while a row is computed, so the functions need not be thread-safe."""
 
 
+class Constants:
+    """The base class of objects whose attributes never change, so that rules may read them."""
+
+
 class Table:
     """A memoized function whose result for a key is a row of numbers with the given bit ``widths``.
 

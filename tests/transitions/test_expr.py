@@ -224,6 +224,7 @@ class Builder:
 
 
 @pytest.mark.parametrize("seed", range(60))
+@pytest.mark.quick
 def test_simplified_expressions_mean_the_same(seed: int) -> None:
     builder = Builder(Seeded(seed))
     made = []

@@ -18,7 +18,7 @@ from conclave.base.errors import ModelMistake
 from conclave.checking.loading.find_model import find_model
 from conclave.runs.verdict import Outcome
 
-PROGRAMS = Path(__file__).parent / "programs"
+PROGRAMS = Path(__file__).parent / "samples"
 EXAMPLES = Path(__file__).parents[2] / "examples"
 RESTART = {"n": 2, "crashes": 1, "restarts": 1}
 
