@@ -25,7 +25,8 @@ class Cadical:
             self._solver.add_clause(clause)
         self._solver.conf_budget(conflicts)
         is_sat = self._solver.solve_limited(assumptions=assumptions)
-        return is_sat, self._solver.get_model() if is_sat else []
+        model = self._solver.get_model() if is_sat else []
+        return is_sat, model
 
 
 class Cvc5:
@@ -41,6 +42,7 @@ class Cvc5:
         parser = cvc5.InputParser(solver)
         parser.setStringInput(cvc5.InputLanguage.SMT_LIB_2_6, script, "certificate")
         symbols = parser.getSymbolManager()
+
         output = ""
         try:
             while not (command := parser.nextCommand()).isNull():

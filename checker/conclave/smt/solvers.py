@@ -25,7 +25,7 @@ T = TypeVar("T")
 
 _z3_access = ForkSafeLock()
 _in_session = ContextVar("in_session", default=False)
-_pinned_contexts: ContextVar[list[Any] | None] = ContextVar("limited", default=None)
+_pinned_contexts: ContextVar[list[z3.Context] | None] = ContextVar("limited", default=None)
 """The contexts created under the current memory limit, which must not be freed until it is lifted."""
 
 
@@ -35,6 +35,7 @@ def session() -> Iterator[None]:
     if _in_session.get():
         yield
         return
+
     with _z3_access.lock:
         _main_context()
         token = _in_session.set(True)
@@ -51,10 +52,11 @@ def solver_threads(count: int) -> ThreadPoolExecutor:
 
 @cache
 def _threads(count: int, process: int) -> ThreadPoolExecutor:
+    # ``process`` is only a key of the cache: threads do not survive a fork, so a child needs a pool of its own.
     return ThreadPoolExecutor(count, "solver")
 
 
-def new_context() -> Any:
+def new_context() -> z3.Context:
     """Create a Z3 context, whose results are independent of queries in other contexts."""
     pinned = _pinned_contexts.get()
     with memory_limit(None):  # Z3 crashes if memory runs out while it creates or frees a context
@@ -65,11 +67,11 @@ def new_context() -> Any:
 
 
 @cache
-def _main_context() -> Any:
+def _main_context() -> z3.Context:
     return _allow_concurrent_free(z3.main_ctx())
 
 
-def _allow_concurrent_free(context: Any) -> Any:
+def _allow_concurrent_free(context: z3.Context) -> z3.Context:
     """Let the garbage collector free terms from any thread, even while a solver is running."""
     z3.Z3_enable_concurrent_dec_ref(context.ref())
     return context
@@ -80,7 +82,7 @@ def memory_limit(megabytes: int | None) -> Iterator[None]:
     """Open a session in which Z3's total memory is limited to ``megabytes`` (None for no limit)."""
     with session():
         previous = z3.get_param("memory_max_size")
-        contexts = list[Any]()
+        contexts = list[z3.Context]()
         token = _pinned_contexts.set(contexts if megabytes else None)
         z3.set_param("memory_max_size", megabytes or 0)
         try:

@@ -29,7 +29,8 @@ class FairnessGroups:
     kinds: tuple[Fairness, ...] = ()
 
     def __post_init__(self) -> None:
-        if (last := int(self.group_of_label.max(initial=-1))) >= self.groups:
+        last = int(self.group_of_label.max(initial=-1))
+        if last >= self.groups:
             raise UsageError(
                 f"a label belongs to fairness group {last}; kinds are given for {plural(self.groups, 'group')}"
             )
@@ -53,14 +54,17 @@ class FairnessGroups:
 
     def group(self, label: int) -> int:
         """Return the group of ``label``, or -1 if it has none or stands for stuttering."""
-        return int(self.group_of_label[label]) if label not in (STUTTER, NO_STEP) else -1
+        if label in (STUTTER, NO_STEP):
+            return -1
+        return int(self.group_of_label[label])
 
     def enabled(self, graph: Graph, state: int) -> frozenset[int]:
         return frozenset(self.group(label) for label, _ in graph.successors(state)) - {-1}
 
     def validate(self, graph: Graph) -> None:
         """Raise ``UsageError`` unless every label of the graph has an entry."""
-        if graph.label_count > (given := self.group_of_label.size):
+        given = self.group_of_label.size
+        if graph.label_count > given:
             raise UsageError(
                 f"fairness is given for {plural(given, 'label')}; the graph has a label {graph.label_count - 1}"
             )

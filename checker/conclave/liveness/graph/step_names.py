@@ -57,11 +57,13 @@ def _parse_name(model: Model, text: str) -> StepName:
     match = re.fullmatch(r"(\w+)(?:\((.*)\))?", text)
     if match is None:
         raise UsageError(f"step('{text}') is no name of a step: write crash, or crash(i=0)")
+
     rules = {rule.name: rule for rule in model.rules}
     if match[1] not in rules:
         close = difflib.get_close_matches(match[1], rules, 1)
         hint = f"did you mean {close[0]}?" if close else f"there are: {', '.join(rules)}"
         raise UsageError(f"step('{text}'): there is no rule {match[1]}; {hint}")
+
     rule = rules[match[1]]
     allowed = _argument_types(model, rule)
     required: list[tuple[str, str]] = []
@@ -73,6 +75,8 @@ def _parse_name(model: Model, text: str) -> StepName:
         if counters_in(allowed[name]):
             problem = f"{name} is an unbounded counter, of which only differences are known"
             raise UsageError(f"step('{text}'): {problem}; name the step without it: step('{rule.name}')")
+
+        # A misspelled value would silently match no step, and a formula about it could hold vacuously.
         values = _values_of(rule, name, allowed[name])
         if values is not None and value not in values and not _may_widen_to(allowed[name], value):
             raise UsageError(f"step('{text}') matches no step: {name} is never {value}; {_suggestion(value, values)}")
