@@ -13,9 +13,9 @@ import conclave
 import conclave.models
 from conclave import Coordination, Election, Model
 from conclave.errors import ModelMistake
-from conclave.language.additions import is_shadowed
 from conclave.language.classes.bytecode import returns_nothing
 from conclave.language.classes.overriding import is_explicit_override, overriding_warnings, suppressed_steps
+from conclave.language.compatibility.additions import is_shadowed
 from conclave.language.diagnostics.warnings import warnings_of
 from conclave.models.bully import Bully
 from conclave.models.patroni import Patroni

@@ -11,7 +11,7 @@ import pytest
 
 import conclave.models
 from conclave.compiler.compile import compile_model
-from conclave.language.shipped_additions import GAINED, GUARDED_TREE
+from conclave.language.compatibility.shipped_additions import GAINED, GUARDED_TREE
 from conclave.runs.interpreter import Interpreter
 from tests.language.own_names import NEUTRAL, ROLES, compiled_size, define, derive
 

@@ -16,6 +16,12 @@ pytestmark = pytest.mark.quick
 
 HERE = Path(__file__).parent
 
+RESPELLED_DEFAULTS = {
+    ("import check", "engine", " explorer"): " auto",
+    ("import Network", "capacity", " 1"): " None",
+}
+"""Defaults that a release showed, and how the signature shows what leaving out the argument means."""
+
 
 def parameters(line: str) -> tuple[str, list[str], dict[str, str | None]]:
     """A callable's name, its positional parameters, and each parameter with its default, None where it has none."""
@@ -51,6 +57,7 @@ def goes_on(old: str, new: str) -> bool:
     if "(" not in old or "(" not in new:
         return False
     (name, positional, defaults), (new_name, new_positional, new_defaults) = parameters(old), parameters(new)
+    defaults = {one: RESPELLED_DEFAULTS.get((name, one, default or ""), default) for one, default in defaults.items()}
     added = {one: default for one, default in new_defaults.items() if one not in defaults}
     return (
         name == new_name
@@ -82,6 +89,8 @@ def test_all_that_was_released_goes_on_working() -> None:
         ("import f(a: int)", "import f(a: int = 1)", True),
         ("import f(a: int, b: int = 0)", "import f(b: int = 0, a: int)", False),
         ("import f(a: dict[int, str] = {})", "import f(a: dict[int, str] = 1)", False),
+        ("import Network(capacity: Bound = 1)", "import Network(capacity: Bound = None)", True),
+        ("import Fifo(capacity: Bound = 1)", "import Fifo(capacity: Bound = None)", False),
         ("import f(a)", "import f(b)", False),
         ("import f(a)", "import f", False),
         ("command run --engine {a,b}", "command run --engine {b,c,a}", True),

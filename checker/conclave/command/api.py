@@ -20,11 +20,8 @@ if TYPE_CHECKING:
     from conclave.systems.conformance.conform import Conformance
 
 
-class _DefaultEngine(str):
-    """Marks the default of ``engine``. It means "auto", but equals "explorer", as the released signature requires."""
-
-
-_NO_ENGINE = _DefaultEngine("explorer")
+_EXPLORE_SECONDS = 60.0
+"""The default time limit of ``explore``."""
 
 
 @API_LOCK.synchronized
@@ -32,7 +29,7 @@ def check(
     model: type[Model | Actor] | Model | str | PathLike[str],
     *,
     properties: str | Sequence[str] = (),
-    engine: str = _NO_ENGINE,
+    engine: str = "auto",
     seconds: float | None = None,
     memory: str | None = None,
     threads: int | None = None,
@@ -54,36 +51,46 @@ def check(
     Raise ``UsageError`` for an invalid request, and ``ModelMistake`` for an invalid model.
     """
     from conclave.base.deadline import Deadline
-    from conclave.base.errors import UsageError
-    from conclave.checking.engine import engine_option_names
     from conclave.checking.run_engine import run_engine
     from conclave.checking.sizes.sizing import suggest_sizes
     from conclave.checking.verdicts.simplification import simplify_traces
     from conclave.language.diagnostics.warnings import emit_warnings
     from conclave.native.kernels.load_kernels import load_kernels
     from conclave.reports import notebook  # noqa: F401  # registers the notebook display
-    from conclave.runs.engine_names import AUTO
     from conclave.runs.memory_limit import default_memory, parse_memory
     from conclave.runs.request import Request
 
     deadline = Deadline(seconds)
     if deadline.seconds is not None:
+        # Loading the kernels may mean compiling them, which must not use up the time for the check.
         with deadline.paused():
             load_kernels()
+
     name, cls = _resolve_model(model)
-    if "property" in parameters.keys() - cls.declared_parameters.keys():  # the command-line spelling
-        raise UsageError(f"write properties={parameters['property']!r}")
-    for option in parameters.keys() - cls.declared_parameters.keys() & engine_option_names():
-        literal = f"{{{option!r}: {parameters[option]!r}}}"
-        raise UsageError(f"{option} is an option of an engine: write options={literal}")
+    _reject_misplaced_arguments(cls, parameters)
     bound = _bind_model(model, name, cls, parameters)
+
     names = (properties,) if isinstance(properties, str) else tuple(properties)
     max_bytes = default_memory() if memory is None else parse_memory(memory)
-    request = Request(bound, name, names, max_bytes, deadline, threads, options or {})
-    result = run_engine(request, AUTO if engine is _NO_ENGINE else engine)
+    request = Request(bound, name, names, max_bytes, deadline, threads=threads, options=options or {})
+
+    result = run_engine(request, engine)
     result = simplify_traces(suggest_sizes(request, result), None, deadline)
     emit_warnings(result.warnings)
     return result
+
+
+def _reject_misplaced_arguments(cls: type[Model], parameters: Mapping[str, Any]) -> None:
+    """Raise ``UsageError`` for a keyword that is no parameter of the model, but is valid on the command line."""
+    from conclave.base.errors import UsageError
+    from conclave.checking.engine import engine_option_names
+
+    undeclared = parameters.keys() - cls.declared_parameters.keys()
+    if "property" in undeclared:
+        raise UsageError(f"write properties={parameters['property']!r}")
+    for option in undeclared & engine_option_names():
+        literal = f"{{{option!r}: {parameters[option]!r}}}"
+        raise UsageError(f"{option} is an option of an engine: write options={literal}")
 
 
 def _resolve_model(model: type[Model | Actor] | Model | str | PathLike[str]) -> tuple[str, type[Model]]:
@@ -101,6 +108,7 @@ def _resolve_model(model: type[Model | Actor] | Model | str | PathLike[str]) -> 
         from conclave.actors.build import model_class
 
         return model.__name__, model_class(model)
+
     cls = model if isinstance(model, type) else type(model)
     if not issubclass(cls, Model):
         raise UsageError(f"{model!r} is no model: give a class derived from Model or Actor, a shipped name, or a path")
@@ -135,7 +143,8 @@ def explore(model: type[Model | Actor] | Model | str | PathLike[str], **asked: A
     name, cls = _resolve_model(model)
     parameters = {key: value for key, value in asked.items() if key in cls.declared_parameters}
     bound = _bind_model(model, name, cls, parameters)
-    limits = {"seconds": 60.0, **{key: value for key, value in asked.items() if key not in parameters}}
+
+    limits = {"seconds": _EXPLORE_SECONDS, **{key: value for key, value in asked.items() if key not in parameters}}
     given = {key: bound.parameters[key] for key in cls.declared_parameters}
     return standalone_page(name, fit_sizes(bound), lambda names: check(cls, properties=names, **limits, **given))
 
@@ -154,7 +163,9 @@ def assert_holds(model: type[Model | Actor] | Model | str | PathLike[str], *prop
     from conclave.reports.assertion import failure_text
 
     result = check(model, properties=properties, **asked)
-    skipped = [f"{name} is not checked: {reason}" for name, reason in result.left_out.items()] if properties else []
+    skipped = []
+    if properties:
+        skipped = [f"{name} is not checked: {reason}" for name, reason in result.left_out.items()]
     if skipped or not result.holds:
         raise AssertionError("\n\n".join([failure_text(result), *skipped]))
 
@@ -204,9 +215,13 @@ def conformance(
         name, cls = _resolve_model(model)
         bound, caveat = fit_sizes_with_caveat(_bind_model(model, name, cls, parameters))
         setup = ConformanceSetup(bound, system, caveat)
-        outcome = conform(setup, name, steps, runs) if run is None else run_script(setup, start or {}, run)
+        if run is None:
+            outcome = conform(setup, name, steps, runs)
+        else:
+            outcome = run_script(setup, start or {}, run)
     except ConclaveError as mistake:
         raise mistake.with_traceback(None) from None  # only the caller's frame matters
+
     if isinstance(outcome, Difference):
         is_class = not isinstance(model, str | PathLike)
         raise AssertionError(failure_text(setup, outcome, name, is_class)) from outcome.__cause__

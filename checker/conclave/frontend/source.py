@@ -17,6 +17,7 @@ from conclave.base.annotations import own_members
 from conclave.base.errors import ModelMistake, Position
 from conclave.base.lazy_imports import global_value
 from conclave.base.stack import raise_recursion_limit
+from conclave.language.compatibility.shipped_additions import GUARDED_TREE
 from conclave.language.data.domains import Domain
 from conclave.language.diagnostics.source_positions import (
     LIBRARY_DIRS,
@@ -24,7 +25,6 @@ from conclave.language.diagnostics.source_positions import (
     is_checker_file,
     is_environment_file,
 )
-from conclave.language.shipped_additions import GUARDED_TREE
 
 CODE_LOCK = threading.RLock()
 """Held while the interpreter swaps the code of functions, which all threads would see."""

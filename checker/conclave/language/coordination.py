@@ -3,9 +3,9 @@
 from collections.abc import Mapping
 from typing import Any, ClassVar, NoReturn
 
-from conclave.language.additions import added
 from conclave.language.classes.bytecode import is_user_class
 from conclave.language.classes.referenced_names import reachable_names
+from conclave.language.compatibility import flags
 from conclave.language.data.domains import Bool, Fifo, Map, Optional, Range, Var
 from conclave.language.data.expressions import Expression
 from conclave.language.data.sizes import SIZES, Overflow, Size, open_size
@@ -108,9 +108,9 @@ class Coordination(Election):
         if place is not None:
             self.__delete_at__(place)
 
-    __has_positions__ = added("positions")
-    __has_newest__ = added("newest")
-    __has_delete_at__ = added("delete_at")
+    __has_positions__ = flags.POSITIONS
+    __has_newest__ = flags.NEWEST
+    __has_delete_at__ = flags.DELETE_AT
 
     def positions(self, i: int) -> set[int]:
         """Return the ranks of all files of the client."""

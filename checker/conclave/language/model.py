@@ -14,7 +14,6 @@ from collections.abc import Mapping
 from typing import Any, ClassVar
 
 from conclave.base.errors import ModelFault, ModelMistake
-from conclave.language.additions import added, addition_warnings
 from conclave.language.classes.binding import bind
 from conclave.language.classes.bound_rules import Rule, RuleAction, RuleParameter
 from conclave.language.classes.bytecode import is_environment_class
@@ -22,6 +21,8 @@ from conclave.language.classes.declarations import read_declarations
 from conclave.language.classes.marks import MEASURE, MarkedNames
 from conclave.language.classes.model_state import Namespace, State
 from conclave.language.classes.overriding import overriding_warnings
+from conclave.language.compatibility import flags
+from conclave.language.compatibility.additions import addition_warnings
 from conclave.language.data.initial_values import InitialKind, InitialValues
 from conclave.language.data.sizes import SIZES
 from conclave.language.data.values import Slot
@@ -56,7 +57,7 @@ class Model(Namespace):
 
     measure_names = MarkedNames(MEASURE)
 
-    __has_check_environment__ = added("check_environment")
+    __has_check_environment__ = flags.CHECK_ENVIRONMENT
 
     counted: ClassVar[Mapping[str, str | tuple[str, ...]]] = {}
     """Extra quantities for ``conclave chance``, each with the steps that it counts: ``{"rounds": "draw(i=0)"}``."""

@@ -53,11 +53,7 @@ ANY = Order.ANY
 """Messages of one link can be reordered."""
 
 
-class _DefaultInt(int):
-    """A default value that is distinguishable from the same number passed explicitly."""
-
-
-_OPEN_CAPACITY = _DefaultInt(1)
+_INITIAL_CAPACITY = 1
 """The capacity that the first search tries if the model gives none."""
 
 NO_FAULTS = {"order": FIFO, "losses": 0, "duplicates": 0}
@@ -146,14 +142,14 @@ class Network(Domain["Network[K, T]"], Generic[K, T]):
         *others: TypeSpec[K],
         carries: TypeSpec[T] | None,
         order: Order = FIFO,
-        capacity: Bound | None = _OPEN_CAPACITY,
+        capacity: Bound | None = None,
         losses: Bound = 0,
         duplicates: Bound = 0,
     ) -> None:
         self.ends = tuple(finite_domain(end, "the nodes of a Network") for end in (node, *others))
         self.carries = as_domain(Optional(Range(1)) if carries is None else carries)
         self.order = order
-        self.capacity = None if capacity is _OPEN_CAPACITY else capacity
+        self.capacity = capacity
         self.losses = losses
         self.duplicates = duplicates
         self.initial = None
@@ -164,28 +160,30 @@ class Network(Domain["Network[K, T]"], Generic[K, T]):
         node = merge_endpoint_types(ends) if len(ends) > 1 else ends[0]
         if not node.is_scalar:
             raise ModelMistake(f"the nodes of a Network are {node}", "use a Range or an Enum")
+
         order = self._fault("order", known, model)
         if not isinstance(order, Order):
             raise ModelMistake(f"order={order!r}", "write order=FIFO or order=ANY")
         carries = require_packable(self.carries.resolve(known, model), in_bag=order is ANY)
-        numbers = []
-        for name in ("capacity", "losses", "duplicates"):
-            if name == "capacity":
-                number = _OPEN_CAPACITY if self.capacity is None else evaluate(self.capacity, known, model)
-            else:
-                number = self._fault(name, known, model)
-            minimum = 1 if name == "capacity" else UNLIMITED
-            if not isinstance(number, int) or isinstance(number, bool) or number < minimum:
-                problem = f"{name}={number!r} of a Network"
-                raise ModelMistake(problem, f"give a whole number of at least {max(minimum, 0)}")
-            numbers.append(number)
-        capacity, losses, duplicates = numbers
-        links = Links(node, carries, order, capacity, losses, duplicates, ends if len(ends) > 1 else ())
+
+        capacity = _INITIAL_CAPACITY if self.capacity is None else evaluate(self.capacity, known, model)
+        links = Links(
+            node=node,
+            carries=carries,
+            order=order,
+            capacity=_whole_number("capacity", capacity, minimum=1),
+            losses=_whole_number("losses", self._fault("losses", known, model), minimum=UNLIMITED),
+            duplicates=_whole_number("duplicates", self._fault("duplicates", known, model), minimum=UNLIMITED),
+            groups=ends if len(ends) > 1 else (),
+        )
+
+        # A monotonic link is never full, so its capacity is no size of the model.
         if not links.is_monotonic:
             given = None if self.capacity is None else links.capacity
-            size, current_capacity = capacity_of(model, self, "capacity", given, int(_OPEN_CAPACITY))
-            links = replace(links, capacity=current_capacity, bound=size)
-        if links.is_monotonic and carries.size > MAX_MONOTONIC_MESSAGES:
+            size, current_capacity = capacity_of(model, self, "capacity", given, default=_INITIAL_CAPACITY)
+            return replace(links, capacity=current_capacity, bound=size)
+
+        if carries.size > MAX_MONOTONIC_MESSAGES:
             raise ModelMistake(
                 f"{carries.size} different messages on a network that loses, duplicates and reorders without bound; "
                 f"at most {MAX_MONOTONIC_MESSAGES} are possible",
@@ -205,7 +203,8 @@ class Network(Domain["Network[K, T]"], Generic[K, T]):
         """Evaluate a fault argument. It defaults to the election's parameter, if the model uses that nowhere else."""
         value = known.get(name)
         off = NO_FAULTS[name]
-        if type(value) is type(off) and value != off and not self.names_faults and _is_shared(type(model), name):
+        is_switched_on = type(value) is type(off) and value != off
+        if is_switched_on and not self.names_faults and _is_shared(type(model), name):
             return value
         return evaluate(getattr(self, name), known, model)
 
@@ -222,6 +221,13 @@ class Network(Domain["Network[K, T]"], Generic[K, T]):
 
         def drop(self, source: K, target: K) -> None:
             """Drop all messages in transit from ``source`` to ``target``."""
+
+
+def _whole_number(name: str, number: object, minimum: int) -> int:
+    """Return the argument ``name`` of a network; raise ``ModelMistake`` unless it is a number of at least ``minimum``."""
+    if not isinstance(number, int) or isinstance(number, bool) or number < minimum:
+        raise ModelMistake(f"{name}={number!r} of a Network", f"give a whole number of at least {max(minimum, 0)}")
+    return number
 
 
 def _is_shared(model: type, name: str) -> bool:
@@ -267,18 +273,23 @@ class NetworkView:
         queue: Any = self.queue(source, target)
         if not self._links.has_link(source, target):
             raise ModelFault(self._links.missing_link_message(self._name))
+
         arrives = self._model.gets_through(source, target)
         self._model._sent.append(Message(self._name, source, target, plain, vanished=not arrives))
-        if arrives and self._links.is_monotonic:
+        if not arrives:
+            return
+
+        if self._links.is_monotonic:
             queue.place().write(queue.type.with_message(queue.plain, plain))
-        elif arrives:
-            if len(queue) >= self._links.capacity:
-                assert self._links.bound is not None
-                link = f"the link from {self._links.node.show(source)} to {self._links.node.show(target)}"
-                problem = f"{link} is full: {self._name} has capacity {self._links.capacity}"
-                raise Overflow(problem, self._links.bound, len(queue) + 1)
-            put = queue.append if self._links.order is Order.FIFO else queue.add
-            put(to_view(self._links.carries, plain))
+            return
+
+        if len(queue) >= self._links.capacity:
+            assert self._links.bound is not None
+            link = f"the link from {self._links.node.show(source)} to {self._links.node.show(target)}"
+            problem = f"{link} is full: {self._name} has capacity {self._links.capacity}"
+            raise Overflow(problem, self._links.bound, len(queue) + 1)
+        put = queue.append if self._links.order is Order.FIFO else queue.add
+        put(to_view(self._links.carries, plain))
 
     def between(self, source: Any, target: Any) -> Any:
         self._reject_monotonic("between")

@@ -5,7 +5,7 @@ from itertools import product
 from typing import Any
 
 from conclave.base.errors import UsageError
-from conclave.language.additions import added
+from conclave.language.compatibility import flags
 from conclave.language.data.domains import Among, Bool, Map, Range, Var
 from conclave.language.faults.crashes import Crashes
 from conclave.language.params import UNLIMITED, Param
@@ -51,8 +51,8 @@ class Partitions(Crashes):
     A fault that is off adds no state bits and no rules.
     """
 
-    __has_cut_links__ = added("cut_links", "cut_for_good", "cut_links_left", "cut_link")
-    __has_has_link__ = added("has_link")
+    __has_cut_links__ = flags.CUT_LINKS
+    __has_has_link__ = flags.HAS_LINK
 
     partitions = Param(0, "partitions of the network in a run", least=0, unlimited=True)
     broken_links = Param(0, "times a link fails in one direction in a run", least=0, unlimited=True)

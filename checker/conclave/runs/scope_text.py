@@ -4,8 +4,8 @@ from dataclasses import dataclass
 from enum import Enum
 
 from conclave.base.numerals import plural
-from conclave.language.additions import is_leftover_parameter, is_shadowed
 from conclave.language.classes.overriding import suppressed_steps
+from conclave.language.compatibility.additions import is_leftover_parameter, is_shadowed
 from conclave.language.faults.fault_bounds import budget_parameter
 from conclave.language.model import Model, Rule
 from conclave.language.network import Order

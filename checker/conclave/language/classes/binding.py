@@ -5,10 +5,10 @@ from functools import partial
 from typing import Any
 
 from conclave.base.errors import ModelMistake, Position, UsageError
-from conclave.language.additions import reject_unused_parameters
 from conclave.language.classes.bound_rules import Rule, bound_rules, tick_rule
 from conclave.language.classes.declarations import Declarations
 from conclave.language.classes.overriding import declaration_position
+from conclave.language.compatibility.additions import reject_unused_parameters
 from conclave.language.data.counters import CounterVariable, counter_variables
 from conclave.language.data.domains import Domain
 from conclave.language.data.initial_values import InitialValues, declared_values, initial_values

@@ -6,7 +6,6 @@ from typing import Any, ClassVar
 
 from conclave.base.annotations import own_annotations
 from conclave.base.errors import ModelMistake
-from conclave.language.additions import resolve_additions
 from conclave.language.classes.marks import (
     INITIAL,
     INVARIANT,
@@ -19,6 +18,7 @@ from conclave.language.classes.marks import (
     mark_of,
 )
 from conclave.language.classes.overriding import declaration_position
+from conclave.language.compatibility.additions import resolve_additions
 from conclave.language.data import domains
 from conclave.language.data.domains import Domain
 from conclave.language.diagnostics.source_positions import mistake_here

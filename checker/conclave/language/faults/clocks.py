@@ -6,8 +6,8 @@ from collections.abc import Callable
 from typing import Any, TypeVar
 
 from conclave.base.errors import UsageError
-from conclave.language.additions import added
 from conclave.language.classes.marks import RULE_MARK, put_mark
+from conclave.language.compatibility import flags
 from conclave.language.data.domains import Bool, Map, Range, Set, Var, as_domain
 from conclave.language.faults.crashes import Crashes
 from conclave.language.params import UNLIMITED, Param
@@ -63,8 +63,8 @@ class Clocks(Crashes):
     A parameter that is zero adds no state bits and no rules.
     """
 
-    __has_hangs__ = added("hangs", "hung", "hangs_left", "is_hung", "hang", "stop_hanging", keyword="may_hang")
-    __has_drifted__ = added("drifted")
+    __has_hangs__ = flags.HANGS
+    __has_drifted__ = flags.DRIFTED
 
     hangs = Param(0, "times half of a node hangs in a run while its other half goes on", least=0, unlimited=True)
     pauses = Param(0, "times a node is paused in a run while time passes", least=0, unlimited=True)

@@ -5,7 +5,6 @@ from dataclasses import replace
 from typing import Any
 
 from conclave.base.annotations import own_annotations
-from conclave.language.additions import is_leftover_parameter
 from conclave.language.classes.bound_rules import Rule
 from conclave.language.classes.bytecode import (
     calls_base,
@@ -16,6 +15,7 @@ from conclave.language.classes.bytecode import (
     uses_in,
 )
 from conclave.language.classes.marks import is_withdrawn, mark_value
+from conclave.language.compatibility.additions import is_leftover_parameter
 from conclave.language.data.domains import Domain, Map, Range, Variable
 from conclave.language.data.expressions import Expression
 from conclave.language.data.initial_values import InitialValues

@@ -62,12 +62,15 @@ def _guarded(function: FunctionType) -> FunctionType:
         if isinstance(node, ast.FunctionDef)
         and (node.decorator_list[0] if node.decorator_list else node).lineno == code.co_firstlineno
     )
+
     class_name = function.__qualname__.rpartition(".")[0]
     _Guards(code.co_varnames[0], GAINED[function.__module__], class_name).visit(tree)
+
     # Compile the whole module, so that super() finds its enclosing class.
     compiled = compile(ast.fix_missing_locations(module), code.co_filename, "exec", dont_inherit=True)
     for name in function.__qualname__.split("."):
         (compiled,) = (inner for inner in compiled.co_consts if isinstance(inner, CodeType) and inner.co_name == name)
+
     copy = FunctionType(compiled, function.__globals__, function.__name__, function.__defaults__, function.__closure__)
     copy_annotations(function, copy)
     vars(copy).update(vars(function), **{GUARDED_TREE: tree})

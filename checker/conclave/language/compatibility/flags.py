@@ -1,0 +1,23 @@
+"""The names that the built-in classes have gained since the first release.
+
+The class that gained them binds each entry to a flag, as in ``__has_hangs__ = flags.HANGS``. That tells the addition
+its owner, and gives the owner's methods a constant to test: it is False in a subclass that has taken one of the names.
+"""
+
+from conclave.language.compatibility.additions import added
+
+# language/model.py
+CHECK_ENVIRONMENT = added("check_environment")
+
+# language/faults/clocks.py
+HANGS = added("hangs", "hung", "hangs_left", "is_hung", "hang", "stop_hanging", keyword="may_hang")
+DRIFTED = added("drifted")
+
+# language/partitions.py
+CUT_LINKS = added("cut_links", "cut_for_good", "cut_links_left", "cut_link")
+HAS_LINK = added("has_link")
+
+# language/coordination.py
+POSITIONS = added("positions")
+NEWEST = added("newest")
+DELETE_AT = added("delete_at")
