@@ -224,7 +224,7 @@ class Network(Domain["Network[K, T]"], Generic[K, T]):
 
 
 def _whole_number(name: str, number: object, minimum: int) -> int:
-    """Return the argument ``name`` of a network; raise ``ModelMistake`` unless it is a number of at least ``minimum``."""
+    """Return the argument ``name`` of a network; raise ``ModelMistake`` if it is no integer, or too small."""
     if not isinstance(number, int) or isinstance(number, bool) or number < minimum:
         raise ModelMistake(f"{name}={number!r} of a Network", f"give a whole number of at least {max(minimum, 0)}")
     return number

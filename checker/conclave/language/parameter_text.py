@@ -41,11 +41,11 @@ def parameters_from_table(model: type[Model], table: Mapping[str, Any]) -> dict[
 
 def parameters_from_keywords(model: type[Model], given: Mapping[str, Any]) -> dict[str, Any]:
     """Convert Python keyword arguments, which may be ``UNLIMITED``; raise ``UsageError`` for an invalid one."""
-    return {
-        name: parameter.parse(value) if isinstance(value, str) else parameter.accept(value)
-        for name, value in given.items()
-        for parameter in [_parameter(model, name)]
-    }
+    values: dict[str, Any] = {}
+    for name, value in given.items():
+        parameter = _parameter(model, name)
+        values[name] = parameter.parse(value) if isinstance(value, str) else parameter.accept(value)
+    return values
 
 
 def _parameter(model: type[Model], name: str) -> Parameter:

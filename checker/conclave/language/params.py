@@ -75,6 +75,7 @@ class Parameter(Expression):
             fits = isinstance(value, type(default)) and not isinstance(value, bool)
         if not fits:
             raise UsageError(f"parameter {self.name} takes {self.describe_values()}, not {value!r}")
+
         if isinstance(default, int) and not isinstance(default, bool):
             if self.unlimited and value == UNLIMITED:
                 return value
@@ -93,6 +94,7 @@ class Parameter(Expression):
             return "numbers separated by commas"
         if isinstance(self.default, str):
             return "a word"
+
         text = "a whole number"
         if self.least is not None and self.most is not None:
             text += f" from {self.least} to {self.most}"
@@ -100,7 +102,9 @@ class Parameter(Expression):
             text += f" of at least {self.least}"
         elif self.most is not None:
             text += f" of at most {self.most}"
-        return text + (' or "unlimited"' if self.unlimited else "")
+        if self.unlimited:
+            text += ' or "unlimited"'
+        return text
 
     def parse(self, text: str) -> Any:
         """Parse a command-line value; raise ``UsageError`` if it is invalid."""
@@ -115,6 +119,7 @@ class Parameter(Expression):
                 return tuple(int(part) for part in token.split(",") if part.strip())
             if isinstance(default, str):
                 return token
+
             if self.unlimited and token.lower() == "unlimited":
                 return UNLIMITED
             number = int(token)
@@ -141,6 +146,7 @@ def exact_number(value: Any) -> Fraction | None:
     """Convert a number, or text such as ``0.001``, ``1e-6`` or ``1/1000``, to an exact fraction; else None."""
     if isinstance(value, int | Fraction):
         return None if isinstance(value, bool) else Fraction(value)
+    # An exponent of four digits is refused: the exact fraction would have thousands of digits, or far more.
     if not isinstance(value, float | Decimal | str) or re.search(r"[eE][+-]?[\d_]{4}", str(value)):
         return None
     try:
@@ -166,6 +172,7 @@ class FractionParameter(Parameter):
         return self.accept(text)
 
     def show(self, value: Any) -> str:
+        # Prefer a decimal, but only if reading it back gives the same fraction.
         short = repr(float(value)).removesuffix(".0") if abs(value) < INT_LIMIT else ""
         return short if exact_number(short) == value else str(value)
 
@@ -192,7 +199,9 @@ class PerNodeParameter(Parameter):
     def show(self, value: Any) -> str:
         if not isinstance(value, tuple):
             return super().show(value)
-        return ",".join(map(super().show, value if len(set(value)) > 1 else value[:1]))
+        if len(set(value)) == 1:
+            return super().show(value[0])
+        return ",".join(map(super().show, value))
 
     def expand(self, model: Any) -> Any:
         """Return one value per element of the resolved domain; raise ``UsageError`` if their number is wrong."""
@@ -201,8 +210,11 @@ class PerNodeParameter(Parameter):
         if not isinstance(domain, types.IntType) or domain.least != 0:
             remedy = "write per=Node, where Node = Range(n)"
             raise ModelMistake(f"{self.name} has a value for each of {domain}", remedy, self.position)
-        if not isinstance(value, tuple) or len(set(value)) == 1:
-            return (value[0] if isinstance(value, tuple) else value,) * domain.size
+
+        if not isinstance(value, tuple):
+            return (value,) * domain.size
+        if len(set(value)) == 1:
+            return (value[0],) * domain.size
         if len(value) != domain.size:
             expected = f"one value for all, or {domain.size} separated by commas"
             raise UsageError(f"parameter {self.name} takes {expected}, not {len(value)}")
@@ -241,16 +253,18 @@ def Param(
     if not is_ratio and not isinstance(default, bool | int | str | tuple | Enum):
         problem = f"Param({default!r}): a parameter is a number, a truth value, a word, an enum member or a tuple"
         raise mistake_here(problem, "give a default of one of these types")
+
     if is_ratio:
         if per is not None or unlimited:
             raise mistake_here(f"Param({default!r}) is no whole number", "leave per= and unlimited= out")
-        parameter: Parameter = FractionParameter(exact_number(default), doc, least, most, False)
+        parameter: Parameter = FractionParameter(exact_number(default), doc, least, most, unlimited=False)
     elif per is None:
-        parameter = Parameter(default, doc, least, most, unlimited)
+        parameter = Parameter(default, doc, least, most, unlimited=unlimited)
     else:
         if isinstance(default, tuple) or not hasattr(per, "resolve"):
             raise mistake_here(f"Param({default!r}, per={per!r})", "give the value of one node: Param(4, per=Node)")
         parameter = PerNodeParameter(per, default, doc, least, most, unlimited)
+
     try:
         parameter.accept(default)
     except UsageError:

@@ -42,10 +42,14 @@ class Parties(Domain[int]):
         for party in model.declared_parties.values():
             count = party_argument(party, "count", model)
             if party is self:
-                names = (self.title,) if isinstance(self, OneParty) else [f"{self.title} {k}" for k in range(count)]
-                return PartyType(start, start + count - 1, tuple(names))
+                return PartyType(start, start + count - 1, self._member_names(count))
             start += count
         raise ModelMistake(f"{self.title} is no party of this model", "declare it in the body of the class")
+
+    def _member_names(self, count: int) -> tuple[str, ...]:
+        if isinstance(self, OneParty):
+            return (self.title,)
+        return tuple(f"{self.title} {k}" for k in range(count))
 
     def check_name(self, name: str) -> None:
         """Raise ``ModelMistake`` unless ``name`` is lower case for a single party and capitalized for a group."""
@@ -87,13 +91,15 @@ def Party(
     if not isinstance(name, str) or not name:
         raise mistake_here(f"{name!r} is no name of a party", 'write what reports are to call it: Party("store")')
     if count is None:
-        return OneParty(name, 1, crashes, restarts, actor)
-    return Parties(name, count, crashes, restarts, actor)
+        return OneParty(name, 1, crashes, restarts, actor=actor)
+    return Parties(name, count, crashes, restarts, actor=actor)
 
 
 def _first_party_number(known: Mapping[str, Any], model: Any) -> int:
     node = getattr(type(model), "Node", None)
-    node_type = None if node is None else as_domain(node).resolve(known, model)
+    if node is None:
+        return 0
+    node_type = as_domain(node).resolve(known, model)
     return node_type.most + 1 if isinstance(node_type, IntType) else 0
 
 
@@ -123,6 +129,7 @@ def merge_endpoint_types(ends: Sequence[Type]) -> PartyType:
             remedy = 'name each type once; declare who is no node as a party: Client = Party("client", count=3)'
             raise ModelMistake(problem, remedy)
         names.update((number, end.show(number)) for number in end)
+
     low = min(names)
     high = max(names)
     return PartyType(low, high, tuple(names.get(k, str(k)) for k in range(low, high + 1)))

@@ -48,7 +48,9 @@ def Timer(*of: Any, most: Any = None, initial: Any = None) -> Any:
     if len(of) > 1 or most is None:
         problem = "a Timer needs the ticks that it may run, by name"
         raise mistake_here(problem, "write Timer(most=3), or Timer(Node, most=3)")
-    return Map(of[0], Ticks(most), initial) if of else Var(cast(Any, Ticks(most)), initial)
+    if of:
+        return Map(of[0], Ticks(most), initial)
+    return Var(cast(Any, Ticks(most)), initial)
 
 
 @dataclass(frozen=True)
@@ -72,10 +74,13 @@ def timers_of(cls: type, declarations: Mapping[str, Domain[Any]], variables: Map
             leaves = list(_timer_leaves(typ))
         except ValueError as error:
             raise ModelMistake(f"{name}: {error}", "use a Range there", declaration.position) from None
+
         clocks = [None]
         keys = getattr(declaration, "domain", None)
         if isinstance(typ, MapType) and any(is_same_domain(keys, node) for node in nodes):
             clocks = list(typ.keys)
+
+        # The leaves of a map are those of its values, key by key, and all values have equally many.
         width = len(leaves) // len(clocks)
         timers += [TimerLeaf(name, k, clocks[k // width]) for k, is_timer in enumerate(leaves) if is_timer]
     return timers

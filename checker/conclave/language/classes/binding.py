@@ -84,7 +84,9 @@ def bind(model: BoundModel, given: Mapping[str, Any], sizes: Mapping[str, int]) 
             values = dict(map_all(partial(_initial_values, model, initializers), model.variables))
             break
         except Overflow as overflow:
+            # Start again with the next power of two.
             sizes = {**sizes, overflow.size.name: 1 << overflow.needed.bit_length()}
+
     attributes["initial_values"] = values
     attributes["rules"] = tuple(with_budget(rule, model, values) for rule in model.rules)
     reject_unused_parameters(model, [rule.bound for rule in model.rules])
@@ -103,7 +105,9 @@ def parameter_values(cls: type[Declarations], given: Mapping[str, Any]) -> dict[
 
 
 def _bind_parameters(model: BoundModel, given: Mapping[str, Any], sizes: Mapping[str, int]) -> None:
-    values = parameter_values(type(model), given) | ({SIZES: sizes} if sizes else {})
+    values = parameter_values(type(model), given)
+    if sizes:
+        values[SIZES] = sizes
     vars(model).update(parameters=values, __given__=tuple(given), __open__={}, _resolved={}, _sent=[])
     for name, parameter in model.declared_parameters.items():
         if isinstance(parameter, PerNodeParameter):
@@ -116,6 +120,8 @@ def _bind_variables(model: BoundModel) -> _Initializers:
     variables: dict[str, Type] = {}
     networks: dict[str, Links] = {}
     initializers: _Initializers = {}
+
+    # Resolve all declarations first, so that one message lists the mistakes in all of them.
     map_all(lambda name: model._resolve(model.declared_variables[name], name), model.declared_variables)
     for name, declaration in model.declared_variables.items():
         variables[name] = model._resolve(declaration, name)
@@ -125,16 +131,20 @@ def _bind_variables(model: BoundModel) -> _Initializers:
                 raise UsageError(f"with so many nodes, the variable {problem}: choose a smaller n")
             raise ModelMistake(problem, "use smaller domains", declaration.position)
         initializers[name] = declaration, declaration.position
+
         if isinstance(declaration, Network):
-            networks[name] = links = declaration.links(model.parameters, model)
+            links = declaration.links(model.parameters, model)
+            networks[name] = links
             for fault, bound in (("losses", links.losses), ("duplicates", links.duplicates)):
                 if bound > 0:
                     counter = _fault_counter(type(model), name, fault)
                     variables[counter] = IntType(0, bound)
                     initializers[counter] = (bound, declaration.position)
+
     for name, variable_type, initial in party_variables(model):
         variables[name] = variable_type
         initializers[name] = (initial, None)
+
     attributes = vars(model)
     attributes["variables"] = variables
     attributes["counting"] = counter_variables(model, variables)
@@ -155,19 +165,25 @@ def _fault_counter(cls: type[Declarations], network: str, fault: str) -> str:
 
 
 def _bind_rules(model: BoundModel) -> None:
-    rules = (*bound_rules(type(model), model.rule_names, model.networks, model._resolve, model), *crash_rules(model))
-    vars(model)["rules"] = (*rules, tick_rule(tick, model.rule_names)) if model._timers else rules
+    rules = list(bound_rules(type(model), model.rule_names, model.networks, resolve=model._resolve, model=model))
+    rules += crash_rules(model)
+    if model._timers:
+        rules.append(tick_rule(tick, model.rule_names))
+    vars(model)["rules"] = tuple(rules)
 
 
 def _initial_values(model: BoundModel, initializers: _Initializers, name: str) -> tuple[str, InitialValues]:
     """Return a variable's name and initial values; raise ``Overflow`` if they need a larger open size."""
     variable_type = model.variables[name]
-    (initial, position) = initializers[name]
+    initial, position = initializers[name]
     try:
-        return name, (declared_values if isinstance(initial, Domain) else initial_values)(variable_type, initial, model)
+        if isinstance(initial, Domain):
+            return name, declared_values(variable_type, initial, model)
+        return name, initial_values(variable_type, initial, model)
     except Exception as error:
         if isinstance(error, Overflow) and error.size.is_open:
             raise
+
         mistake = as_mistake(error, f"the initial value of {name}", position)
         if isinstance(mistake, ModelMistake) and not mistake.remedy:
             mistake = ModelMistake(mistake.problem, f"initial= takes values of {variable_type}", mistake.position)

@@ -5,6 +5,7 @@ from collections.abc import Callable, Hashable, Iterable, Iterator, Mapping, Seq
 from dataclasses import dataclass, replace
 from enum import Enum
 from fractions import Fraction
+from functools import partial
 from math import prod
 from typing import Any
 
@@ -24,6 +25,9 @@ from conclave.language.steps import Argument
 
 MAX_INSTANCES = 1_000_000
 """Maximum number of instances of one rule."""
+
+_RECEIVER = 0
+"""Index of the target among the arguments of a rule on messages."""
 
 
 class RuleAction(Enum):
@@ -88,8 +92,12 @@ class Rule:
         """Return a key shared by all steps under the same fairness constraint; None if the step has its own."""
         if self.per is FairnessGroup.STEP:
             return None
-        node = None if self.per is FairnessGroup.RULE or self.actor is None else arguments[self.actor].value
-        return self.per, self.fairness, "" if self.per is FairnessGroup.NODE else self.name, node
+
+        node = None
+        if self.per is not FairnessGroup.RULE and self.actor is not None:
+            node = arguments[self.actor].value
+        rule_name = "" if self.per is FairnessGroup.NODE else self.name
+        return self.per, self.fairness, rule_name, node
 
     @property
     def subject(self) -> int | None:
@@ -120,23 +128,34 @@ def bound_rules(
     resolve: maps a declaration to its concrete type.
     """
     nodes = _process_domains(cls) if names else []
-    rules = map_all(lambda name: _method_rule(cls, name, networks, resolve, model, nodes), names)
+    rules = map_all(partial(_method_rule, cls, networks=networks, resolve=resolve, model=model, nodes=nodes), names)
     for rule in rules:
-        if rule.network is not None and rule.receivers is None:
-            claimed = [sibling.receivers or () for sibling in rules if sibling.network == rule.network]
-            if any(claimed):
-                yield replace(rule, receivers=frozenset(networks[rule.network].node).difference(*claimed))
-                continue
-        yield rule
-    taken = set(names)
+        yield _with_remaining_receivers(rule, rules, networks)
+    yield from _link_rules(networks, taken=set(names))
+
+
+def _with_remaining_receivers(rule: Rule, rules: Sequence[Rule], networks: Mapping[str, Links]) -> Rule:
+    """Restrict a receiving rule without ``at=`` to the processes that no other rule of its network names."""
+    if rule.network is None or rule.receivers is not None:
+        return rule
+    claimed = [sibling.receivers or () for sibling in rules if sibling.network == rule.network]
+    if not any(claimed):
+        return rule
+    return replace(rule, receivers=frozenset(networks[rule.network].node).difference(*claimed))
+
+
+def _link_rules(networks: Mapping[str, Links], taken: set[str]) -> Iterator[Rule]:
+    """Yield the faults that lose and duplicate messages, under names that the model has not ``taken``."""
     for name, links in networks.items():
         if links.is_monotonic:
             continue  # Loss and duplication need no steps on a monotonic network.
         for action, budget in ((RuleAction.LOSE, links.losses), (RuleAction.DUPLICATE, links.duplicates)):
-            if budget != 0:
-                short_name = action.value if len(networks) == 1 else f"{action.value}_{name}"
-                title = short_name if short_name not in taken else f"{action.value}_message_of_{name}"
-                yield _link_rule(title, action, name, is_bounded=budget != UNLIMITED)
+            if budget == 0:
+                continue
+            title = action.value if len(networks) == 1 else f"{action.value}_{name}"
+            if title in taken:
+                title = f"{action.value}_message_of_{name}"
+            yield _link_rule(title, action, name, is_bounded=budget != UNLIMITED)
 
 
 def tick_rule(tick: Callable[..., Any], taken: tuple[str, ...]) -> Rule:
@@ -157,87 +176,127 @@ def _method_rule(
     mark: RuleMark = mark_value(cls, name)
     function = getattr(cls, name)
     pos = position_of(function)
-    code = function.__code__
-    arguments = list(code.co_varnames[: code.co_argcount])[1:]
-    if hasattr(function, "__wrapped__"):
-        raise ModelMistake(f"{name} has a decorator that changes it", "keep to the decorators of the language", pos)
-    if code.co_argcount == 0 or code.co_kwonlyargcount or code.co_flags & (inspect.CO_VARARGS | inspect.CO_VARKEYWORDS):
-        problem = f"{name} is no method with plain parameters"
-        raise ModelMistake(problem, f"write def {name}(self{''.join(f', {p}' for p in mark.parameters)}): ...", pos)
+    arguments = _plain_arguments(name, function, mark, pos)
+
     network = None
-    names = ("", "", "")
+    message_names = ("", "", "")
     receivers = None
     if mark.network is not None:
-        network = _network_of(cls, mark.network, networks, name, pos)
-        if len(arguments) < 3:
-            problem = f"{name} takes ({', '.join(['self', *arguments])}), too little for a @receive"
-            remedy = f"take the node, the sender and the message: def {name}(self, i, sender, message)"
-            raise ModelMistake(problem, remedy, pos)
-        names = (arguments[0], arguments[1], arguments[2])
-        if "sender" in (names[0], names[2]) or "message" in names[:2]:
-            problem = f"{name} takes ({', '.join(['self', *names])}), but is given the receiver first, then the sender"
-            raise ModelMistake(problem, f"write def {name}(self, i, sender, message)", pos)
-        arguments = arguments[3:]
+        network = _network_of(cls, mark.network, networks, rule=name, pos=pos)
+        message_names = _message_names(name, arguments, pos)
+        arguments = arguments[len(message_names) :]
         receivers = _receivers(mark, networks[network], resolve, pos)
     if set(arguments) != set(mark.parameters):
-        raise _signature_mismatch(mark, name, arguments, names if mark.network is not None else (), pos)
+        raise _signature_mismatch(mark, name, arguments, message=() if network is None else message_names, pos=pos)
+
     parameters = []
     for argument in arguments:
         declaration = mark.parameters[argument]
         typ = resolve(declaration)
-        if typ.holds_queue:
-            remedy = "let it range over simple values, and look for the queue in the state"
-            raise ModelMistake(f"parameter {argument} of {name}: {typ} holds a Fifo", remedy, pos)
-        if counters_in(typ):
-            remedy = "choose a node, and take its number"
-            raise ModelMistake(f"parameter {argument} of {name} is an unbounded counter", remedy, pos)
+        _check_parameter_type(name, argument, typ, pos)
         distribution = declaration.probabilities(typ, model) if isinstance(declaration, Weighted) else ()
         parameters.append(RuleParameter(argument, typ, isinstance(declaration, Uniform), distribution))
-    count = prod(parameter.type.size for parameter in parameters)
-    if count > MAX_INSTANCES:
-        has_map = any(isinstance(parameter.type, MapType) for parameter in parameters)
-        raise ModelMistake(
-            f"{name} has {count} instances for each state; at most {MAX_INSTANCES} are possible",
-            "give its parameters smaller types"
-            + (", or choose for one key at a time, in a rule of its own" if has_map else ""),
-            pos,
-        )
-    actor = 0 if mark.kind is RuleKind.RECEIVE else _actor(cls, name, mark, parameters, resolve, pos, nodes)
-    is_optional = network is not None and networks[network].is_monotonic
+    _check_instance_count(name, parameters, pos)
+
+    actor: int | None
+    if mark.kind is RuleKind.RECEIVE:
+        actor = _RECEIVER
+    else:
+        actor = _actor(cls, name, mark, parameters=parameters, resolve=resolve, pos=pos, nodes=nodes)
+
     fairness, per = _fairness(cls, mark, function, actor)
-    if is_optional and mark.fairness is Fairness.STRONG:
+    is_delivery_optional = network is not None and networks[network].is_monotonic
+    if is_delivery_optional:
+        _reject_forced_delivery(name, mark, network, pos)
+        fairness = Fairness.NONE
+
+    return Rule(
+        name=name,
+        kind=mark.kind,
+        fairness=fairness,
+        parameters=tuple(parameters),
+        action=RuleAction.METHOD,
+        function=function,
+        network=network,
+        message_names=message_names,
+        actor=actor,
+        doc=inspect.getdoc(function) or "",
+        position=pos,
+        receivers=receivers,
+        is_delivery_optional=is_delivery_optional,
+        timing=mark.timing,
+        may_hang=mark.may_hang,
+        first_node=_first_node(nodes, mark, [parameter.name for parameter in parameters]),
+        per=per,
+    )
+
+
+def _plain_arguments(name: str, function: Callable[..., Any], mark: RuleMark, pos: Position) -> list[str]:
+    """Return the names of a method's arguments after ``self``; raise ``ModelMistake`` unless all are positional."""
+    code = function.__code__
+    if hasattr(function, "__wrapped__"):
+        raise ModelMistake(f"{name} has a decorator that changes it", "keep to the decorators of the language", pos)
+
+    is_variadic = code.co_flags & (inspect.CO_VARARGS | inspect.CO_VARKEYWORDS)
+    if code.co_argcount == 0 or code.co_kwonlyargcount or is_variadic:
+        problem = f"{name} is no method with plain parameters"
+        raise ModelMistake(problem, f"write def {name}({', '.join(['self', *mark.parameters])}): ...", pos)
+    return list(code.co_varnames[1 : code.co_argcount])
+
+
+def _message_names(name: str, arguments: list[str], pos: Position) -> tuple[str, str, str]:
+    """Return what a receiving method calls the target, the source and the message."""
+    if len(arguments) < 3:
+        problem = f"{name} takes ({', '.join(['self', *arguments])}), too little for a @receive"
+        remedy = f"take the node, the sender and the message: def {name}(self, i, sender, message)"
+        raise ModelMistake(problem, remedy, pos)
+
+    # The three are passed by position, so only their names can reveal that the author expects another order.
+    target, source, message = arguments[:3]
+    if "sender" in (target, message) or "message" in (target, source):
+        takes = f"self, {target}, {source}, {message}"
+        problem = f"{name} takes ({takes}), but is given the receiver first, then the sender"
+        raise ModelMistake(problem, f"write def {name}(self, i, sender, message)", pos)
+    return target, source, message
+
+
+def _check_parameter_type(rule: str, parameter: str, typ: Type, pos: Position) -> None:
+    if typ.holds_queue:
+        remedy = "let it range over simple values, and look for the queue in the state"
+        raise ModelMistake(f"parameter {parameter} of {rule}: {typ} holds a Fifo", remedy, pos)
+    if counters_in(typ):
+        remedy = "choose a node, and take its number"
+        raise ModelMistake(f"parameter {parameter} of {rule} is an unbounded counter", remedy, pos)
+
+
+def _check_instance_count(rule: str, parameters: Sequence[RuleParameter], pos: Position) -> None:
+    count = prod(parameter.type.size for parameter in parameters)
+    if count <= MAX_INSTANCES:
+        return
+
+    remedy = "give its parameters smaller types"
+    if any(isinstance(parameter.type, MapType) for parameter in parameters):
+        remedy += ", or choose for one key at a time, in a rule of its own"
+    problem = f"{rule} has {count} instances for each state; at most {MAX_INSTANCES} are possible"
+    raise ModelMistake(problem, remedy, pos)
+
+
+def _reject_forced_delivery(name: str, mark: RuleMark, network: str | None, pos: Position) -> None:
+    """Raise ``ModelMistake`` if a rule that receives from a monotonic network is strongly fair or urgent."""
+    if mark.fairness is Fairness.STRONG:
         raise ModelMistake(
             f'{name} is fair="strong", but {network} loses, duplicates and reorders messages without bound: '
             "how often one is sent is not known there",
             "leave fair= away, or give duplicates= a number",
             pos,
         )
-    if is_optional and mark.timing is Timing.PROMPT:
+    if mark.timing is Timing.PROMPT:
         raise ModelMistake(
             f"{name} is prompt, but {network} loses, duplicates and reorders messages without bound: "
             "each may arrive again at any later time",
             "leave prompt=True away, or give duplicates= a number",
             pos,
         )
-    return Rule(
-        name,
-        mark.kind,
-        Fairness.NONE if is_optional else fairness,
-        tuple(parameters),
-        RuleAction.METHOD,
-        function,
-        network,
-        names,
-        actor,
-        inspect.getdoc(function) or "",
-        pos,
-        receivers,
-        is_optional,
-        mark.timing,
-        mark.may_hang,
-        _first_node(nodes, mark, [p.name for p in parameters]),
-        per=per,
-    )
 
 
 def _fairness(
@@ -250,12 +309,16 @@ def _fairness(
         problem = f"{function.__name__} is fair per {mark.per.value}, but is no node's step"
         remedy = f'name the node with by="i", or write fair="{mark.fairness.value} per rule"'
         raise ModelMistake(problem, remedy, position_of(function))
+
     if stated != (Fairness.WEAK, FairnessGroup.STEP) or function.__module__.startswith("conclave.language."):
         return stated
+
     fairness, per = getattr(cls, DEFAULT_FAIRNESS, stated)
     if fairness is Fairness.NONE and mark.timing is Timing.PROMPT:
         return stated
-    return fairness, FairnessGroup.RULE if per in per_node and actor is None else per
+    if per in per_node and actor is None:
+        return fairness, FairnessGroup.RULE
+    return fairness, per
 
 
 def _receivers(
@@ -284,11 +347,15 @@ def _actor(
     names = [parameter.name for parameter in parameters]
     if mark.by is not FIRST_NODE:
         return None if mark.by is None else names.index(str(mark.by))
+
+    # A node that is down takes no steps, so in a model with crashes a wrong guess would remove runs.
     first = _first_node(nodes, mark, names)
     if mark.kind is RuleKind.RULE and hasattr(cls, "is_alive"):
         kinds = [_type_family(resolve(node)) for node in nodes]
         for parameter in parameters[:first]:
-            if (not kinds or _type_family(parameter.type) in kinds) and not (parameter.is_random and first is not None):
+            may_be_node = not kinds or _type_family(parameter.type) in kinds
+            is_drawn_by_node = parameter.is_random and first is not None
+            if may_be_node and not is_drawn_by_node:
                 declared = ", ".join(f"{p}=..." for p in names)
                 raise ModelMistake(
                     f"{name} does not say whose step it is: {parameter.name} may be a node, which takes no steps "
@@ -327,13 +394,16 @@ def _signature_mismatch(
     declared = ", ".join(part for part in (start, *(f"{p}=..." for p in arguments)) if part)
     extra = [p for p in mark.parameters if p not in arguments]
     missing = [a for a in arguments if a not in mark.parameters]
+
     problems = []
     if missing:
         problems.append(f"its decorator gives no type for {', '.join(missing)}")
     if extra:
         problems.append(f"its decorator declares {', '.join(extra)}, which it does not take")
+
     takes = ", ".join(["self", *message, *arguments])
-    remedy = f"declare each parameter once: @{mark.kind.value}{f'({declared})' if declared else ''}"
+    decorator = f"@{mark.kind.value}({declared})" if declared else f"@{mark.kind.value}"
+    remedy = f"declare each parameter once: {decorator}"
     return ModelMistake(f"{name} takes ({takes}), but {' and '.join(problems)}", remedy, pos)
 
 
@@ -351,5 +421,16 @@ def _link_rule(title: str, action: RuleAction, network: str, *, is_bounded: bool
     doc = f"The network loses a message of {network}."
     if action is RuleAction.DUPLICATE:
         doc = f"The network delivers a message of {network} once more."
-    names = ("target", "source", "message")
-    return Rule(title, RuleKind.FAULT, Fairness.NONE, (), action, None, network, names, 0, doc, is_bounded=is_bounded)
+
+    return Rule(
+        name=title,
+        kind=RuleKind.FAULT,
+        fairness=Fairness.NONE,
+        parameters=(),
+        action=action,
+        network=network,
+        message_names=("target", "source", "message"),
+        actor=_RECEIVER,
+        doc=doc,
+        is_bounded=is_bounded,
+    )

@@ -64,19 +64,24 @@ def _uses(code: CodeType, self_name: str | None) -> tuple[AttributeUse, ...]:
     for k, op in enumerate(ops):
         if op.opname not in _ATTRIBUTE_OPS:
             continue
+
         prev = ops[k - 1].argval
         owner = prev[-1] if isinstance(prev, tuple) and prev else prev  # one instruction may load two names
         is_super = op.opname == "LOAD_SUPER_ATTR" or owner == "super"
+
+        # The padding lets the last instructions be treated like the others.
         following = [*ops[k + 1 : k + 3], op, op]
         is_switch = (
             following[0].opname.startswith(_TRUTH_TESTS)
             or (_is_constant(following[0]) and following[1].opname == "COMPARE_OP")
             or (following[0].opname == "COMPARE_OP" and k >= 2 and _is_constant(ops[k - 2]))
         )
+
         on_base = is_super or (isinstance(owner, str) and owner[:1].isupper())
         on_self = owner == self_name and not is_super
         is_assigned = op.opname == "STORE_ATTR"
-        uses.append(AttributeUse(op.argval, on_self, on_base, is_assigned, is_switch))
+        uses.append(AttributeUse(op.argval, on_self, on_base, is_assigned=is_assigned, is_switch=is_switch))
+
     nested = [use for const in code.co_consts if isinstance(const, CodeType) for use in _uses(const, self_name)]
     return (*uses, *nested)
 
@@ -139,6 +144,7 @@ def declaration_dependencies(value: Any) -> set[str]:
         return {use.name for use in uses_in(value) if use.on_self}
     if isinstance(value, Domain):
         value = vars(value)
+
     if isinstance(value, dict):
         parts = value.values()
     elif isinstance(value, list | tuple):

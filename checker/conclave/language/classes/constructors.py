@@ -18,9 +18,11 @@ def constructor_remedy(method: Any, cls: type) -> str:
         return _GENERIC_REMEDY
     if not isinstance(tree, ast.FunctionDef) or tree.name in ("__getattr__", "__new__") or len(tree.args.args) != 1:
         return _GENERIC_REMEDY
+
     values: dict[str, str] = {}
     elements: dict[str, list[str]] = {}
-    for statement in tree.body[ast.get_docstring(tree) is not None :]:
+    statements = tree.body if ast.get_docstring(tree) is None else tree.body[1:]
+    for statement in statements:
         match statement:
             case ast.Expr() if ast.unparse(statement) == "super().__init__()":
                 pass
@@ -31,20 +33,27 @@ def constructor_remedy(method: Any, cls: type) -> str:
                 elements.setdefault(name, []).append(f"{ast.unparse(key)}: {ast.unparse(value)}")
             case _:
                 return _GENERIC_REMEDY
+
     edits = []
     for name in values | elements:
         declared = getattr(cls, name, None)
         initial = _map_initializer(declared, elements[name]) if name in elements else values[name]
         if not isinstance(declared, domains.Domain) or initial is None or (name in values and name in elements):
             return _GENERIC_REMEDY
-        edits.append(f"{name} with initial={'lambda self: ' * ('self.' in initial)}{initial}")
-    return f"remove {tree.name}" + (f", and declare {', and '.join(edits)}" if edits else "")
+        if "self." in initial:  # A class body has no self.
+            initial = f"lambda self: {initial}"
+        edits.append(f"{name} with initial={initial}")
+
+    if not edits:
+        return f"remove {tree.name}"
+    return f"remove {tree.name}, and declare {', and '.join(edits)}"
 
 
 def _map_initializer(declared: Any, elements: list[str]) -> str | None:
     """Return source code for the declared map with ``elements`` overridden; None if there is no simple form."""
     if not isinstance(declared, domains.Map) or declared.initial is not None or declared.domain.name is None:
         return None
+
     element = declared.of
     if element is domains.Bool or element is domains.Integer:
         default = "False" if element is domains.Bool else "0"

@@ -54,6 +54,7 @@ def read_declarations(cls: type[Declarations], root: type) -> None:
     ``root`` is the class ``Model``. It and its bases declare nothing, and their names are reserved.
     """
     resolve_additions(cls)
+
     parameters: dict[str, Parameter] = {}
     variables: dict[str, Domain[Any]] = {}
     parties: dict[str, Parties] = {}
@@ -61,20 +62,16 @@ def read_declarations(cls: type[Declarations], root: type) -> None:
     tables: tuple[dict[str, Any], ...] = (parameters, variables, parties, *marked.values())
     mark_by_name = cache(partial(mark_of, cls))
     reserved = _reserved_names(root)
+
+    # Bases come first, so that the declarations of a subclass replace theirs.
     for base in reversed(cls.__mro__):
         if base in root.__mro__:
             continue
         for name, value in vars(base).items():
             if is_withdrawn(cls, base, name):
                 continue
-            if name in reserved:
-                problem = f"{base.__name__}.{name}: this name belongs to Model"
-                raise ModelMistake(problem, "choose another", declaration_position(value))
-            if name in ("__init__", "__new__", "__getattr__", "__setattr__", "__getattribute__"):
-                from conclave.language.classes.constructors import constructor_remedy
+            _reject_reserved_name(cls, base, name, reserved)
 
-                problem = f"{base.__name__}.{name}: a model is set up by its declarations"
-                raise ModelMistake(problem, constructor_remedy(value, cls), declaration_position(value))
             mark = mark_by_name(name)
             if name.startswith("__"):
                 if mark is not None:
@@ -84,9 +81,13 @@ def read_declarations(cls: type[Declarations], root: type) -> None:
             if isinstance(value, Domain) and name in parameters and f"{name}_left" in variables:
                 problem = f"{name} is a parameter: how often this fault may happen in a run"
                 raise ModelMistake(problem, "choose another name for the variable", value.position)
+
+            # A redeclared parameter, variable or party moves to the end of the order. An overriding method keeps
+            # its place, unless it is None.
             for table in tables:
                 if name in table and (value is None or table in (parameters, variables, parties)):
                     del table[name]
+
             if isinstance(value, Parameter):
                 parameters[name] = value
             elif isinstance(value, Parties):
@@ -99,6 +100,7 @@ def read_declarations(cls: type[Declarations], root: type) -> None:
             elif name == "is_alive" and not isinstance(value, FunctionType):
                 problem = "is_alive is no method, but the environment asks it as one"
                 raise mistake_here(problem, "write def is_alive(self, i): return self.alive[i]")
+
     cls.declared_parameters = parameters
     cls.declared_variables = variables | budget_variables(cls, tuple(marked[RULE_MARK]), parameters)
     cls.declared_parties = parties
@@ -109,6 +111,19 @@ def read_declarations(cls: type[Declarations], root: type) -> None:
     cls.initial_names = names[INITIAL]
     cls.temporal_names = names[TEMPORAL]
     cls.lemma_names = names[LEMMA]
+
+
+def _reject_reserved_name(cls: type, base: type, name: str, reserved: frozenset[str]) -> None:
+    """Raise ``ModelMistake`` if a member of ``base`` would replace a part of ``Model``."""
+    value = vars(base)[name]
+    if name in reserved:
+        problem = f"{base.__name__}.{name}: this name belongs to Model"
+        raise ModelMistake(problem, "choose another", declaration_position(value))
+    if name in ("__init__", "__new__", "__getattr__", "__setattr__", "__getattribute__"):
+        from conclave.language.classes.constructors import constructor_remedy
+
+        problem = f"{base.__name__}.{name}: a model is set up by its declarations"
+        raise ModelMistake(problem, constructor_remedy(value, cls), declaration_position(value))
 
 
 @cache
@@ -124,11 +139,14 @@ def _declare(name: str, value: Domain[Any], variables: dict[str, Domain[Any]]) -
         raise ModelMistake("is_alive is a variable, but the environment asks it as a method", remedy, value.position)
     if value.name not in (None, name) and not name[:1].isupper():
         raise mistake_here(f"{name} is a second name for {value.name}", f"declare it anew: {name} = Var(...)")
+
+    # The case of the first letter tells a type from a variable.
     if name.lstrip("_")[:1].isupper():
         if isinstance(value, domains.Variable | Network):
             problem = f"{name} is a variable with the name of a type"
             raise ModelMistake(problem, f"names of variables start in lower case: {name.lower()} = ...", value.position)
         return
+
     if not isinstance(value, _VARIABLES):
         shown = repr(value) if type(value).__repr__ is not object.__repr__ else "it"
         problem = f"{name} is in lower case, so it should be a variable, but {shown} is only a type"

@@ -24,7 +24,7 @@ REFINES = "__conclave_refines__"
 MARKED = "__conclave_marked__"
 """Class attribute that lists the names of the marked methods, by kind of mark."""
 WITHDRAWN = "__conclave_withdrawn__"
-"""Class attribute that holds the base class members that are not inherited; see ``additions``."""
+"""Class attribute that holds the base class members that are not inherited; see ``compatibility``."""
 
 _DESCRIPTIONS = {
     RULE_MARK: "a rule",
@@ -44,11 +44,13 @@ def put_mark(function: F, kind: str, mark: object) -> F:
     """Attach a mark to a function, which can have only one."""
     if not callable(function) or not hasattr(function, "__code__"):
         raise mistake_here(f"{function!r} is not a method", "put the decorator on a method of the model")
+
     old = _mark_kind(function)
     if old is not None:
         name = getattr(function, "__name__", "it")
         problem = f"{name} is {_DESCRIPTIONS[old]} already"
         raise mistake_here(problem, "write a method of its own, which may call this one")
+
     if kind != RULE_MARK:
         function = bind_loop_variables(function)
     setattr(function, kind, mark)
@@ -113,8 +115,12 @@ def describe_mark(value: object) -> str:
 
 
 def _mark_kind(value: object) -> str | None:
-    attributes = vars(value) if isinstance(value, FunctionType) else None
-    return next((kind for kind in _DESCRIPTIONS if kind in attributes), None) if attributes else None
+    if not isinstance(value, FunctionType):
+        return None
+    attributes = vars(value)
+    if not attributes:
+        return None
+    return next((kind for kind in _DESCRIPTIONS if kind in attributes), None)
 
 
 def _reject_wrapped(value: object, name: str) -> None:
@@ -134,10 +140,12 @@ def _reject_shadowing(methods: list[FunctionType], value: object, hidden: list[A
     shadowed = next((method for method in until_none if _mark_kind(method) is not None), None)
     if shadowed is None or (value is None and not methods):
         return
+
     description = _DESCRIPTIONS[_mark_kind(shadowed) or RULE_MARK]
     if value is None:
         problem = f"{name} was {description} until a class set it to None, and comes back without a decorator"
         raise ModelMistake(problem, "write the decorator again, or choose another name", position_of(methods[0]))
+
     problem = f"{name} is {description}, which something else of that name hides"
     remedy = f"choose another name, or write {name} = None in a class between to end it"
     raise ModelMistake(problem, remedy, position_of(shadowed))

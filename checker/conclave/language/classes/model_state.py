@@ -54,6 +54,7 @@ class ModelState(BoundModel):
         """Return whether all initial conditions hold in ``state``; raise ``ModelMistake`` if one raises."""
         if not self.initial_names:
             return True
+
         check_deadlines()
         saved = self._state
         self.load(state)
@@ -71,7 +72,9 @@ class ModelState(BoundModel):
         last, values = attributes.get("__loaded__", (None, None))
         if state is not last:  # Usually all steps of one state are tried in a row.
             values = dict(zip(attributes["variables"], state, strict=True))
-            attributes["__loaded__"] = state if type(state) is tuple else None, values
+            # Only a tuple can be recognized by its identity: a list may have changed by the next call.
+            key = state if type(state) is tuple else None
+            attributes["__loaded__"] = (key, values)
         attributes["_state"] = values.copy()
 
     @contextmanager
@@ -119,6 +122,7 @@ class Namespace(ModelState):
                 return self._read_variable(name)
             make_view = MapView if type(value_type) is types.MapType else to_view
             return make_view(value_type, state[name], Slot(state, name))
+
         resolved = self._resolve(declaration)
         if isinstance(declaration, OneParty):
             return resolved.first

@@ -104,10 +104,11 @@ def overriding_warnings(cls: type) -> Iterator[ModelWarning]:
 
 def _suppression_warning(replacement: Replacement) -> ModelWarning:
     name = replacement.name
-    inherited = f"{replacement.environment.__name__}.{replacement.name}"
+    inherited = f"{replacement.environment.__name__}.{name}"
     description = f"the step {inherited} of the environment"
     if not _is_step(replacement.environment, name):
         description = f"{inherited}, a part of the environment's steps"
+
     if vars(replacement.owner)[name] is None:
         problem = f"{name} = None removes {description}: no run has it"
         remedy = f"delete the line, or write {name} = override(None) if that is meant"
@@ -128,12 +129,14 @@ class _OverriddenMethod(NamedTuple):
 def _overridden_methods(cls: type) -> Iterator[_OverriddenMethod]:
     model_classes = [base for base in cls.__mro__[:-1] if not is_environment_class(base)]
     defined = {name for base in model_classes for name in vars(base) if not name.startswith("__")}
-    for environment in reversed(cls.__mro__):
-        for name, value in vars(environment).items() if is_environment_class(environment) else ():
+
+    for environment in filter(is_environment_class, reversed(cls.__mro__)):
+        for name, value in vars(environment).items():
             if name in defined and isinstance(value, FunctionType) and not is_withdrawn(cls, environment, name):
-                defined.remove(name)
-                owners = [base for base in cls.__mro__[: cls.__mro__.index(environment)] if base in model_classes]
-                if owners := [base for base in owners if name in vars(base)]:
+                defined.remove(name)  # Only the class that introduced the method is reported.
+                earlier = cls.__mro__[: cls.__mro__.index(environment)]
+                owners = [base for base in earlier if base in model_classes and name in vars(base)]
+                if owners:
                     yield _OverriddenMethod(name, owners, environment)
 
 
@@ -144,12 +147,19 @@ def _suppressed_methods(cls: type) -> Iterator[Replacement]:
         does_work = bool(original.__code__.co_names) and returns_nothing(original) and _is_called(cls, name)
         if not (_is_step(environment, name) or does_work):
             continue
+
         overrides = [vars(owner)[name] for owner in owners]
         opaque = [owner for owner, value in zip(owners, overrides, strict=True) if not calls_base(value, name)]
+        if not opaque:
+            continue
+
+        # The model may call the original from another method, or keep it under another name.
         methods = functions_of(base for base in cls.__mro__[:-1] if not is_environment_class(base))
-        if opaque and not any(
-            m is getattr(environment, name) or (m not in overrides and calls_base(m, name)) for m in methods
-        ):
+        is_still_called = any(
+            method is getattr(environment, name) or (method not in overrides and calls_base(method, name))
+            for method in methods
+        )
+        if not is_still_called:
             yield Replacement(name, opaque[-1], environment)
 
 
@@ -167,9 +177,14 @@ def _is_called(cls: type, name: str) -> bool:
 def member_position(owner: type, name: str) -> Position | None:
     """Return the source position of a class member, or a nearby one if it cannot be found."""
     exact = declaration_position(vars(owner)[name])
-    nearby = exact or class_position(owner) or next(filter(None, map(declaration_position, vars(owner).values())), None)
-    if exact is not None or nearby is None:
+    if exact is not None:
         return exact
+
+    nearby = class_position(owner) or next(filter(None, map(declaration_position, vars(owner).values())), None)
+    if nearby is None:
+        return None
+
+    # A plain value, such as None, does not know its position, so look for the assignment in the text.
     for k, line in enumerate(linecache.getlines(nearby.file)[nearby.line - 1 :]):
         if match := re.search(rf"(?<![\w.]){name}\s*(:[^=]*)?=", line):
             return Position(nearby.file, nearby.line + k, match.start() + 1)

@@ -19,6 +19,7 @@ def reachable_names(cls: type, methods: Iterable[str]) -> set[str]:
     seen_names: set[str] = set()
     visited: set[FunctionType] = set()
     stack: list[str | FunctionType] = list(methods)
+
     while stack:
         item = stack.pop()
         if isinstance(item, str) and item not in seen_names:

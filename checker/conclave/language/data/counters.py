@@ -52,9 +52,12 @@ class Counter(Domain[int]):
         effective = self._in_effect(type(model))
         if effective is not self:
             return effective.resolve(known, model)
+
         spread = evaluate(self.spread, known, model)
         if not isinstance(spread, int) or isinstance(spread, bool) or spread < 1:
             raise ModelMistake(f"spread={spread!r} of a Counter", "give a whole number of at least 1")
+
+        # Each declaration gets a number, so that two counters with the same name and spread are different types.
         kinds = vars(model).setdefault("_counters", []) if model is not None else [self]
         if not any(counter is self for counter in kinds):
             kinds.append(self)
@@ -63,7 +66,9 @@ class Counter(Domain[int]):
 
     def _in_effect(self, model: type) -> Domain[Any]:
         """Return this counter's redeclaration in a subclass, or else the counter itself."""
-        declarations = [vars(cls)[self.name] for cls in model.__mro__ if self.name in vars(cls)] if self.name else []
+        if not self.name:
+            return self
+        declarations = [vars(cls)[self.name] for cls in model.__mro__ if self.name in vars(cls)]
         is_member = any(declaration is self for declaration in declarations) and isinstance(declarations[0], Domain)
         return declarations[0] if is_member else self
 
@@ -149,6 +154,7 @@ def counter_types(model: Any) -> list[CounterType]:
 def counter_variables(model: Any, variables: Mapping[str, Type]) -> tuple[CounterVariable, ...]:
     if has_absolute_counters(model):
         return ()
+
     node = getattr(type(model), "Node", None)
     counter_vars = []
     for index, (name, typ) in enumerate(variables.items()):
@@ -172,6 +178,7 @@ def ignoring_dead_counters(model: M, variables: Collection[str]) -> M:
     wanted = tuple(replace(var, ignores_dead=var.is_per_node and var.name in variables) for var in original.counting)
     if wanted == original.counting:
         return model
+
     copy = object.__new__(type(model))
     vars(copy).update(vars(model), counting=wanted, _state=dict(original._state))
     vars(copy).pop(ENABLED_STEPS, None)
@@ -180,7 +187,9 @@ def ignoring_dead_counters(model: M, variables: Collection[str]) -> M:
 
 def dead_indices(model: Any, var: CounterVariable) -> set[int]:
     """Return the indices of the dead counters in a per-node variable: those of permanently crashed nodes."""
-    return {k for k, node in enumerate(var.type.keys) if model.never_returns(node)} if var.ignores_dead else set()
+    if not var.ignores_dead:
+        return set()
+    return {k for k, node in enumerate(var.type.keys) if model.never_returns(node)}
 
 
 def counter_minima(model: Any) -> dict[CounterType, int]:
@@ -191,6 +200,7 @@ def counter_minima(model: Any) -> dict[CounterType, int]:
     for var in model.counting:
         if len(minima) == len(kinds) and not any(minima.values()):  # every minimum is already 0
             break
+
         values = [(var.type, state[var.place])]
         if var.ignores_dead:
             dead = dead_indices(model, var)
@@ -223,8 +233,12 @@ def normal_form(model: Any) -> tuple[Plain, ...]:
         return tuple(model.dump())
     minima = counter_minima(model)
     state = list(reset_dead_counters(model, minima))
-    for var in model.counting if any(minima.values()) else ():
-        state[var.place] = map_counters(
-            var.type, state[var.place], lambda counter, number: number - minima.get(counter, 0)
-        )
+    if not any(minima.values()):
+        return tuple(state)
+
+    def shift(counter: CounterType, number: int) -> int:
+        return number - minima.get(counter, 0)
+
+    for var in model.counting:
+        state[var.place] = map_counters(var.type, state[var.place], shift)
     return tuple(state)

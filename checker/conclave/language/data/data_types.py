@@ -92,18 +92,25 @@ def custom_behavior(cls: Any) -> str | None:
     """Name the feature that makes a record class more than plain data, or return None if there is none."""
     is_tuple = issubclass(cls, tuple)
     names = ["__post_init__", "__init__", "__eq__", "__lt__", "__bool__", "__len__", "__getattr__", "__getattribute__"]
-    names += ["__class__", *([] if is_tuple else ["__new__"]), *([] if is_frozen(cls) else ["__setattr__"])]
+    names.append("__class__")
+    if not is_tuple:
+        names.append("__new__")
+    if not is_frozen(cls):
+        names.append("__setattr__")
+
     defined = _user_attributes.__wrapped__(cls)  # not cached: the file that declares the class may still add methods
     for name in names:
         if name in defined:
             return name
     if type(cls).__call__ is not type.__call__:
         return f"the metaclass {type(cls).__name__}"
+
     for name in field_names(cls):
         attr_type = type(inspect.getattr_static(cls, name, None))
         has_setter = hasattr(attr_type, "__set__") and attr_type is not MemberDescriptorType
         if attr_type is not _TUPLE_FIELD and (is_tuple or has_setter):
             return f"an attribute that hides the field {name}"
+
     if is_tuple:
         return None
     for option in ("eq", "init"):
@@ -129,7 +136,9 @@ class ClassType(RecordType):
         return self.cls.__name__ + super().show(value)
 
     def __str__(self) -> str:
-        return f"tuple[{', '.join(map(str, self.types))}]" if self.cls is tuple else self.cls.__name__
+        if self.cls is tuple:
+            return f"tuple[{', '.join(map(str, self.types))}]"
+        return self.cls.__name__
 
 
 @dataclass(frozen=True)
@@ -227,13 +236,16 @@ def annotations_of(cls: type) -> dict[str, Any]:
     """
     frame = user_frame()
     caller_scope = {**frame.f_globals, **frame.f_locals} if frame is not None else {}
+
     annotations = {}
     for name in field_names(cls):
         owner = next((base for base in cls.__mro__ if name in own_annotations(base)), None)
         if owner is None:
             raise mistake_here(f"{cls.__name__}.{name} has no type", "derive the class from typing.NamedTuple")
+
         annotation = own_annotations(owner)[name]
-        annotation = annotation.__forward_arg__ if isinstance(annotation, ForwardRef) else annotation
+        if isinstance(annotation, ForwardRef):
+            annotation = annotation.__forward_arg__
         scope = caller_scope | vars(sys.modules.get(owner.__module__, object))
         try:
             for _ in range(2):  # A quoted annotation is stringified again under PEP 563.

@@ -71,6 +71,7 @@ def initial_values(typ: Type, initial: Any, model: Any) -> InitialValues:
     value = evaluate(initial, model.parameters, model)
     if value is None and not isinstance(typ, types.OptionalType):
         return InitialValues(InitialKind.LISTED, typ, (typ.first,))
+
     if value is domains.Permutations:
         if not isinstance(typ, types.MapType):
             raise ModelMistake("Permutations are for a Map", "use Anything or Among([...])")
@@ -81,6 +82,7 @@ def initial_values(typ: Type, initial: Any, model: Any) -> InitialValues:
                 "enlarge the type of the values",
             )
         return InitialValues(InitialKind.PERMUTATIONS, typ)
+
     if value is domains.Anything and has_union(typ):  # Enumerate, since not every combination of leaves is a value.
         if typ.size > MAX_LISTED_VALUES:
             problem = f"{typ} has more than {MAX_LISTED_VALUES} values to start with"
@@ -88,6 +90,7 @@ def initial_values(typ: Type, initial: Any, model: Any) -> InitialValues:
         return InitialValues(InitialKind.LISTED, typ, tuple(typ.values()))
     if value is domains.Anything:
         return InitialValues(InitialKind.ANYTHING, typ)
+
     if isinstance(value, domains.Among):
         if not value.values:
             raise ModelMistake("Among([]) leaves no initial state", "list one value at least")
@@ -106,28 +109,37 @@ def declared_values(typ: Type, decl: Domain[Any], model: Any) -> InitialValues:
     initial = getattr(decl, "initial", None)
     if initial is None and isinstance(decl, domains.Variable):
         return declared_values(typ, decl.of, model)
+
     parts: list[InitialValues] = []
     if initial is None and isinstance(decl, domains.Map) and isinstance(typ, types.MapType):
         parts = [declared_values(typ.element_type, decl.of, model)] * len(typ.keys)
     elif isinstance(decl, domains.Record) and isinstance(typ, types.RecordType) and not isinstance(typ, UnionType):
-        defaults = decl.defaults if isinstance(decl, domains.ClassRecord) else {}
-        parts = [
-            initial_values(part_type, defaults[name], model)
-            if name in defaults
-            else declared_values(part_type, field, model)
-            for (name, field), part_type in zip(decl.fields.items(), typ.types, strict=True)
-        ]
+        parts = _field_values(typ, decl, model)
+
     if not parts:
         values = initial_values(typ, initial, model)
         if values.kind is not InitialKind.LISTED:
             domains.finite_domain(decl, "a variable that starts with any value")
         return values
+
     if all(part.kind is InitialKind.ANYTHING for part in parts):
         return InitialValues(InitialKind.ANYTHING, typ)
     if math.prod(part.count for part in parts) > MAX_LISTED_VALUES:
         problem = f"the parts of {typ} start in more than {MAX_LISTED_VALUES} ways"
         raise ModelMistake(problem, "give initial= for the whole variable")
     return InitialValues(InitialKind.LISTED, typ, tuple(product(*parts)))
+
+
+def _field_values(typ: types.RecordType, decl: domains.Record, model: Any) -> list[InitialValues]:
+    """Return the initial values of each field of a record. A default in its class takes precedence."""
+    defaults = decl.defaults if isinstance(decl, domains.ClassRecord) else {}
+    parts = []
+    for (name, field), field_type in zip(decl.fields.items(), typ.types, strict=True):
+        if name in defaults:
+            parts.append(initial_values(field_type, defaults[name], model))
+        else:
+            parts.append(declared_values(field_type, field, model))
+    return parts
 
 
 def _to_initial_value(typ: Type, value: Any, model: Any) -> Plain:
@@ -140,6 +152,7 @@ def _to_initial_value(typ: Type, value: Any, model: Any) -> Plain:
         if isinstance(value, list | tuple) and not hasattr(value, "_fields"):
             value = [evaluate(part, model.parameters) for part in value]
         return to_plain(typ, value)
+
     if isinstance(value, Mapping):
         missing = [key for key in typ.keys if key not in value]
         unknown = [key for key in value if key not in typ.keys]
@@ -147,6 +160,7 @@ def _to_initial_value(typ: Type, value: Any, model: Any) -> Plain:
             problem = f"no value for {typ.domain.show(missing[0])}" if missing else f"{unknown[0]!r} is no key"
             raise ModelMistake(f"{problem} of {typ}", "give a value for every key of the map, and for no other")
         return tuple(_to_initial_value(typ.element_type, value[key], model) for key in typ.keys)
+
     if isinstance(value, list | tuple) and _is_per_key(typ, value):
         if len(value) != len(typ.keys):
             raise ModelMistake(
@@ -162,6 +176,8 @@ def _is_per_key(typ: types.MapType, value: list[Any] | tuple[Any, ...]) -> bool:
     inner = typ.element_type
     while isinstance(inner, types.OptionalType | types.MapType):
         inner = inner.element_type
+
+    # A tuple or a list can also be one value of a record, a bag or a queue.
     if isinstance(inner, ClassType | UnionType) and isinstance(value, tuple):
         return not hasattr(value, "_fields") and getattr(inner, "cls", None) is not tuple
     if not isinstance(inner, types.BagType | types.FifoType):

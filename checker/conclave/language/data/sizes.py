@@ -27,6 +27,8 @@ INFINITE_SIZE = 1 << 62
 """``Overflow.needed`` if no finite size is enough; the error message gives the reason."""
 INTERPRETER_CAPACITY = 256
 """Capacity of queues, bags and links in a model that is only interpreted."""
+_INTERPRETER_INT_BITS = (20, 14, 10, 8, 6, 4)
+"""Widths of ``int`` that such a model tries in turn, since several numbers may have to fit into one message."""
 
 
 @dataclass(frozen=True)
@@ -99,9 +101,12 @@ def resized(model: M, sizes: Mapping[str, int]) -> M:
 def with_large_sizes(model: M) -> M:
     """Return the same configuration with sizes far beyond what single runs need. It must not be compiled."""
     sizes = open_sizes(model)
-    for bits in (20, 14, 10, 8, 6, 4) if sizes else ():  # Several numbers may have to fit into one message.
+    if not sizes:
+        return model
+
+    int_sizes = (INT_SIZE, NEGATIVE_INT_SIZE)
+    for bits in _INTERPRETER_INT_BITS:
         larger = {size.name: max(value, INTERPRETER_CAPACITY) for size, value in sizes.items() if size.keyword}
-        int_sizes = (INT_SIZE, NEGATIVE_INT_SIZE)
         larger |= {size.name: max(value, 1 << bits) for size, value in sizes.items() if size.name in int_sizes}
         with suppress(ModelMistake):
             return resized(model, larger)
@@ -111,15 +116,17 @@ def with_large_sizes(model: M) -> M:
 def describe_sizes(model: Any) -> list[str]:
     """Format the open sizes as declarations: "net capacity=4", "int as Range(0, 16)"."""
     sizes = open_sizes(model)
-    return [
-        f"int as Range({-sizes[Size(NEGATIVE_INT_SIZE)]}, {value})"
-        if size.name == INT_SIZE
-        else f"{size.name} {size.keyword}={value}"
-        if size.keyword
-        else f"{size.name}={value}"
-        for size, value in sizes.items()
-        if size.name != NEGATIVE_INT_SIZE
-    ]
+    declarations = []
+    for size, value in sizes.items():
+        if size.name == NEGATIVE_INT_SIZE:
+            continue  # It is shown as the lower end of int.
+        if size.name == INT_SIZE:
+            declarations.append(f"int as Range({-sizes[Size(NEGATIVE_INT_SIZE)]}, {value})")
+        elif size.keyword:
+            declarations.append(f"{size.name} {size.keyword}={value}")
+        else:
+            declarations.append(f"{size.name}={value}")
+    return declarations
 
 
 def all_declarations(model: Any) -> Iterator[tuple[str, Any]]:
@@ -131,7 +138,9 @@ def all_declarations(model: Any) -> Iterator[tuple[str, Any]]:
 def nested_declarations(declaration: Any, path: str = "") -> Iterator[tuple[str, Any]]:
     """Yield a declaration and those nested in it, with paths that distinguish nested collections."""
     yield path, declaration
-    inner_path = f"{path}[]" if hasattr(declaration, "capacity") or hasattr(declaration, "most") else path
+
+    has_size = hasattr(declaration, "capacity") or hasattr(declaration, "most")
+    inner_path = f"{path}[]" if has_size else path
     for value in vars(declaration).values():
         if isinstance(value, dict):
             keyed = value

@@ -99,6 +99,7 @@ def to_plain(typ: Type, value: Any, is_compared: bool = False) -> Plain:
         return None if value is None else to_plain(typ.element_type, value, is_compared)
     if isinstance(value, View):
         value = value._loose()
+
     if isinstance(typ, types.ScalarType):
         value = value if type(value) is int else _strip_subclass(typ, value)
         if isinstance(typ, types.CounterType) and isinstance(value, int) and value > typ.spread:
@@ -106,8 +107,11 @@ def to_plain(typ: Type, value: Any, is_compared: bool = False) -> Plain:
                 exceed_bound()
             return value
         if not typ.contains(value):
-            raise typ.overflow(value) if type(value) is int else ModelFault(f"{show(value)} is outside {typ}")
+            if type(value) is int:
+                raise typ.overflow(value)
+            raise ModelFault(f"{show(value)} is outside {typ}")
         return value
+
     if isinstance(typ, UnionType):
         for k, variant in enumerate(typ.variants):
             if value.__class__ is variant.cls:
@@ -120,6 +124,7 @@ def to_plain(typ: Type, value: Any, is_compared: bool = False) -> Plain:
             return _to_plain_record(typ, {name: getattr(value, name) for name in typ.names}, is_compared)
     elif isinstance(typ, types.RecordType) and isinstance(value, RecordLiteral):
         return _to_plain_record(typ, vars(value)["fields"], is_compared)
+
     if isinstance(typ, types.SetType) and (isinstance(value, set | frozenset) or value in ((), [])):
         return frozenset(to_plain(typ.element_type, element, is_compared) for element in value)
     if isinstance(typ, types.BagType) and isinstance(value, list | tuple):
@@ -142,7 +147,9 @@ def _strip_subclass(typ: Type, value: Any) -> Any:
     """Convert an instance of a subclass of ``int`` or ``str``, so that its special methods stay out of the state."""
     if isinstance(typ, types.IntType) and isinstance(value, int) and not isinstance(value, bool):
         return int.__int__(value)
-    return str.__str__(value) if isinstance(typ, LiteralType) and isinstance(value, str) else value
+    if isinstance(typ, LiteralType) and isinstance(value, str):
+        return str.__str__(value)
+    return value
 
 
 def to_stored(typ: Type, value: Any) -> Plain:

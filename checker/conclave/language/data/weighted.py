@@ -34,6 +34,7 @@ class Weighted(Uniform[T]):
         if other_types or not (kind in (bool, int) or issubclass(kind, Enum)):
             problem = "the values of Weighted are truth values, whole numbers or members of one enum"
             raise mistake_here(problem, _EXAMPLE)
+
         numbers: Any = weights
         super().__init__(Range(min(numbers), max(numbers) + 1) if kind is int else kind)  # type: ignore[arg-type]
         self.weights = tuple(weights.items())
@@ -43,6 +44,7 @@ class Weighted(Uniform[T]):
         rest = [value for value, weight in self.weights if isinstance(weight, EllipsisType)]
         if len(rest) > 1:
             raise ModelMistake("more than one probability of Weighted is ...", "give all but one", self.position)
+
         explicit = {
             value: self._evaluate_weight(value, weight, model) for value, weight in self.weights if value not in rest
         }
@@ -50,7 +52,9 @@ class Weighted(Uniform[T]):
         if total > 1 or (total < 1 and not rest):
             remedy = "they must add up to 1; write ... for one of them, which stands for what the others leave"
             raise ModelMistake(f"the probabilities of Weighted add up to {total}", remedy, self.position)
-        support = {to_plain(of, value): p for value, p in (explicit | dict.fromkeys(rest, 1 - total)).items() if p}
+
+        distribution = explicit | dict.fromkeys(rest, 1 - total)
+        support = {to_plain(of, value): p for value, p in distribution.items() if p}
         return tuple(sorted(support.items(), key=lambda pair: of.index(pair[0])))
 
     def _evaluate_weight(self, value: T, weight: Any, model: Any) -> Fraction:

@@ -22,11 +22,14 @@ def combine_mistakes(mistakes: Iterable[ModelMistake]) -> ModelMistake:
     """Return the first mistake with the others listed below it, one per source position."""
     by_position: dict[Position | str, ModelMistake] = {}
     for mistake in mistakes:
-        for part in mistake.parts if isinstance(mistake, _Mistakes) else (mistake,):
+        parts = mistake.parts if isinstance(mistake, _Mistakes) else (mistake,)
+        for part in parts:
             by_position.setdefault(part.position or part.problem, part)
+
     first, *rest = by_position.values()
     if not rest:
         return first
+
     lines = [f"also {mistake.text()}" for mistake in rest[: MAX_REPORTED_MISTAKES - 1]]
     if len(rest) >= MAX_REPORTED_MISTAKES:
         lines.append(f"and {len(rest) + 1 - MAX_REPORTED_MISTAKES} more")

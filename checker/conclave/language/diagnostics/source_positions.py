@@ -21,7 +21,8 @@ _PACKAGE = str(Path(__file__).parents[2]) + os.sep
 SHIPPED_DIRS = tuple(f"{_PACKAGE}{name}{os.sep}" for name in ("models", "specs"))
 """Directories of the shipped models and of their specifications."""
 
-_PROOFS_DIR = f"{SHIPPED_DIRS[1]}proofs{os.sep}"
+_SPECS_DIR = f"{_PACKAGE}specs{os.sep}"
+_PROOFS_DIR = f"{_SPECS_DIR}proofs{os.sep}"
 _FAULT_MODULES = ("crashes", "clocks", "detector", "links", "party_crashes")
 _ENVIRONMENT_FILES = (
     *(f"{_PACKAGE}language{os.sep}{name}.py" for name in ("partitions", "election")),
@@ -36,7 +37,7 @@ def is_checker_file(file: str) -> bool:
 
 def is_environment_file(file: str) -> bool:
     """Return whether a file holds code that all models share: fault models or standard properties."""
-    return file in _ENVIRONMENT_FILES or (file.startswith(SHIPPED_DIRS[1]) and not file.startswith(_PROOFS_DIR))
+    return file in _ENVIRONMENT_FILES or (file.startswith(_SPECS_DIR) and not file.startswith(_PROOFS_DIR))
 
 
 def user_frame() -> FrameType | None:
@@ -51,6 +52,8 @@ def current_position() -> Position | None:
     frame = user_frame()
     if frame is None or frame.f_code.co_filename.startswith("<frozen"):
         return None
+
+    # f_lasti counts bytes, and co_positions has an entry for each code unit of two bytes.
     instruction = islice(frame.f_code.co_positions(), frame.f_lasti // 2, None)
     line, _, column, _ = next(instruction, (None, None, None, None))
     return Position(frame.f_code.co_filename, line or frame.f_lineno, (column or 0) + 1)
@@ -58,8 +61,10 @@ def current_position() -> Position | None:
 
 def local_name_of(value: object) -> str | None:
     """Return the name of ``value`` in the innermost stack frame outside the checker, or None."""
-    names = {} if (frame := user_frame()) is None else frame.f_locals
-    return next((name for name, local in names.items() if local is value), None)
+    frame = user_frame()
+    if frame is None:
+        return None
+    return next((name for name, local in frame.f_locals.items() if local is value), None)
 
 
 def calling_model() -> Any:
@@ -124,6 +129,7 @@ def as_mistake(error: Exception, subject: str, fallback: Position | None) -> Con
         return ModelMistake(f"{subject}: {error.problem}", "", exception_position(error) or fallback)
     if isinstance(error, ConclaveError):
         return error
+
     problem = f"{subject} raised {type(error).__name__}: {error}"
     remedy = "this is computed once the parameters are known: see that it can be"
     return ModelMistake(problem, remedy, exception_position(error) or fallback)

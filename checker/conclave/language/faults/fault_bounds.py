@@ -48,9 +48,11 @@ def budget_variables(cls: Any, rules: Sequence[str], parameters: Mapping[str, Pa
         is_fault = isinstance(mark, RuleMark) and mark.kind is RuleKind.FAULT
         if bound is not None and is_fault and not is_self_limiting(cls, name, bound):
             bounds.append(bound)
+
     shipped = (base for base in cls.__mro__ if not is_user_class(base))
     annotated = {name for base in shipped for name in own_annotations(base)}
     bounds += [name for name in parameters if f"{name}_left" in annotated]
+
     variables: dict[str, Domain[Any]] = {}
     for bound in bounds:
         counter = f"{bound}_left"
@@ -75,6 +77,7 @@ def is_self_limiting(cls: type, fault: str, bound: str) -> bool:
     counter = f"{bound}_left"
     if not is_user_class(owners[0]) or (not is_user_class(owners[-1]) and calls_base(function, fault)):
         return False
+
     uses = [use for reached in reachable_functions(cls, function) for use in uses_in(reached)]
     user_classes = [base for base in cls.__mro__ if is_user_class(base)]
     if any(counter in vars(base) for base in user_classes):
@@ -82,6 +85,7 @@ def is_self_limiting(cls: type, fault: str, bound: str) -> bool:
             return True
     elif any(use.name == counter for method in functions_of(user_classes) for use in uses_in(method)):
         return False  # The model reads the generated counter.
+
     read = {use.name for use in uses if use.on_self} - {counter}
     members = [vars(base)[name] for base in user_classes for name in read if name in vars(base)]
     parts = (_budget_parts(member) for member in members if isinstance(member, Domain))
@@ -104,10 +108,12 @@ def with_budget(rule: Rule, model: Any, initial: Mapping[str, InitialValues]) ->
     bound = budget_parameter(rule.name, model.declared_parameters)
     if rule.kind is not RuleKind.FAULT or rule.function is None or bound is None:
         return rule
+
     budget = model.parameters[bound]
     counter = f"{bound}_left"
     if budget == 0 and is_leftover_parameter(type(model), bound):
         return rule
+
     is_counted = budget != UNLIMITED and counter in initial and initial[counter].listed == (budget,)
     if rule.name in model.rule_names and is_self_limiting(type(model), rule.name, bound):
         return replace(rule, bound=bound) if is_counted and _is_declared(model, counter) else rule

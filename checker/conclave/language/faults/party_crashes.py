@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterator
-from dataclasses import replace
 from functools import cache
 from typing import Any
 
@@ -18,7 +17,9 @@ from conclave.language.rules import Fairness, RuleKind, when
 def party_variables(model: Any) -> Iterator[tuple[str, Type, Any]]:
     """Yield the name, type and initial value of each variable for party crashes; nothing if none can crash."""
     parties = model.declared_parties.values()
-    crashes, restarts = ([max(party_argument(p, name, model), 0) for p in parties] for name in ("crashes", "restarts"))
+    # An unlimited budget is not counted, so its counter has the one value 0.
+    crashes = [max(party_argument(party, "crashes", model), 0) for party in parties]
+    restarts = [max(party_argument(party, "restarts", model), 0) for party in parties]
     if any(_crashable_parties(model)):
         kinds = IntType(0, len(parties) - 1)
         yield "party_is_up", MapType(model.party_type, BoolType()), True
@@ -45,12 +46,20 @@ def crash_rules(model: Any) -> Iterator[Rule]:
             if name in taken:
                 raise ModelMistake(f"{name} is the {verb} of {party.title}", "choose another name", party.position)
             taken.add(name)
+
             function = make_method(k, budget != UNLIMITED)
             parameter = RuleParameter("party", party.resolve(model.parameters, model), is_random=False)
-            rule = Rule(
-                name, RuleKind.FAULT, Fairness.NONE, (parameter,), function=function, doc=function.__doc__ or ""
+            yield Rule(
+                name=name,
+                kind=RuleKind.FAULT,
+                fairness=Fairness.NONE,
+                parameters=(parameter,),
+                function=function,
+                doc=function.__doc__ or "",
+                actor=0,
+                position=party.position,
+                is_bounded=budget != UNLIMITED,
             )
-            yield replace(rule, actor=0, position=party.position, is_bounded=budget != UNLIMITED)
 
 
 @cache

@@ -88,6 +88,7 @@ def excusing_steps(formula: Nnf) -> Iterator[str]:
             for part in parts:
                 yield from excusing_steps(part)
         case NnfRelease(never, NnfUntil(always, recurring)) if (never, always) == (NNF_FALSE, NNF_TRUE):
-            for disjunct in recurring.parts if isinstance(recurring, NnfOr) else (recurring,):
+            disjuncts = recurring.parts if isinstance(recurring, NnfOr) else (recurring,)
+            for disjunct in disjuncts:
                 if isinstance(disjunct, Literal) and isinstance(disjunct.atom, StepAtom) and disjunct.positive:
                     yield from disjunct.atom.name.split(OR)

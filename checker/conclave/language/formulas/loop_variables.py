@@ -20,6 +20,9 @@ T = TypeVar("T")
 _COMPREHENSIONS = (ast.GeneratorExp, ast.ListComp, ast.SetComp, ast.DictComp)
 _FUNCTIONS = (ast.FunctionDef, ast.Lambda)
 
+_MAX_COLLECTION_DEPTH = 8
+"""Collections are searched for functions only while fewer functions than this are being bound."""
+
 _COPIES: WeakKeyDictionary[FunctionType, list[tuple[list[Any], FunctionType]]] = WeakKeyDictionary()
 """The copies of each function, with the values bound in them. Atoms are equal only if their functions are identical."""
 
@@ -30,15 +33,19 @@ def bind_loop_variables(value: T, callers: tuple[FunctionType, ...] = ()) -> T:
     Functions that it refers to are bound recursively; ``callers`` is the recursion stack. Raise ``ModelMistake`` if the
     iteration that created a function has ended, so that the intended value is lost.
     """
-    if type(value) in (list, tuple, dict) and len(callers) < 8:
-        for item in value.values() if isinstance(value, dict) else cast("list[Any]", value):
+    if type(value) in (list, tuple, dict) and len(callers) < _MAX_COLLECTION_DEPTH:
+        # A function in a collection cannot be replaced by its copy, so it must not need one.
+        items = value.values() if isinstance(value, dict) else cast("list[Any]", value)
+        for item in items:
             if isinstance(item, FunctionType) and bind_loop_variables(item, callers) is not item:
                 raise _late_binding(item, "a loop variable", "i")
     if not isinstance(value, FunctionType) or value in callers or is_checker_file(value.__code__.co_filename):
         return value
-    function = value
-    code = value.__code__
-    callers = (*callers, value)
+    return cast("T", _bind_function(value, (*callers, value)))
+
+
+def _bind_function(function: FunctionType, callers: tuple[FunctionType, ...]) -> FunctionType:
+    code = function.__code__
     loop_variables = set(_loop_variables(function))
     cells = dict(zip(code.co_freevars, function.__closure__ or (), strict=True))
     bound: dict[str, Any] = {}
@@ -49,16 +56,20 @@ def bind_loop_variables(value: T, callers: tuple[FunctionType, ...] = ()) -> T:
             if name in loop_variables:
                 raise _late_binding(function, f"the loop variable {name}", name) from None
             continue
-        if (inner := bind_loop_variables(current, callers)) is not current or name in loop_variables:
+        inner = bind_loop_variables(current, callers)
+        if inner is not current or name in loop_variables:
             bound[name] = inner
+
     defaults = [bind_loop_variables(default, callers) for default in function.__defaults__ or ()]
     if not bound and _are_identical(defaults, list(function.__defaults__ or ())):
-        return value
+        return function
+
     values = [*bound.values(), *defaults]
     copies = _COPIES.setdefault(function, [])
     for earlier, copy in copies:
         if _are_identical(values, earlier):
-            return cast("T", copy)
+            return copy
+
     closure = tuple(CellType(bound[name]) if name in bound else cell for name, cell in cells.items())
     copy = FunctionType(code, function.__globals__, function.__name__, tuple(defaults) or None, closure)
     for attribute in ("__kwdefaults__", "__doc__", "__qualname__", "__module__"):
@@ -66,7 +77,7 @@ def bind_loop_variables(value: T, callers: tuple[FunctionType, ...] = ()) -> T:
     copy_annotations(function, copy)
     vars(copy).update(vars(function))
     copies.append((values, copy))
-    return cast("T", copy)
+    return copy
 
 
 def _are_identical(first: list[Any], second: list[Any]) -> bool:
@@ -81,18 +92,23 @@ def _loop_variables(function: FunctionType) -> Iterator[str]:
     is_unindented = code.co_name != "<lambda>" and not first_line.startswith((" ", "\t"))
     if is_method or is_unindented or any(function is copy for copies in _COPIES.values() for _, copy in copies):
         return
+
     path = _path_to(code, "".join(linecache.getlines(code.co_filename, function.__globals__)))
     if not path:
         return
     definition = path[0]
+
     # A class that is defined in a loop may be checked within the same iteration.
     outer = list(takewhile(lambda node: not isinstance(node, ast.ClassDef), path[1:]))
     frames = list(_frames_in(code.co_filename))
+
     for name in sorted({*code.co_freevars, *_global_names(code)}):
         is_global = name not in code.co_freevars
-        scopes = [node for node in outer if isinstance(node, ast.Module if is_global else _FUNCTIONS + _COMPREHENSIONS)]
+        scope_types = (ast.Module,) if is_global else _FUNCTIONS + _COMPREHENSIONS
+        scopes = [node for node in outer if isinstance(node, scope_types)]
         scope = next((node for node in scopes if _binds(node, name)), None)
         owners = [frame for frame in frames if _owns(frame, name, is_global)]
+
         for loop in _loops(scope, name):
             is_running = any(_is_executing(frame, loop) for frame in owners)
             if loop in outer and _is_last_iteration(path, loop):
@@ -137,6 +153,7 @@ def _path_to(code: CodeType, source: str) -> tuple[ast.AST, ...]:
         and min(part.lineno for part in (node, *getattr(node, "decorator_list", ()))) == code.co_firstlineno
         and (isinstance(node, ast.FunctionDef) or all(_contains(_span(node), span) for span in spans))
     ]
+
     path: list[ast.AST] = list(candidates[-1:])
     while path and path[-1] in parents:
         path.append(parents[path[-1]])
@@ -183,8 +200,10 @@ def _binds(node: ast.AST, name: str) -> bool:
 
 
 def _loops(scope: ast.AST | None, name: str) -> list[ast.AST]:
-    if scope is None or isinstance(scope, _COMPREHENSIONS):
-        return [scope] if scope else []
+    if scope is None:
+        return []
+    if isinstance(scope, _COMPREHENSIONS):
+        return [scope]
     return [
         node
         for node in _same_scope(scope)
@@ -202,6 +221,7 @@ def _is_last_iteration(path: tuple[ast.AST, ...], loop: ast.AST) -> bool:
     statement = next((node for node in inside[:-1] if isinstance(node, ast.stmt)), None)
     if statement is None or any(isinstance(node, (ast.For, ast.While, *_FUNCTIONS)) for node in inside[1:-1]):
         return False
+
     parent = inside[inside.index(statement) + 1]
     block: list[ast.stmt] = getattr(parent, "body" if statement in getattr(parent, "body", ()) else "orelse", [])
     may_continue = any(isinstance(node, ast.Continue) for later in block for node in ast.walk(later))
@@ -220,7 +240,10 @@ def _frames_in(file: str) -> Iterator[FrameType]:
 
 
 def _owns(frame: FrameType, name: str, is_global: bool) -> bool:
-    return not frame.f_code.co_flags & inspect.CO_OPTIMIZED if is_global else name in frame.f_code.co_cellvars
+    """Return whether a frame can hold the variable: a global belongs to a module or class body, not to a function."""
+    if is_global:
+        return not frame.f_code.co_flags & inspect.CO_OPTIMIZED
+    return name in frame.f_code.co_cellvars
 
 
 def _instruction(frame: FrameType) -> Any:

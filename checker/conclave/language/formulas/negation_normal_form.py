@@ -135,16 +135,20 @@ def conjunction(*operands: Nnf) -> Nnf:
     parts.discard(NNF_TRUE)
     if NNF_FALSE in parts or any(isinstance(part, Literal) and negated(part) in parts for part in parts):
         return NNF_FALSE
+
     # G p & G q = G (p & q)
     forever = always_parts(parts)
     if len(forever) > 1:
         parts.difference_update(forever)
         return conjunction(*parts, make_release(NNF_FALSE, conjunction(*(part.right for part in forever))))
+
     # F G p & F G q = F (G p & G q)
     persistent = [part for part in _eventually_parts(parts) if always_parts([part.right])]
     if len(persistent) > 1:
         parts.difference_update(persistent)
         return conjunction(*parts, make_until(NNF_TRUE, conjunction(*(part.right for part in persistent))))
+
+    # Absorption: p & (p | q) = p
     parts = {part for part in parts if not (isinstance(part, NnfOr) and part.parts & parts)}
     if len(parts) < 2:
         return parts.pop() if parts else NNF_TRUE
@@ -158,16 +162,20 @@ def disjunction(*operands: Nnf) -> Nnf:
     parts.discard(NNF_FALSE)
     if NNF_TRUE in parts or any(isinstance(part, Literal) and negated(part) in parts for part in parts):
         return NNF_TRUE
+
     # F p | F q = F (p | q)
     eventual = _eventually_parts(parts)
     if len(eventual) > 1:
         parts.difference_update(eventual)
         return disjunction(*parts, make_until(NNF_TRUE, disjunction(*(part.right for part in eventual))))
+
     # G F p | G F q = G (F p | F q)
     recurring = [part for part in always_parts(parts) if _eventually_parts([part.right])]
     if len(recurring) > 1:
         parts.difference_update(recurring)
         return disjunction(*parts, make_release(NNF_FALSE, disjunction(*(part.right for part in recurring))))
+
+    # Absorption: p | (p & q) = p
     parts = {part for part in parts if not (isinstance(part, NnfAnd) and part.parts & parts)}
     if len(parts) < 2:
         return parts.pop() if parts else NNF_FALSE
@@ -175,7 +183,9 @@ def disjunction(*operands: Nnf) -> Nnf:
 
 
 def make_next(operand: Nnf) -> Nnf:
-    return operand if isinstance(operand, NnfConstant) or is_prefix_independent(operand) else NnfNext(operand)
+    if isinstance(operand, NnfConstant) or is_prefix_independent(operand):
+        return operand
+    return NnfNext(operand)
 
 
 def is_prefix_independent(formula: Nnf) -> bool:
@@ -196,6 +206,7 @@ def make_until(left: Nnf, right: Nnf) -> Nnf:
     if left == NNF_TRUE and is_prefix_independent(right):
         return right
     if isinstance(right, NnfUntil) and left in (NNF_TRUE, right.left):
+        # p U (p U q) = p U q, and F (p U q) = F q
         return right if left == right.left else make_until(NNF_TRUE, right.right)
     return NnfUntil(left, right)
 
@@ -206,6 +217,7 @@ def make_release(left: Nnf, right: Nnf) -> Nnf:
     if left == NNF_FALSE and is_prefix_independent(right):
         return right
     if isinstance(right, NnfRelease) and left in (NNF_FALSE, right.left):
+        # p R (p R q) = p R q, and G (p R q) = G q
         return right if left == right.left else make_release(NNF_FALSE, right.right)
     return NnfRelease(left, right)
 
@@ -220,8 +232,10 @@ def _sort_key(formula: Nnf) -> str:
         return f"{formula.atom} {formula.positive}"
     if isinstance(formula, NnfAnd | NnfOr):
         operands = sorted(map(_sort_key, formula.parts))
+    elif isinstance(formula, NnfConstant):
+        operands = []
     else:
-        operands = [] if isinstance(formula, NnfConstant) else [*map(_sort_key, vars(formula).values())]
+        operands = [*map(_sort_key, vars(formula).values())]
     return f"{_TAGS[type(formula)]}({', '.join(operands)})"
 
 

@@ -49,7 +49,9 @@ class Pattern:
 def patterns_of(formula: Nnf) -> list[Pattern] | None:
     """Return patterns that cover all runs that satisfy a formula; None if that takes more than ``MAX_CASES``."""
     cases = list(islice(_cases(formula), MAX_CASES + 1))
-    return None if len(cases) > MAX_CASES else [_pattern(conjuncts) for conjuncts in cases]
+    if len(cases) > MAX_CASES:
+        return None
+    return [_pattern(conjuncts) for conjuncts in cases]
 
 
 def _cases(formula: Nnf) -> Iterator[list[Nnf]]:
@@ -72,8 +74,12 @@ def _pattern(conjuncts: list[Nnf]) -> Pattern:
     for conjunct in conjuncts:
         if isinstance(conjunct, NnfUntil):  # Its left operand is dropped.
             later = _conjuncts(conjunct.right)
+
+            # A pattern has one trigger, so only the first "until" that offers one supplies it.
             trigger = () if pattern.trigger else tuple(filter(_is_state_formula, later))
-            pattern = _with_always(replace(pattern, trigger=pattern.trigger or trigger), later, bool(trigger))
+            pattern = _with_always(
+                replace(pattern, trigger=pattern.trigger or trigger), later, from_trigger=bool(trigger)
+            )
     return pattern
 
 
