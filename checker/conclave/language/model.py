@@ -73,9 +73,11 @@ class Model(Namespace):
         sizes = parameters.pop(SIZES, {})
         read_declarations(cls, Model)  # A notebook may have added rules since the class was created.
         bind(self, parameters, sizes)
+
         _check_environment(self)
         for warning in (*overriding_warnings(cls), *addition_warnings(cls)):
             warn(self, warning)
+
         first = next(self.initial_states(), None)
         if first is None:
             problem = f"no initial state is left by {' and '.join(self.initial_names)}"

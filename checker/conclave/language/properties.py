@@ -244,7 +244,9 @@ class TemporalProperty:
         try:
             with redirect_stdout(sys.stderr), model.in_no_state(), _methods_in_formulas(model):
                 result = function(model)
-            return result if isinstance(result, LeftOut) else check_depth(as_formula(result))
+            if isinstance(result, LeftOut):
+                return result
+            return check_depth(as_formula(result))
         except ModelMistake:
             raise
         except ConclaveError as error:
@@ -305,17 +307,23 @@ def temporal_of(model: Model) -> list[TemporalProperty]:
     return [TemporalProperty(name.replace("_", " "), getattr(cls, name), mark_value(cls, name)) for name in names]
 
 
+def _distinct_parts(formulas: list[Formula]) -> list[Formula]:
+    """Return the operands of the formulas. A shared one appears once, or else the levels could grow exponentially."""
+    return list({id(part): part for formula in formulas for part in formula.parts}.values())
+
+
 def check_depth(formula: Formula) -> Formula:
     """Return ``formula`` after raising the recursion limit for it; raise ``UsageError`` if it is too deep."""
     level = [formula]
     depth = 0
-    while level := list({id(part): part for parent in level for part in parent.parts}.values()):
+    while level := _distinct_parts(level):
         depth += 1
         if depth > MAX_DEPTH:
             raise UsageError(
                 f"the formula nests more than {MAX_DEPTH} operators; "
                 "count steps in a variable, and join conditions on states in a method"
             )
+
     if depth > MAX_DEPTH // 10:
         raise_recursion_limit()
     return formula

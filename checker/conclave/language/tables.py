@@ -42,6 +42,7 @@ class Table:
         self.failure = failure
         self.is_total = is_total
         self.rows: dict[int, Sequence[int] | BaseException] = {}
+
         self.field_offsets: list[tuple[Column, int]] = []
         """For each field, its column and its bit offset in that column."""
         column = Column(self)

@@ -122,9 +122,11 @@ def as_domain(spec: Any) -> Domain[Any]:
         return Bool
     if spec is int:
         return Integer
+
     domain = _from_annotation(spec)
     if domain is not None:
         return domain
+
     if isinstance(spec, Expression):
         problem = f"{spec} is a number, not a type"
         raise mistake_here(problem, f"numbers need bounds: Range({spec}) holds those below it")
@@ -360,13 +362,17 @@ class ClassRecord(Record):
 
 
 def _class_record(cls: type) -> ClassRecord:
-    if (feature := data_types.custom_behavior(cls)) is not None:
+    feature = data_types.custom_behavior(cls)
+    if feature is not None:
         raise mistake_here(f"{cls.__name__} has {feature}, so it is more than its fields", f"remove {feature}")
+
     cached = vars(cls).get("__conclave_record__")
     if cached is _BEING_DECLARED:
         raise mistake_here(f"{cls.__name__} contains itself", "keep the parts in a Fifo or a Map")
     if isinstance(cached, tuple):  # Reuse the declaration, so that all uses share the inferred sizes.
         return cast(ClassRecord, cached[0])
+
+    # The mark is seen if a field leads back to this class. It is replaced even if the declaration fails.
     cls.__conclave_record__ = _BEING_DECLARED  # type: ignore[attr-defined]
     try:
         cached = (ClassRecord(cls, annotations_of(cls), data_types.field_defaults(cls)),)
@@ -387,9 +393,12 @@ class Variants(Record):
             raise mistake_here("a union of types that are no dataclasses or named tuples", remedy)
         if len({cls.__name__ for cls in classes}) < len(classes):
             raise mistake_here("a union of two classes with the same name", "rename one of them")
+
         self.fields = {"class": StringLiteral(tuple(cls.__name__ for cls in classes))}
         self.variants = [_class_record(cls) for cls in classes]
         self.field_indices: list[tuple[int, ...]] = []
+
+        # Variants share a field if its name and its annotation are the same.
         annotations: dict[str, Any] = {}
         for variant in self.variants:
             names = []
@@ -398,11 +407,13 @@ class Variants(Record):
                 names.append(name if is_shared else f"{variant.cls.__name__}.{name}")
                 self.fields.setdefault(names[-1], domain)
             self.field_indices.append(tuple(map(list(self.fields).index, names)))
+
         self._unwrapped = tuple(self.fields.values())
         for k, (name, domain) in enumerate(self.fields.items()):
             # An absent node or counter must not be mistaken for node 0 or the value 0.
             is_shared = all(k in places for places in self.field_indices)
-            if k and not is_shared and not isinstance(domain, _Bool | _OptionalOf):
+            is_class_name = k == 0
+            if not is_class_name and not is_shared and not isinstance(domain, _Bool | _OptionalOf):
                 self.fields[name] = _OptionalOf(domain)
 
     def resolve(self, known: Mapping[str, Any], model: Any) -> types.Type:
@@ -475,7 +486,9 @@ class Set(Domain["Set[T]"], Generic[T]):
         if element.size > MAX_KEYS:
             problem = f"a Set over {element.size} possible elements; at most {MAX_KEYS} are possible"
             raise ModelMistake(problem, "use a Bag, which has room for a few elements of a large type")
-        return data_types.WideSetType(element) if element.size > types.MAX_PACKED_BITS else types.SetType(element)
+        if element.size > types.MAX_PACKED_BITS:
+            return data_types.WideSetType(element)
+        return types.SetType(element)
 
     if TYPE_CHECKING:
 
@@ -529,7 +542,9 @@ class Bag(Domain["Bag[T]"], Generic[T]):
         self.initial = initial
 
     def resolve(self, known: Mapping[str, Any], model: Any) -> types.Type:
-        given = None if self.most is None else _evaluate_bound(self.most, known, model, "the size of a Bag")
+        given = None
+        if self.most is not None:
+            given = _evaluate_bound(self.most, known, model, "the size of a Bag")
         size, capacity = capacity_of(model, self, "most", given)
         if capacity < 1:
             raise ModelMistake(f"a Bag of at most {plural(capacity, 'element')}", "give it room for one at least")
@@ -560,9 +575,9 @@ class Fifo(Domain["Fifo[T]"], Generic[T]):
         self.initial = initial
 
     def resolve(self, known: Mapping[str, Any], model: Any) -> types.Type:
-        given = (
-            None if self.capacity is None else _evaluate_bound(self.capacity, known, model, "the capacity of a Fifo")
-        )
+        given = None
+        if self.capacity is not None:
+            given = _evaluate_bound(self.capacity, known, model, "the capacity of a Fifo")
         size, capacity = capacity_of(model, self, "capacity", given)
         if capacity < 1:
             raise ModelMistake(f"a Fifo of capacity {capacity}", "give it room for one element at least")

@@ -246,7 +246,12 @@ class IntType(ScalarType):
     def overflow(self, number: int) -> ModelFault:
         if not self.is_open:
             return OutOfRange(number, self)
-        size, needed = (Size(NEGATIVE_INT_SIZE), -number) if number < 0 else (Size(INT_SIZE), number + 1)
+        if number < 0:
+            size = Size(NEGATIVE_INT_SIZE)
+            needed = -number
+        else:
+            size = Size(INT_SIZE)
+            needed = number + 1
         return Overflow(f"{number} is outside the room that int has here", size, needed)
 
     @property
@@ -390,7 +395,10 @@ class OptionalType(Type):
     def split(self, value: Plain) -> tuple[Any, ...]:
         if self.is_scalar:
             return (self.index(value),)
-        return (int(value is not None), *self.element_type.split(self.element_type.first if value is None else value))
+        if value is None:
+            # Equal values need equal leaves, so those of an absent element are fixed.
+            return (0, *self.element_type.split(self.element_type.first))
+        return (1, *self.element_type.split(value))
 
     def join(self, leaves: Sequence[Any]) -> Plain:
         if self.is_scalar:

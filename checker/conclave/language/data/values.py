@@ -330,7 +330,9 @@ class InstanceView(RecordView):
         attribute = next((vars(base)[name] for base in self._type.cls.__mro__ if name in vars(base)), _LIVE)
         if attribute is _LIVE:
             return super()._other(name)
-        return attribute.__get__(self, self._type.cls) if hasattr(attribute, "__get__") else attribute
+        if hasattr(attribute, "__get__"):
+            return attribute.__get__(self, self._type.cls)
+        return attribute
 
 
 def _construct(typ: ClassType, plain: Plain) -> Any:
@@ -421,7 +423,8 @@ class MapView(CollectionView):
         return self[key] if key in self._type.keys else default
 
     def update(self, other: Any, /) -> None:
-        for key, value in other if isinstance(other, Iterator) else dict(other).items():
+        pairs = other if isinstance(other, Iterator) else dict(other).items()
+        for key, value in pairs:
             self[key] = value
 
     def __copy__(self) -> Any:
@@ -532,7 +535,8 @@ class SetView(CollectionView):
     def _combined(self, combine: Callable[[Any, Any], Any], others: Iterable[Iterable[Any]]) -> SetView:
         result: SetView = self.copy()
         for other in others:
-            result = combine(result, result._taken("intersection", other) if combine is operator.and_ else set(other))
+            operand = result._taken("intersection", other) if combine is operator.and_ else set(other)
+            result = combine(result, operand)
         return result
 
     def _taken(self, method: str, other: Iterable[Any]) -> set[Any]:
@@ -634,7 +638,8 @@ class _SequenceView(CollectionView):
         return self.count(element) > 0
 
     def count(self, element: Any) -> int:
-        element = int(element) if isinstance(element, float) and element.is_integer() else element
+        if isinstance(element, float) and element.is_integer():
+            element = int(element)
         try:
             return int(self._plain.count(to_plain(self._type.element_type, element, is_compared=True)))
         except ModelFault:

@@ -249,6 +249,7 @@ def atom(
         if arguments:
             raise UsageError(f"'{predicate}' takes no arguments as a name: give the function itself")
         return Atom(predicate, otherwise=otherwise)
+
     predicate = getattr(predicate, "__func__", predicate)
     title = getattr(predicate, "__name__", "")
     readable = name or title.replace("_", " ")
@@ -257,11 +258,13 @@ def atom(
             "a lambda has no name for reports: write a method of the model, as in eventually(self.is_done), or "
             "atom(lambda m: ..., 'what it says'); in a loop, atom(lambda m, i=i: ..., f'what it says of {i}')"
         )
+
     if not isinstance(arguments, Iterable) or not all(map(_is_hashable, arguments)):
         frozen = _frozen(arguments if isinstance(arguments, list | tuple) else [arguments])
         raise UsageError(f"the arguments of an atom are a tuple of immutable values: write arguments={frozen}")
     if isinstance(predicate, FunctionType):
         _check_arguments(predicate, len(arguments))
+
     if arguments and not name:
         readable += f"({', '.join(map(str, arguments))})"
     return Atom(readable, bind_loop_variables(predicate), tuple(map(bind_loop_variables, arguments)), otherwise)
@@ -286,13 +289,24 @@ def _check_arguments(predicate: FunctionType, given: int) -> None:
     code = predicate.__code__
     title = predicate.__name__
     parameters = code.co_varnames[: code.co_argcount]
-    if len(parameters) - len(predicate.__defaults__ or ()) <= 1 + given <= len(parameters):
+    required = len(parameters) - len(predicate.__defaults__ or ())
+    passed = 1 + given  # The model comes first.
+    if required <= passed <= len(parameters):
         return
     if not parameters:
         raise UsageError(f"{title} has no parameter, but a predicate takes the model: write lambda m: ...")
-    call = f"lambda {', '.join(parameters)}: ..., 'what it says'" if title == "<lambda>" else title
-    call = call if "<" in predicate.__qualname__ or "." not in predicate.__qualname__ else f"self.{title}"
-    arguments = f", arguments={(0,) * (len(parameters) - 1)}" if len(parameters) > 1 else ""
+
+    is_method = "." in predicate.__qualname__ and "<" not in predicate.__qualname__
+    if is_method:
+        call = f"self.{title}"
+    elif title == "<lambda>":
+        call = f"lambda {', '.join(parameters)}: ..., 'what it says'"
+    else:
+        call = title
+
+    arguments = ""
+    if len(parameters) > 1:
+        arguments = f", arguments={(0,) * (len(parameters) - 1)}"
     raise UsageError(
         f"{title}({', '.join(parameters)}) needs a value for each parameter but the first: "
         f"write atom({call}{arguments})"
