@@ -215,6 +215,7 @@ def conformance(
         name, cls = _resolve_model(model)
         bound, caveat = fit_sizes_with_caveat(_bind_model(model, name, cls, parameters))
         setup = ConformanceSetup(bound, system, caveat)
+        outcome: Conformance | Difference | None
         if run is None:
             outcome = conform(setup, name, steps, runs)
         else:

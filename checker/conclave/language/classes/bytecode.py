@@ -145,6 +145,7 @@ def declaration_dependencies(value: Any) -> set[str]:
     if isinstance(value, Domain):
         value = vars(value)
 
+    parts: Iterable[Any]
     if isinstance(value, dict):
         parts = value.values()
     elif isinstance(value, list | tuple):

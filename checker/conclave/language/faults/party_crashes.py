@@ -17,7 +17,7 @@ from conclave.language.rules import Fairness, RuleKind, when
 def party_variables(model: Any) -> Iterator[tuple[str, Type, Any]]:
     """Yield the name, type and initial value of each variable for party crashes; nothing if none can crash."""
     parties = model.declared_parties.values()
-    # An unlimited budget is not counted, so its counter has the one value 0.
+    # An unlimited budget is not counted, so its counter stays at 0.
     crashes = [max(party_argument(party, "crashes", model), 0) for party in parties]
     restarts = [max(party_argument(party, "restarts", model), 0) for party in parties]
     if any(_crashable_parties(model)):
