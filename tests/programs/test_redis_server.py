@@ -187,11 +187,11 @@ def test_a_missing_package_is_named(monkeypatch):
 )
 @pytest.mark.parametrize("wrong", [False, True])
 def test_a_client_has_two_leaders_only_with_its_mistake(style, wrong):
-    run = check(f"{Path(__file__).parent}/programs/redis_clients.py:{style}", wrong=wrong)
+    run = check(f"{Path(__file__).parent}/samples/redis_clients.py:{style}", wrong=wrong)
     assert (list(run.violated), run.holds) == (["uniqueness"] * wrong, not wrong)
 
 
 @pytest.mark.full
 def test_a_counter_in_redis_that_grows_is_named():
-    model = find_model(f"{Path(__file__).parent}/programs/redis_clients.py:Counting")()
+    model = find_model(f"{Path(__file__).parent}/samples/redis_clients.py:Counting")()
     assert "in RedisServer, self.keys[b'fence'] keeps growing" in probe_growth(model._tables.behavior)
