@@ -26,6 +26,9 @@ _BASE_BUDGET = 40_000
 _SUSPICION_FACTOR = 12
 """Multiplies the budget once two equal states are known to differ in hidden parts."""
 _REPEATS = (3, 12, 70, 300, 1100)
+"""How often a loop is repeated. A hidden counter may matter only once it has grown."""
+_JOINT_RUNS = 40
+_WALK_LENGTHS = (10, 40, 400)
 
 
 class HiddenStateAudit:
@@ -60,7 +63,9 @@ class HiddenStateAudit:
                 self._compare(live[local.me], local, outcome)
 
     def _budget(self) -> int:
-        return self._allowance + _SUSPICION_FACTOR * _BASE_BUDGET * self._saw_hidden_state
+        if self._saw_hidden_state:
+            return self._allowance + _SUSPICION_FACTOR * _BASE_BUDGET
+        return self._allowance
 
     def _outcomes(self, local: LocalState) -> list[MoveOutcome]:
         if local not in self._edges:
@@ -71,7 +76,7 @@ class HiddenStateAudit:
         snapshot = Snapshot(self._behavior.shared.constants, type, is_ordered=True)
         try:
             return process.capture(snapshot, is_full=True)
-        except RecursionError:
+        except RecursionError:  # too deep to compare, so it counts as new
             return object()
         finally:
             self._behavior.work += snapshot.size
@@ -79,9 +84,10 @@ class HiddenStateAudit:
     def _other_histories(self) -> None:
         """Search full snapshots breadth-first. If there are few, every step of each one is compared."""
         behavior = self._behavior
-        start = self._behavior.work
+        start = behavior.work
         queue = deque((local, list[ActorMove]()) for local in behavior.unstarted)
         seen: dict[LocalState, set[Hashable]] = {}
+
         while queue and behavior.work < start + self._allowance + self._budget():
             check_deadlines()
             local, history = queue.popleft()
@@ -99,7 +105,7 @@ class HiddenStateAudit:
 
     def _joint_runs(self) -> None:
         end = self._behavior.work + self._allowance
-        for _ in range(40):
+        for _ in range(_JOINT_RUNS):
             check_deadlines()
             self.follow(list(self._behavior.random_walk(self._tables.numbering.initial, self._random).steps()))
             if self._behavior.work > end:
@@ -107,30 +113,35 @@ class HiddenStateAudit:
 
     def _long_runs(self) -> None:
         behavior = self._behavior
-        end = self._behavior.work + self._budget()
+        end = behavior.work + self._budget()
         while behavior.work < end:
             check_deadlines()
-            local = self._random.choice(self._states if self._random.random() < 0.7 else behavior.unstarted)
+            starts = self._states if self._random.random() < 0.7 else behavior.unstarted
+            local = self._random.choice(starts)
             with closing(behavior.replay(local)) as process:
                 behavior.work += 20
+                # One walk gets about a third of what is left, so that others follow.
                 self._random_walk(process, local, min(end, behavior.work + (end - behavior.work) // 3 + 1000))
 
     def _random_walk(self, process: CheckedProcess, local: LocalState, end: int) -> None:
         path: list[tuple[LocalState, MoveOutcome]] = []
         visits: dict[LocalState, tuple[int, Hashable]] = {}
-        for _ in range(self._random.choice((10, 40, 400))):
+        for _ in range(self._random.choice(_WALK_LENGTHS)):
             edges = self._outcomes(local)
             onward = [outcome for outcome in edges if outcome.after is not None and outcome.after.is_running]
             if not edges or self._behavior.work > end:
                 return
-            snap = self._full_snapshot(process)
-            loop_start, before = visits.get(local, (0, snap))
-            if (before != snap or local in visits) and self._random.random() < (0.3 if before != snap else 0.02):
-                self._saw_hidden_state |= before != snap
-                for _ in range(self._random.choice(_REPEATS)):
-                    for edge in path[loop_start:] if self._behavior.work < end else ():
-                        self._compare(process, *edge)
-            visits[local] = len(path), snap
+
+            # A loop that leads back to the state but changes hidden parts is the most likely to reveal them.
+            snapshot = self._full_snapshot(process)
+            loop_start, before = visits.get(local, (0, snapshot))
+            has_changed = before != snapshot
+            chance = 0.3 if has_changed else 0.02
+            if (has_changed or local in visits) and self._random.random() < chance:
+                self._saw_hidden_state |= has_changed
+                self._repeat(process, path[loop_start:], end)
+
+            visits[local] = len(path), snapshot
             outcome = self._random.choice(onward if onward and self._random.random() < 0.95 else edges)
             self._compare(process, local, outcome)
             if outcome.after is None:
@@ -138,9 +149,17 @@ class HiddenStateAudit:
             path.append((local, outcome))
             local = outcome.after
 
+    def _repeat(self, process: CheckedProcess, loop: Sequence[tuple[LocalState, MoveOutcome]], end: int) -> None:
+        for _ in range(self._random.choice(_REPEATS)):
+            if self._behavior.work >= end:
+                return
+            for local, outcome in loop:
+                self._compare(process, local, outcome)
+
     def _compare(self, process: CheckedProcess, local: LocalState, expected: MoveOutcome) -> None:
         if expected.move is None:
             return
+
         self._behavior.work += 20
         got = self._behavior.take(local, process, expected.move)
         is_same = (got.move, got.after, got.sent) == (expected.move, expected.after, expected.sent)
@@ -149,6 +168,7 @@ class HiddenStateAudit:
         if is_same and got.after is not None and process.actor is not None:
             reads_environment = process.reads_detector or process.reads_clock
             is_same = got.options == expected.options and reads_environment <= step.reads_environment
+
         if not is_same:
             raise self._mistake(process, local, f"act differently on {_describe_event(self._behavior, expected.move)}")
         if self._has_abstraction and got.after in self._predicate_rows and got.after is not None:
@@ -156,14 +176,16 @@ class HiddenStateAudit:
 
     def _index_predicate_rows(self) -> None:
         """Record for each state the (table, key) pairs of the predicate results that involve it."""
-        for k, table in enumerate(self._tables.predicate_tables if self._has_abstraction else ()):
+        if not self._has_abstraction:
+            return
+        for k, table in enumerate(self._tables.predicate_tables):
             for key in sorted(table.rows):
                 for local in self._tables.states_in(key):
                     self._predicate_rows.setdefault(local, []).append((k, key))
 
     def _compare_predicates(self, process: CheckedProcess, local: LocalState) -> None:
         tables = self._tables
-        (k, key) = self._random.choice(self._predicate_rows[local])
+        k, key = self._random.choice(self._predicate_rows[local])
         processes = [process if peer is local else self._behavior.live(peer) for peer in tables.states_in(key)]
         expected = tables.predicate_tables[k].rows[key]
         try:
@@ -175,14 +197,16 @@ class HiddenStateAudit:
 
     def _mistake(self, process: CheckedProcess, local: LocalState, symptom: str) -> ModelMistake:
         behavior = self._behavior
-        cls = self._behavior.config.classes[local.me]
+        cls = behavior.config.classes[local.me]
         behavior.shared.check()
+
         state = " ".join(f"{name}={value}" for name, value in behavior.parts(local).items())
         detail = f" ({state})" if 0 < len(state) < 200 else ""
         problem = f"{behavior.config.names[local.me]} has states that count as equal{detail}, but {symptom}"
         if not overrides(cls, "state"):
             remedy = "if it depends on the order of a set, loop over sorted(...); else look for id(), a cache or C code"
             return ModelMistake(problem, remedy, class_position(cls))
+
         with closing(behavior.replay(local)) as first:
             before = format_all_attributes(first)
             now = format_all_attributes(process)
@@ -197,5 +221,6 @@ def _describe_event(behavior: Behavior, move: ActorMove) -> str:
     event = move.event
     if isinstance(event.payload, InternedMessage):
         return f"the message {behavior.format_message(event.payload.value)}"
-    is_timeout = event.kind is EventKind.TIMEOUT
-    return f"the timer {format_message(event.payload)}" if is_timeout else f"a {event.kind.name.lower()}"
+    if event.kind is EventKind.TIMEOUT:
+        return f"the timer {format_message(event.payload)}"
+    return f"a {event.kind.name.lower()}"

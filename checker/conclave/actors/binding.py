@@ -94,6 +94,7 @@ def _parameter_values(model_type: Any, parameters: Mapping[str, Any]) -> dict[st
     values = parameter_values(model_type, {name: argument for name, argument in parameters.items() if name != SIZES})
     if values["n"] > _MAX_NODES:
         raise UsageError(f"n={values['n']} is too large: actors allow at most {_MAX_NODES} nodes. Begin with n=3")
+
     for name, value in values.items():
         if hasattr(model_type.declared_parameters[name], "expand") and not isinstance(value, tuple):
             values[name] = (value,) * values["n"]
@@ -153,18 +154,23 @@ def _specialize(rule: Rule, model: ActorSystem) -> Rule | None:
         return None
     if step_kind is None:
         return None if rule.name == "delay" and not model.delays else rule
+
     timers = {"on_timed": shape.timed, "on_untimed": shape.untimed}
     if not shape.max_outcomes[step_kind] or not timers.get(rule.name, True):
         return None
+    # A choice with a single option need not be a parameter of the rule.
     while rule.parameters and rule.parameters[-1].name in ("way", "draw") and rule.parameters[-1].type.size == 1:
         rule = replace(rule, parameters=rule.parameters[:-1])
-    if rule.name == ("on_timed" if model._tables.numbering.shape(INITIAL_SIZE).timed else "on_untimed"):
+    timeout_rule = "on_timed" if model._tables.numbering.shape(INITIAL_SIZE).timed else "on_untimed"
+    if rule.name == timeout_rule:
         rule = replace(rule, name="on_timeout")
+
     if step_kind is LookupKind.MESSAGE and not rule.is_delivery_optional:
         rule = replace(rule, timing=Timing.PROMPT)
     if step_kind >= LookupKind.CUT_START:
         is_bounded = UNLIMITED not in (model.crashes, *model._constants.party_crashes)
         rule = replace(rule, kind=RuleKind.FAULT, fairness=Fairness.NONE, is_bounded=is_bounded)
+
     cls = model._tables.behavior.config.classes[0]
     name = next((method for method in (f"on_{step_kind.kind.name.lower()}", "run") if overrides(cls, method)), "")
     handler = inspect.unwrap(getattr(cls, name)) if name else None

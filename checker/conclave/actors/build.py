@@ -40,6 +40,7 @@ def models_of(classes: tuple[type[Actor], ...]) -> list[type[Model]]:
 def model_class(cls: type[Actor]) -> type[Model]:
     """Create the model class that checks an actor class. Raise ``ModelMistake`` for an invalid declaration."""
     body: Any = {"__module__": cls.__module__, "__doc__": cls.__doc__ or "", "__qualname__": cls.__qualname__}
+
     declared = declarations(cls)
     properties = list(_properties(cls, [item for item in declared.values() if isinstance(item, Parties)]))
     attrs: Any = {name: _without_position(d) if isinstance(d, Parties) else d for name, d in declared.items()}
@@ -47,12 +48,15 @@ def model_class(cls: type[Actor]) -> type[Model]:
     members = [cls, *(item.actor for item in declared.values() if isinstance(item, Parties))]
     subject = next(filter(None, (member.__subject__() for member in members)), ActorSubject)
     system = subject.system
+
     for name, attr in attrs.items():
         if hasattr(system, name) and not (isinstance(attr, Parameter) and name in system.declared_parameters):
             place = declared[name].position if name in declared else class_position(cls)
             raise ModelMistake(f"the name {name} belongs to Conclave", "choose another", place)
-        if isinstance(party := declared.get(name), Parties):
+        party = declared.get(name)
+        if isinstance(party, Parties):
             party.check_name(name)
+
     if cls.claims is not None or (properties and not _mentions_leader(cls)):
         body["claims"] = cls.claims or ()
     body[SUBJECT] = subject
@@ -74,14 +78,17 @@ def _properties(cls: type[Actor], parties: Iterable[Parties]) -> Iterator[_Prope
             members = [vars(base)[name] for base in owner.__mro__ if name in vars(base)]
             functions = [m.__func__ if isinstance(m, staticmethod | classmethod) else m for m in members]
             marks = [mark for f in functions if inspect.isfunction(f) for mark in MARK_KINDS if hasattr(f, mark)]
-            if not marks or not inspect.isfunction(function := functions[0]):
+            function = functions[0]
+            if not marks or not inspect.isfunction(function):
                 continue
+
             if marks[0] not in (INVARIANT, REACHABLE):
                 remedy = "an actor has handlers, @invariant and @reachable; all else needs a model"
                 raise ModelMistake(f"{name} has a decorator of models", remedy, position_of(function))
             if function.__code__.co_argcount not in (1, 2):
                 remedy = f"write def {name}(actors), or def {name}(self) to ask it of each actor"
                 raise ModelMistake(f"the property {name} takes other arguments", remedy, position_of(function))
+
             title = f"{owner.__name__.lower()}_{name}" if name in names else name
             names.add(name)
             predicate = predicate_of(function, owner, owner is not cls, all if marks[0] == INVARIANT else any)

@@ -59,11 +59,13 @@ class ActorCheck:
 
     def check(self, request: Request, engine: str) -> Run:
         """Raise ``UsageError`` if the engine cannot call Python."""
-        search = (
-            partial(search_or_simulate, search=self._search) if engine == AUTO else partial(self._search, engine=engine)
-        )
-        engine = EXPLORER if engine == AUTO else engine
+        if engine == AUTO:
+            search = partial(search_or_simulate, search=self._search)
+            engine = EXPLORER
+        else:
+            search = partial(self._search, engine=engine)
         _reject_unsupported(request, engine)
+
         model = request.model
         assert isinstance(model, ActorSystem)
         known_states = len(model._tables.numbering.numbers)
@@ -71,17 +73,21 @@ class ActorCheck:
         if _should_rerun(request, result) and len(model._tables.numbering.numbers) > known_states:
             # Threads number new states in any order, which affects the counterexample. One thread is reproducible.
             rerun = search(replace(request, model=rebind(model), threads=1, on_verdict=None))
-            result = rerun if [v.outcome for v in rerun.verdicts] == [v.outcome for v in result.verdicts] else result
+            if [v.outcome for v in rerun.verdicts] == [v.outcome for v in result.verdicts]:
+                result = rerun
+
         result = self._check_eventual_agreement(request, result)
         for verdict in result.verdicts:
             if verdict.trace is not None:
                 confirm(verdict.trace)
+
         behavior = model._tables.behavior
         for kind, has_answered in behavior.bound_has_result.items():
             if not has_answered:
                 raise always_none_error(kind.is_within)
         for warning in handler_warnings(behavior):
             warn(model, warning)
+
         if engine == EXPLORER and result.figures is not None and result.figures.complete:
             has_faults = describe_faults(model) != NO_FAULTS or model.delays != 0
             result = replace(result, unreached=unreached_lines(behavior, has_faults))
@@ -125,6 +131,7 @@ class ActorCheck:
         assert isinstance(result.model, ActorSystem)
         if all(verdict.outcome is not Outcome.HOLDS for verdict in result.verdicts):
             return result
+
         try:
             with interruptible(request.deadline):
                 HiddenStateAudit(result.model._tables).run()
@@ -148,6 +155,7 @@ def tabulate_all_steps(subject: Subject, properties: Sequence[str], call: Engine
         limit = f"more than {format_count(_MAX_PAGE_STATES)} states"
         cause = limit if error.outcome is Outcome.UNKNOWN else f"an error: {error.reason}"
         raise UsageError(f"a page of actors needs all their steps, but the search ends at {cause}; leave --output out")
+
     assert isinstance(result.model, ActorSystem)
     tables = result.model._tables
     for number in range(len(tables.numbering.states)):
@@ -175,12 +183,17 @@ def _deferring_interrupts() -> Iterator[list[float]]:
         caller = frame
         while caller is not None and caller.f_code is not HashedColumn.miss.__code__:
             caller = caller.f_back
-        if caller is not None and (
+        is_in_callback = caller is not None
+
+        # A second Ctrl-C after the grace period gets through, in case a handler never returns.
+        if is_in_callback and (
             not deferred or caller is frame or time.monotonic() - deferred[0] < _INTERRUPT_GRACE_SECONDS
         ):
             deferred.append(time.monotonic())
+        elif callable(old_handler):
+            old_handler(number, frame)
         else:
-            (old_handler if callable(old_handler) else signal.default_int_handler)(number, frame)
+            signal.default_int_handler(number, frame)
 
     if threading.current_thread() is not threading.main_thread():
         yield deferred
@@ -207,8 +220,12 @@ def explain_growth(result: Run) -> Run:
     numbering = result.model._tables.numbering
     causes = {v.cause for v in result.verdicts} & {Cause.TIME, Cause.MEMORY}
     is_finite = result.figures is not None and result.figures.complete
-    if not causes or is_finite or not (growth := probe_growth(numbering.behavior)):
+    if not causes or is_finite:
         return result
+    growth = probe_growth(numbering.behavior)
+    if not growth:
+        return result
+
     reasons = {cause: f"out of {cause.value}: {growth}" for cause in causes if cause}
     verdicts = (replace(v, reason=reasons[v.cause]) if v.cause in reasons else v for v in result.verdicts)
     return replace(result, verdicts=tuple(verdicts))

@@ -75,16 +75,22 @@ def config_of(cls: type[Actor], parameters: Mapping[str, Any], *checks: _Check) 
     names = [f"node {i}" for i in range(n)]
     values = dict(parameters)
     parties = {name: item for name, item in declared.items() if isinstance(item, Parties)}
+
     for name, item in declared.items():
         if isinstance(item, PerNodeParameter):
             given = values[name] if isinstance(values[name], tuple) else (values[name],)
             values[name] = given[:1] * n if len(set(given)) == 1 else given
+
     for name, party in parties.items():
         count = party_argument(party, "count", SimpleNamespace(parameters=values, **parameters))
-        is_single = isinstance(party, OneParty)
-        values[name] = len(classes) if is_single else range(len(classes), len(classes) + count)
-        names += [party.title] if is_single else [f"{party.title} {k}" for k in range(count)]
+        if isinstance(party, OneParty):
+            values[name] = len(classes)
+            names.append(party.title)
+        else:
+            values[name] = range(len(classes), len(classes) + count)
+            names += [f"{party.title} {k}" for k in range(count)]
         classes += [party.actor] * count
+
     raise_all(m for member in dict.fromkeys(classes) for check in (_handler_mistakes, *checks) for m in check(member))
     return ActorConfig(n, tuple(classes), tuple(names), values, parties)
 
@@ -101,8 +107,11 @@ def _handler_mistakes(cls: type[Actor]) -> Iterator[ModelMistake]:
         if is_async != (name == "run") or inspect.isgeneratorfunction(method):
             problem = f"only run may wait, and it must be async: {name} does not fit"
             yield ModelMistake(problem, f"write {header}", position)
+
         try:
             signature_of(method, follow_wrapped=False).bind("self", *arguments)
         except TypeError:
-            remedy = f"write {header}" + ("; declare parameters in the class: lease = Param(3)" * (name == "__init__"))
+            remedy = f"write {header}"
+            if name == "__init__":
+                remedy += "; declare parameters in the class: lease = Param(3)"
             yield ModelMistake(f"{cls.__name__}.{name} takes other arguments than it gets", remedy, position)

@@ -45,28 +45,33 @@ def handler_warnings(behavior: Behavior) -> Iterator[ModelWarning]:
     for qualified, position in behavior.dropped_coroutines.items():
         name = qualified.rpartition(".")[2]
         remedy = "write await, which works only in run and in what run awaits"
-        remedy += "" if hasattr(Actor, name) else f"; if {name} does not wait, write def, not async def"
+        if not hasattr(Actor, name):
+            remedy += f"; if {name} does not wait, write def, not async def"
         problem = f"the coroutine {name} is never awaited, so it does not run"
         yield ModelWarning("never awaited", problem, remedy, position or behavior.shared.position_of_name(name))
+
     classes = behavior.config.classes
     timers = ((local.me, timer) for local in behavior.states.values() for timer in local.timers)
     timed = {classes[me] for me, timer in timers if not isinstance(timer, behavior.runtime_timers)}
     for cls in dict.fromkeys(classes):
         for hook in (hook for hook in _HOOKS if getattr(cls, hook) is getattr(Actor, hook)):
             is_needed = hook == "on_timeout" and cls in timed
+            # A handler that is needed and missing makes a less similar name suspect.
             similar = _misspelling(cls, hook, 0.6 if is_needed else 0.8)
-            remedy = f"did you mean {hook} instead of {similar}?" if similar else "write def on_timeout(self, timer)"
             if similar:
+                remedy = f"did you mean {hook} instead of {similar}?"
                 position = position_of(getattr(cls, similar))
             elif is_needed:
+                remedy = "write def on_timeout(self, timer)"
                 position = class_position(cls)
             else:
-                position = None
+                continue
+
             if is_needed:
                 problem = f"{cls.__name__} sets a timer but has no on_timeout, so the timer has no effect"
-                yield ModelWarning("missing handler", problem, remedy, position)
-            elif similar:
-                yield ModelWarning("missing handler", f"nothing calls {cls.__name__}.{similar}", remedy, position)
+            else:
+                problem = f"nothing calls {cls.__name__}.{similar}"
+            yield ModelWarning("missing handler", problem, remedy, position)
 
 
 def _misspelling(cls: type[Actor], hook: str, cutoff: float) -> str:

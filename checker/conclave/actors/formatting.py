@@ -38,6 +38,7 @@ def format_value(value: Any, depth: int = _MAX_DEPTH, is_own: _Filter = _every) 
         return f"<{cls.__name__}>"
     if callable(value) and hasattr(value, "__qualname__"):
         return str(value.__qualname__)
+
     is_record = _is_record(value)
     is_collection = isinstance(value, tuple | list | deque | set | frozenset | dict) and not hasattr(cls, "_fields")
     if not is_record and not is_collection:
@@ -45,6 +46,7 @@ def format_value(value: Any, depth: int = _MAX_DEPTH, is_own: _Filter = _every) 
             return re.sub(r" at 0x[0-9a-f]+", "", repr(value))
         except Exception:
             return f"<{cls.__name__}>"
+
     if depth == 0:
         return "..."
     inner = partial(format_value, depth=depth - 1, is_own=is_own)
@@ -55,8 +57,11 @@ def format_value(value: Any, depth: int = _MAX_DEPTH, is_own: _Filter = _every) 
         return "{" + ", ".join(f"{inner(key)}: {inner(v)}" for key, v in value.items()) + "}"
     parts = list(map(inner, value))
     if isinstance(value, set | frozenset):
+        # By length first, so that 9 comes before 10.
         return "{" + ", ".join(sorted(parts, key=lambda text: (len(text), text))) + "}"
-    return f"({', '.join(parts)}{',' * (len(parts) == 1)})" if isinstance(value, tuple) else f"[{', '.join(parts)}]"
+    if isinstance(value, tuple):
+        return f"({parts[0]},)" if len(parts) == 1 else f"({', '.join(parts)})"
+    return f"[{', '.join(parts)}]"
 
 
 def format_state(runtime: Runtime, hides_private: bool = False) -> dict[str, str]:
@@ -80,8 +85,12 @@ def format_all_attributes(runtime: Runtime) -> dict[str, str]:
 
 
 def election_parts(actor: Any) -> dict[str, str]:
-    leader = {"leader": format_value(actor.leader)} if actor.leader is not None else {}
-    return leader | ({"term": format_value(actor.term)} if actor.term else {})
+    parts = {}
+    if actor.leader is not None:
+        parts["leader"] = format_value(actor.leader)
+    if actor.term:
+        parts["term"] = format_value(actor.term)
+    return parts
 
 
 def _is_data(value: Any, is_own: _Filter) -> bool:

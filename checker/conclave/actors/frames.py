@@ -48,6 +48,7 @@ def _rewrite_functions(namespace: dict[str, Any], file: str) -> None:
     old, new = _versions(file, "".join(linecache.getlines(file, namespace)))
     for name, helper in (HELPERS | {"is_alive": lambda: True, "fatal": tuple}).items():
         namespace.setdefault(HIDDEN + name, helper)
+
     for function in (one for one in gc.get_referrers(namespace) if type(one) is FunctionType):
         key = function.__code__.co_qualname, function.__code__.co_firstlineno
         is_same = old.get(key) == [function.__code__] or "@pytest_ar" in function.__code__.co_names  # not edited since
@@ -82,6 +83,7 @@ def suspended_frame(coroutine: Any, frame: FrameType | None) -> tuple[Any, ...]:
     variables = frame.f_locals
     if not _gc_reveals_stacks() and id(code) not in _rewritten and frame.f_lasti >= _first_loop(code):
         raise UnreadableState("a for loop of another module", Position(code.co_filename, frame.f_lineno, 1))
+
     held = [referent for referent in gc.get_referents(coroutine) if referent is not frame and referent is not variables]
     return code, frame.f_lasti, tuple(sorted(variables)), tuple(held)
 
@@ -128,6 +130,7 @@ def _stack_heights(code: CodeType) -> dict[int, int]:
     indexes = {op.offset: k for k, op in enumerate(instructions)}
     worklist = [(0, 0), *((indexes[e.target], e.depth + e.lasti + 1) for e in bytecode.exception_entries)]
     heights: dict[int, int] = {}
+
     while worklist:
         k, before = worklist.pop()
         op = instructions[k]
@@ -164,12 +167,15 @@ def _places(code: CodeType) -> dict[int, tuple[int, frozenset[str]]]:
     is_reflective = not _REFLECTION.isdisjoint(code.co_names)
     named = filter(str.isidentifier, () if is_reflective else code.co_varnames)  # the others mirror the value stack
     plain = frozenset(named).difference(code.co_cellvars)
+
     places = {}
     place = (0, frozenset[str]())
     starts = {op.offset: op.offset for op in instructions}
     starts |= {op.offset: call.offset for op, call in pairwise(instructions) if op.opname == "PRECALL"}
     for offset in range(0, len(code.co_code), 2):
-        place = places[offset] = (starts[offset], plain - live[offset]) if offset in starts else place
+        if offset in starts:  # any other offset is in the inline cache of the last instruction
+            place = starts[offset], plain - live[offset]
+        places[offset] = place
     return places
 
 
@@ -178,15 +184,26 @@ def _live_variables(instructions: list[Any], handlers: list[Any]) -> dict[int, s
     live: dict[int, set[str]] = {op.offset: set() for op in instructions}
     steps = []
     for op, following in zip(instructions, [*instructions[1:], None], strict=True):
-        names = list(op.argval if type(op.argval) is tuple else [op.argval]) if "FAST" in op.opname else []
+        names = []
+        if "FAST" in op.opname:  # a fused instruction has two names, those that it stores first
+            names = list(op.argval) if type(op.argval) is tuple else [op.argval]
         written = names[: op.opname.count("STORE")]
-        onward = [following.offset] if following and op.opname not in (*_ENDS, *_JUMPS) else []
-        onward += [op.argval] if op.opcode in dis.hasjrel else []
+
+        onward = []
+        if following and op.opname not in (*_ENDS, *_JUMPS):
+            onward.append(following.offset)
+        if op.opcode in dis.hasjrel:
+            onward.append(op.argval)
         raising = [entry.target for entry in handlers if entry.start <= op.offset < entry.end]
         steps.append((op.offset, written, names[len(written) :], onward, raising))
-    size = -1
-    while size != (size := sum(map(len, live.values()))):
+
+    # The sets only grow, so the fixed point is reached when their total size stays.
+    size = 0
+    while True:
         for offset, written, read, onward, raising in reversed(steps):
             later = set[str]().union(*(live[k] for k in onward)).difference(written)
             live[offset].update(later, read, *(live[k] for k in raising))
-    return live
+        new_size = sum(map(len, live.values()))
+        if new_size == size:
+            return live
+        size = new_size

@@ -19,16 +19,21 @@ _PROBE_WORK = 300_000
 _MIN_RECORDS = 5
 """A number counts as growing once it has reached this many new maxima in one history, or n more if in doubt."""
 _ENDLESS_RECORDS = 16
+_SAMPLE = 60
+"""So many states are compared. To look at one means to repeat its long history."""
 
 
 def probe_growth(searched: Behavior, is_endless: bool = False) -> str:
     """Say what keeps growing in a few long random runs, or return "". For ``is_endless``, see ``describe_growth``."""
     if is_endless and not any(describe_growth(searched, local, False) for local in _deepest(searched)):
         return ""  # this is far cheaper than the runs
+
     behavior = searched.anew()  # long histories would count against the search's limits
     steps = (step for seed in range(12) for step in behavior.random_walk(behavior.unstarted, Random(seed)).steps(3000))
     try:
-        any(behavior.work > _PROBE_WORK for _ in steps)
+        for _ in steps:
+            if behavior.work > _PROBE_WORK:
+                break
     except Retuned:
         return ""
     growths = (describe_growth(behavior, local, False, is_endless) for local in _deepest(behavior))
@@ -47,37 +52,57 @@ def describe_growth(behavior: Behavior, local: LocalState, is_certain: bool = Tr
 
     is_endless: count only numbers that grow often, and until the end.
     """
-    series = defaultdict[tuple[str, str], list[int]](list)
-    steps = 0
-    with ROW_LOCK, capture_output(), closing(behavior.replay(local, [])) as process:
-        for move in local.history():
-            process.take(move)
-            steps += process.actor is not None
-            for name, bound, number in _numbers_of_actor(behavior, process):
-                series[name, bound].append(number)
+    series, steps = _series_in_history(behavior, local)
+
     records = {key: sorted(set(accumulate(numbers, max))) for key, numbers in series.items()}
-    states = [state for state in behavior.states.values() if state.is_running and state.me == local.me]
-    sample = states[-60:] if is_certain else ()  # each of these repeats a long history
-    values = {pair for state in sample for pair in behavior.parts(state).items()}
-    varied = next((name for name, _ in Counter(name for name, _ in sorted(values)).most_common(1)), "its state")
+    varied = _most_varied(behavior, local.me) if is_certain else "its state"
     problem = f"an actor gets into ever new states, in which {varied} takes the most values"
     bound = "..."
-    threshold = _MIN_RECORDS + (0 if is_certain else behavior.config.n)
+
+    threshold = _MIN_RECORDS
+    if not is_certain:
+        threshold += behavior.config.n
     if is_endless:
         late = [key for key, numbers in series.items() if numbers.index(max(numbers)) > 0.8 * len(numbers)]
         records = {key: records[key] for key in late}
         threshold = max(threshold, _ENDLESS_RECORDS)
-    if growing := [key for key, maxima in records.items() if len(maxima) > threshold]:
+
+    growing = [key for key, maxima in records.items() if len(maxima) > threshold]
+    if growing:
         name, bound = key = max(growing, key=lambda key: (varied in key[0], len(records[key])))
-        problem, bound = f"{name} keeps growing, to {records[key][-1]} so far", bound.replace("#", str(records[key][3]))
+        problem = f"{name} keeps growing, to {records[key][-1]} so far"
+        bound = bound.replace("#", str(records[key][3]))  # an early maximum keeps the bounded search small
         if len(series[key]) < steps:  # the attribute may be None or unset at first
             attribute = re.findall(r"self\.(\w+)", name)[0]
             bound = f"(getattr(self, {attribute!r}, None) is None or {bound})"
+
     has_bound = overrides(behavior.config.classes[local.me], "is_within")
     remedy = "Add to is_within:" if has_bound else "Bound it: def is_within(self): return"
     if local.me >= behavior.config.n:
         problem = f"in {behavior.config.classes[local.me].__name__}, {problem}"
     return f"{problem}. {remedy} {bound}" if growing or is_certain else ""
+
+
+def _series_in_history(behavior: Behavior, local: LocalState) -> tuple[dict[tuple[str, str], list[int]], int]:
+    """Return the successive values of each number, by its name and bound, and after how many steps the actor ran."""
+    series = defaultdict[tuple[str, str], list[int]](list)
+    steps = 0
+    with ROW_LOCK, capture_output(), closing(behavior.replay(local, [])) as process:
+        for move in local.history():
+            process.take(move)
+            if process.actor is not None:
+                steps += 1
+            for name, bound, number in _numbers_of_actor(behavior, process):
+                series[name, bound].append(number)
+    return series, steps
+
+
+def _most_varied(behavior: Behavior, me: int) -> str:
+    """Return the name of the part that takes the most values in the latest states of an actor."""
+    states = [state for state in behavior.states.values() if state.is_running and state.me == me]
+    values = {pair for state in states[-_SAMPLE:] for pair in behavior.parts(state).items()}
+    counts = Counter(name for name, _ in sorted(values))
+    return counts.most_common(1)[0][0] if counts else "its state"
 
 
 def _numbers_of_actor(behavior: Behavior, process: CheckedProcess) -> Iterator[tuple[str, str, int]]:
@@ -95,15 +120,18 @@ def _numbers(value: Any, name: str, expr: str, bound: str, depth: int) -> Iterat
     bound: the code around the comparison, which replaces ``@``. In the results, ``#`` stands for the limit.
     """
     if type(value) is int:
-        sign = "-" * (value < 0)
+        sign = "-" if value < 0 else ""
         yield sign + name, bound.replace("@", f"{sign}{expr} <= #"), abs(value)
     elif isinstance(value, str | tuple | list | deque | set | frozenset | dict):
         yield f"len({name})", bound.replace("@", f"len({expr}) <= #"), len(value)
+
     if depth and isinstance(value, tuple | list | dict):
         is_dict = isinstance(value, dict)
         x = "wzyxv"[depth - 1]
-        each = bound.replace("@", f"all(@ for {x} in {expr}{'.values()' * is_dict})")
-        for key, item in value.items() if isinstance(value, dict) else enumerate(value):
+        elements = f"{expr}.values()" if is_dict else expr
+        each = bound.replace("@", f"all(@ for {x} in {elements})")
+        entries = value.items() if isinstance(value, dict) else enumerate(value)
+        for key, item in entries:
             field = f"{expr}.get({key!r}, 0)" if is_dict and type(item) is int else f"{expr}[{key!r}]"
             if is_dict and type(item) is bytes and item.isdigit():  # a counter in a store
                 yield f"{name}[{key!r}]", bound.replace("@", f"int({expr}.get({key!r}, 0)) <= #"), int(item)

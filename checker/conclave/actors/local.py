@@ -46,6 +46,9 @@ MAX_OUTCOMES = 256
 _MAX_OUTPUT_LINES = 40
 _EAGER_CHECK_STEPS = 100
 """Shared data is checked after each of the first steps, and later within a fixed share of the work."""
+_EAGER_CHECK_SIZE = 2000
+"""From this number of shared objects on, not even the first steps are checked one by one."""
+_MAX_TRACEBACK_FRAMES = 12
 
 
 @dataclass(eq=False)
@@ -132,12 +135,14 @@ class Behavior:
         self.may_crash = may_crash
         self.last_tick = config.values["last_tick"]
         self.no_message = InternedMessage(None)
+
         sandboxed = [cls for cls in dict.fromkeys(config.classes) if self._is_sandboxed(cls)]
         expose_pending_values(base for cls in sandboxed for base in cls.__mro__)
         self.shared = SharedData(set(sandboxed))
         self.monitor = CallMonitor(self.shared, sandboxed)
         self.tracer = LineTracer(set(config.classes))
         self.portability = Portability(dict.fromkeys(config.classes))
+
         self.states: dict[Hashable, LocalState] = {}
         self.work = 0
         """Number of objects snapshotted so far, a machine-independent measure of effort."""
@@ -145,11 +150,13 @@ class Behavior:
         self.dropped_coroutines: dict[str, Position | None] = {}
         self.bound_has_result: dict[type[Actor], bool] = {}
         """For each class, whether its ``is_within`` has ever returned something other than None."""
+
         self._messages: dict[Hashable, InternedMessage] = {}
         self._live: dict[LocalState, CheckedProcess] = {}
         self._parts: dict[LocalState, dict[str, str]] = {}
         self._awaits: dict[Hashable, bool] = {}
-        self._steps = self._checked_at = 0
+        self._steps = 0
+        self._checked_at = 0
         self.unstarted = [self._intern_state(self.new_process(me), None, None) for me in range(config.size)]
         weakref.finalize(self, _close_all, self._live)
 
@@ -183,7 +190,10 @@ class Behavior:
 
     def time_at(self, local: LocalState, reading: int) -> int:
         """Return the ``now`` of an event, given the ticks that this timer has left."""
-        return self.config.values["last_tick"] + 1 - reading if Clock.clock in local.timers else 0
+        if Clock.clock not in local.timers:
+            return 0
+        last_tick: int = self.config.values["last_tick"]
+        return last_tick + 1 - reading
 
     def format_message(self, message: object) -> str:
         return format_message(message)
@@ -211,11 +221,14 @@ class Behavior:
     def step(self, local: LocalState, event: ActorEvent) -> EventOutcomes:
         """Return the outcomes of an event. Raise ``ModelMistake`` if the code does something uncheckable."""
         if event.now > self.last_tick:
-            return EventOutcomes((MoveOutcome(None, None),), (), False, True)
+            return EventOutcomes((MoveOutcome(None, None),), (), reads_detector=False, reads_environment=True)
+
+        # A step that reads neither the detector nor the clock is executed once for all their values.
         plain = self._without_environment(event)
         outcomes = local.steps.get(plain)
         if outcomes is None or outcomes.reads_environment:
             outcomes = local.steps.get(event)
+
         if outcomes is None:
             with ROW_LOCK, capture_output() as output, record_dropped_coroutines(self.dropped_coroutines):
                 outcomes = self._execute(local, event, output)
@@ -241,11 +254,13 @@ class Behavior:
         moves = [ActorMove(event)]
         reads_detector = False
         reads_clock = False
-        for move in moves:
+
+        for move in moves:  # the list grows during the loop
             process = self._restore(local)
             after = None
             try:
-                output.seek(0), output.truncate()
+                output.seek(0)
+                output.truncate()
                 outcome = self.take(local, process, move, output)._replace(lines=self.tracer.new_lines())
                 after = outcome.after
                 reads_detector |= process.reads_detector
@@ -259,16 +274,21 @@ class Behavior:
                     moves += [outcome.move._replace(cut=cut) for cut in process.crash_points()]
             finally:
                 self._release(process, after)
-            if len(outcomes) > (limit := MAX_OUTCOMES * self.scale**2):
+            limit = MAX_OUTCOMES * self.scale**2
+            if len(outcomes) > limit:
                 problem = f"one step of {self.config.names[local.me]} can go in more than {limit} ways"
                 raise ModelMistake(problem, "choose among fewer options", self.shared.position_of_name("choose"))
+
+        self._check_shared_data_if_due()
+        crashes = tuple(cut for cut in cuts.values() if cut.after is not None)
+        return EventOutcomes(tuple(outcomes), crashes, reads_detector, reads_detector or reads_clock)
+
+    def _check_shared_data_if_due(self) -> None:
         self._steps += 1
-        is_early = self._steps <= _EAGER_CHECK_STEPS and self.shared.size < 2000
+        is_early = self._steps <= _EAGER_CHECK_STEPS and self.shared.size < _EAGER_CHECK_SIZE
         if is_early or self.work - self._checked_at > 4 * self.shared.size:
             self._checked_at = self.work
             self.shared.check()
-        crashes = tuple(cut for cut in cuts.values() if cut.after is not None)
-        return EventOutcomes(tuple(outcomes), crashes, reads_detector, reads_detector or reads_clock)
 
     def note_reachable(self, local: LocalState, outcome: MoveOutcome) -> None:
         if outcome.move is not None:
@@ -282,27 +302,35 @@ class Behavior:
         lines = list[str]()
         is_within = True
         try:
-            call = call_sandboxed, self.monitor, self._take, process, move
-            is_within = call_sandboxed(*call[1:]) if output is None else self.tracer.traced(*call)
+            if output is None:
+                is_within = call_sandboxed(self.monitor, self._take, process, move)
+            else:
+                is_within = self.tracer.traced(call_sandboxed, self.monitor, self._take, process, move)
         except ModelMistake:
             raise
         except (Exception, SystemExit) as error:
             failure, lines = self._to_model_error(error, local.me)
+
         if process.chooses_after_draw:
             problem = "a step calls choose without at_random=True after a random choice"
             raise ModelMistake(problem, "make that choice first, or at random too", self._position("choose", local.me))
+
         self.makes_requests |= process.has_requested
         move = move._replace(choices=tuple(k for k, _ in process.chosen))
         shown = self._shown_choices(process)
-        printed = [] if output is None else output.getvalue().splitlines()[:_MAX_OUTPUT_LINES]
-        shown += [*(f"| {line}" for line in printed), *lines]
+        if output is not None:
+            shown += [f"| {line}" for line in output.getvalue().splitlines()[:_MAX_OUTPUT_LINES]]
+        shown += lines
+
         if failure is not None or not is_within:
             return MoveOutcome(move, None, output=tuple(shown), failure=failure, draws=process.draws)
         sent = tuple((target, self._intern_message(value, local.me)) for target, value in process.sent)
         ticks = tuple((name, left) for name, left in process.ticks.items() if left or local.timers.get(name))
         after = self._intern_state(process, local, move)
         counts = tuple(len(options) for _, options in process.chosen)
-        return MoveOutcome(move, after, sent, ticks, tuple(shown), None, counts, process.draws)
+        return MoveOutcome(
+            move, after, sent=sent, ticks=ticks, output=tuple(shown), options=counts, draws=process.draws
+        )
 
     def _shown_choices(self, process: CheckedProcess) -> list[str]:
         return [f"chooses {format_value(options[k])}" for k, options in process.chosen]
@@ -319,11 +347,12 @@ class Behavior:
         actor = process.actor
         cls = self.config.classes[process.me]
         assert actor is not None
-        (leader, term, _) = self._view(process)
+        leader, term, _ = self._view(process)
         is_within = actor.is_within()
         state_of(actor)
         sys.setprofile(None)  # the user's code is done
         self.bound_has_result[cls] = is_within is not None or self.bound_has_result.get(cls, False)
+
         is_node = isinstance(leader, int) and not isinstance(leader, bool) and 0 <= leader < actor.n
         if leader is not None and not is_node:
             remedy = "set it to the number of the node that leads, or to None; give anything else another name"
@@ -331,11 +360,16 @@ class Behavior:
         if not isinstance(term, int) or not 0 <= term < 1 << 31:
             remedy = "set it to a whole number of at least 0; give anything else another name"
             raise ModelMistake(f"self.term is {format_value(term)}", remedy, self._position("term", process.me))
+
         return truth_of(is_within, actor.is_within)
 
     def replay(self, local: LocalState, moves: Sequence[ActorMove] | None = None) -> CheckedProcess:
         """Return a new live actor in state ``local``, reached by ``moves`` if given. The caller must close it."""
-        process, moves = self._beginning(local) if moves is None else (self.new_process(local.me), moves)
+        if moves is None:
+            process, moves = self._beginning(local)
+        else:
+            process = self.new_process(local.me)
+
         try:
             for move in moves:
                 self.work += 10
@@ -379,6 +413,7 @@ class Behavior:
         is_ignored = isinstance(cause, LocalState) and (cause.me == local.me or not cause.is_running)
         if timer not in local.timers or is_ignored:
             return False
+
         if (local, timer, cause) not in self._awaits:
             actor: Any = self.live(local).actor
             try:
@@ -420,12 +455,21 @@ class Behavior:
         actor = process.actor
         local = self.states.get(key)
         if local is None:
-            view = (None, 0, True) if actor is None else self._view(process)
-            depth = 0 if parent is None else parent.depth + 1
-            size = self.work - work
-            timers = {**process.timers}
-            machine = process.machine_view()
-            local = LocalState(process.me, key, parent, move, depth, size, actor is not None, timers, machine, *view)
+            leader, term, is_rightful = (None, 0, True) if actor is None else self._view(process)
+            local = LocalState(
+                me=process.me,
+                key=key,
+                parent=parent,
+                move=move,
+                depth=0 if parent is None else parent.depth + 1,
+                size=self.work - work,
+                is_running=actor is not None,
+                timers={**process.timers},
+                machine=process.machine_view(),
+                leader=leader,
+                term=term,
+                is_rightful=is_rightful,
+            )
             self.states[key] = local
             self.portability.check("store", process.disk)
         return local
@@ -454,12 +498,15 @@ class Behavior:
         if isinstance(error, UnreadableState) and error.position is not None:
             remedy = "Python hides what such a statement holds; check this code as a Program"
             return ModelMistake(f"the actor waits in {culprit}", remedy, error.position)
+
         remedy = "keep it out of the actor, or define state() to return all that its future depends on"
+        # Find the attribute at fault by reading each on its own.
         for name, value in attributes_of(process.actor).items():
             try:
                 Snapshot(self.shared.constants).skip(process, process.actor).freeze(value)
             except (UnreadableState, RecursionError):
                 return ModelMistake(f"self.{name} holds {culprit}", remedy, self._position(name, process.me))
+
         cls = self.config.classes[process.me]
         pos = position_of(cls.run) if overrides(cls, "run") else class_position(cls)
         return ModelMistake(f"the disk or a local variable of run holds {culprit}", "keep plain data there", pos)
@@ -471,7 +518,8 @@ class Behavior:
         """Return an exception as a model error, with its traceback outside of Conclave."""
         frames = [frame for frame in traceback.extract_tb(error.__traceback__) if not is_checker_file(frame.filename)]
         problem = traceback.format_exception_only(error)[0].strip().partition("\n")[0]
-        lines = "".join(["Traceback (most recent call last):\n", *traceback.format_list(frames[-12:]), problem])
+        calls = traceback.format_list(frames[-_MAX_TRACEBACK_FRAMES:])
+        lines = "".join(["Traceback (most recent call last):\n", *calls, problem])
         position = user_position(reversed(list(traceback.walk_tb(error.__traceback__))))
         return ModelFault(problem, position or self._position("", me)), lines.splitlines()
 

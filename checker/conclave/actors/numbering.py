@@ -42,7 +42,9 @@ class LookupKind(IntEnum):
 
     @property
     def kind(self) -> EventKind:
-        return EventKind.START if self is LookupKind.RESTART else EventKind(self % 4)
+        if self is LookupKind.RESTART:
+            return EventKind.START
+        return EventKind(self % len(EventKind))
 
 
 class AwaitedMessage(NamedTuple):
@@ -98,7 +100,16 @@ class Numbering:
         self.deadline: Deadline | None = None
         """If set, it takes the place of the limits: random runs go as far as time allows."""
         no_bursts = ((0,) * size,) * size
-        self._needs = TableShape(1, 1, frozenset(), frozenset(), 1, (0,) * len(LookupKind), no_bursts, False)
+        self._needs = TableShape(
+            states=1,
+            messages=1,
+            timed=frozenset(),
+            untimed=frozenset(),
+            ticks=1,
+            max_outcomes=(0,) * len(LookupKind),
+            bursts=no_bursts,
+            reads_detector=False,
+        )
         self._sends: dict[tuple[int, int, InternedMessage], None] = {}
         self._shapes: dict[int, TableShape] = {}
         self.initial = [self._initial_state(local) for local in behavior.unstarted]
@@ -109,6 +120,7 @@ class Numbering:
         step = self.behavior.step(unstarted, ActorEvent(EventKind.START))
         first = step.outcomes[0]
         is_node = unstarted.me < self.behavior.config.n
+
         is_observable = first.sent or first.ticks or (first.after and first.after.machine.listens and is_node)
         if len(step.outcomes) > 1 or step.cuts or step.reads_detector or first.after is None or is_observable:
             self._need_outcomes(LookupKind.START, 1)
@@ -117,11 +129,13 @@ class Numbering:
         return self._add_state(first.after)
 
     def _warm_up(self) -> tuple[int, bool]:
+        """Take random runs. Return the most messages on a link, and whether the last runs found nothing new."""
         random = Random(0)
         longest = 1
         stable = 0
         seen = set[tuple[LocalState, ActorEvent]]()
         work = 0
+
         for _ in range(_WARM_UP_RUNS):
             walk = self.behavior.random_walk(self.initial, random)
             before = (len(self.numbers), self._needs, longest)
@@ -134,7 +148,9 @@ class Numbering:
                     is_restart = event.kind is EventKind.START and local not in self.initial
                     self.outcomes(local, LookupKind.RESTART if is_restart else LookupKind(event.kind), event)
             longest = max(longest, walk.longest)
-            stable = stable + 1 if before == (len(self.numbers), self._needs, longest) else 0
+
+            has_found_nothing = before == (len(self.numbers), self._needs, longest)
+            stable = stable + 1 if has_found_nothing else 0
             if stable == _STABLE_RUNS or work > _WARM_UP_WORK * self.behavior.scale:
                 break
         return longest, stable == _STABLE_RUNS
@@ -143,19 +159,23 @@ class Numbering:
         """Return the outcomes that a rule chooses from, and number their states and messages."""
         if lookup is LookupKind.CRASH and not local.is_running:
             return (MoveOutcome(None, local),)
+        # Only an actor that is not running can start, and nothing else happens to it.
         if local.is_running == (event.kind is EventKind.START):
             return ()
+
         step = self.behavior.step(local, event)
         if step.reads_detector and not self._needs.reads_detector:
             self._needs = replace(self._needs, reads_detector=True)
         if lookup is LookupKind.RESTART and (len(step.outcomes) > 1 or step.cuts):
             self._note_step(local, LookupKind.START, step)
             return (MoveOutcome(None, local),)  # the choice is left to a step of on_start
-        self._note_step(local, lookup if lookup is LookupKind.RESTART else LookupKind(event.kind), step)
+        noted = lookup if lookup is LookupKind.RESTART else LookupKind(event.kind)
+        self._note_step(local, noted, step)
         return step.cuts if lookup.name.startswith("CUT") else step.outcomes
 
     def _note_step(self, local: LocalState, lookup: LookupKind, step: EventOutcomes) -> None:
         self._need_outcomes(lookup, len(alternatives(step.outcomes)))
+
         draws = self._needs.draws
         denominator = math.lcm(draws[lookup], *(math.prod(outcome.draws) for outcome in step.outcomes))
         if denominator > MAX_OUTCOMES:
@@ -164,6 +184,7 @@ class Numbering:
             raise ModelMistake(problem, remedy, self.behavior.shared.position_of_name("at_random"))
         if denominator != draws[lookup]:
             self._needs = replace(self._needs, draws=(*draws[:lookup], denominator, *draws[lookup + 1 :]))
+
         if step.cuts:
             self._need_outcomes(LookupKind(lookup + LookupKind.CUT_START), len(step.cuts))
         for outcome in (*step.outcomes, *step.cuts):
@@ -180,6 +201,7 @@ class Numbering:
             if (me, target, message) not in self._sends:
                 self._sends[me, target, message] = None
                 self._need_awaited(self.states, [(me, target, message)])
+
         targets = [target for target, _ in outcome.sent]
         needs = self._needs
         bursts = tuple(max(burst, targets.count(j)) for j, burst in enumerate(needs.bursts[me]))
@@ -229,9 +251,10 @@ class Numbering:
     def _need_watched(self, new: LocalState) -> None:
         """Record the actors that may hold timers back. With too many states to test all pairs, assume any may."""
         behavior = self.behavior
-        size = self.behavior.config.size
+        size = behavior.config.size
         if not any(overrides(cls, "awaits_actor") for cls in set(behavior.config.classes)):
             return
+
         if len(self.states) > _MAX_PAIRED_STATES:
             watched = {(i, timer, j) for i, j in permutations(range(size), 2) for timer in range(len(self.timers))}
         else:
@@ -277,15 +300,23 @@ class Numbering:
             states = len(self.states)
             messages = len(self.messages)
             bursts = needs.bursts
-            if last is None:
-                states, messages = (2 * states, messages) if self._is_stable else (16 * states, 2 * messages)
+
+            if last is None and self._is_stable:
+                states *= 2
+            elif last is None:  # the warm-up was still finding more
+                states *= 16
+                messages *= 2
             else:
                 states = last.states if states <= last.states else 8 * states
                 messages = last.messages if messages <= last.messages else 3 * messages
-                bursts = last.bursts if _covers(last.bursts, bursts) else _spread(bursts, len(self._shapes) > 1)
+                if _covers(last.bursts, bursts):
+                    bursts = last.bursts
+                else:
+                    bursts = _spread(bursts, to_all=len(self._shapes) > 1)
             if self.deadline is not None:  # random runs would outgrow one generation after another
                 states = max(states, 1 << 17)
                 messages = max(messages, 1 << 13)
+
             states = _next_power_of_two(states)
             messages = _next_power_of_two(messages)
             ticks = _next_power_of_two(needs.ticks + 1) - 1
@@ -313,5 +344,7 @@ def _covers(capacity: tuple[tuple[int, ...], ...], needs: tuple[tuple[int, ...],
 def _spread(bursts: tuple[tuple[int, ...], ...], to_all: bool) -> tuple[tuple[int, ...], ...]:
     """Give the largest burst to every link in use, or if ``to_all`` to every link between different actors."""
     peak = max(map(max, bursts))
-    rows = enumerate(bursts)
-    return tuple(tuple(peak * bool(n or (to_all and i != j)) for j, n in enumerate(row)) for i, row in rows)
+    return tuple(
+        tuple(peak if burst or (to_all and i != j) else 0 for j, burst in enumerate(row))
+        for i, row in enumerate(bursts)
+    )

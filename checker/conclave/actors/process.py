@@ -88,7 +88,8 @@ class CheckedProcess(Runtime):
         super().__init__(config, me, {})
         self.timers: dict[Hashable, bool] = {}
         """The running timers, each with whether it counts ticks."""
-        self.has_started = self.has_requested = False
+        self.has_started = False
+        self.has_requested = False
         self._reset(ActorMove(ActorEvent(EventKind.CRASH)))
 
     def _reset(self, move: ActorMove, records_disk: bool = False) -> None:
@@ -102,7 +103,9 @@ class CheckedProcess(Runtime):
         self.draws: tuple[int, ...] = ()
         self.disks: list[Hashable] = []
         """A snapshot of the disk at each sent message, if requested."""
-        self.reads_detector = self.reads_clock = self.chooses_after_draw = False
+        self.reads_detector = False
+        self.reads_clock = False
+        self.chooses_after_draw = False
 
     def take(self, move: ActorMove, records_disk: bool = False) -> None:
         """Execute a move. Exceptions of the actor propagate."""
@@ -146,11 +149,12 @@ class CheckedProcess(Runtime):
     def capture(self, snapshot: Snapshot, is_full: bool = False) -> Hashable:
         """Return everything that the actor's future depends on; if ``is_full``, also what ``state()`` omits."""
         actor = self.actor
-        freeze = snapshot.skip(self, self.actor).freeze
+        freeze = snapshot.skip(self, actor).freeze
         attributes: Hashable = self.has_started
         if actor is not None:
             state = actor if is_full else state_of(actor)
-            attributes = snapshot.attributes(actor) if state is actor else freeze(state), freeze(election_view(actor))
+            frozen = snapshot.attributes(actor) if state is actor else freeze(state)
+            attributes = frozen, freeze(election_view(actor))
         rest = freeze((self.disk, self.task, self.mailbox)), self.waiting, self.request_number
         return self.me, frozenset(self.timers.items()), attributes, rest
 
@@ -207,10 +211,15 @@ class CheckedProcess(Runtime):
         index = len(self.chosen)
         if index == MAX_EFFECTS:
             raise RuntimeError(f"one step calls choose more than {MAX_EFFECTS} times")
-        self.chosen.append((min(dictated[index], len(options) - 1) if index < len(dictated) else 0, options))
-        self.chooses_after_draw |= bool(self.draws) and not at_random
-        self.draws += (len(options),) * at_random
-        return self.chosen[-1][0]
+
+        # A choice that the move leaves open takes the first option; later moves try the others.
+        choice = min(dictated[index], len(options) - 1) if index < len(dictated) else 0
+        self.chosen.append((choice, options))
+        if at_random:
+            self.draws += (len(options),)
+        elif self.draws:
+            self.chooses_after_draw = True
+        return choice
 
     def suspects(self, j: int) -> bool:
         self.reads_detector = True
@@ -227,6 +236,7 @@ class CheckedProcess(Runtime):
         return await super().request(target, request, timeout)
 
     def end_request(self, is_answered: bool) -> None:
+        # A number can be used again unless a late or duplicated reply may still carry it.
         if not is_answered or self.config.values.get("duplicates"):
             self.request_number = (self.request_number + 1) % REQUEST_NUMBERS
 

@@ -65,8 +65,10 @@ class _Scope:
     def __init__(self, is_library: bool, is_holding: bool = True) -> None:
         self._is_library = is_library
         self._is_holding = is_holding
-        self._holds = self._waits = 0
-        """Count the values held so far, and the operations that may wait."""
+        self._holds = 0
+        """Counts the values held so far."""
+        self._waits = 0
+        """Counts the operations so far that may wait."""
         self._cleanups = 0
         """The number of enclosing blocks that run code after a ``return``."""
         self._bound: set[str] = set()
@@ -80,16 +82,26 @@ class _Scope:
     def _hold(self, value: ast.expr) -> ast.expr:
         if not self._is_holding or isinstance(value, ast.Constant) or getattr(value, "id", "") in ("self", "super"):
             return value
+        # ``held.append(value) or held[-1]`` is an expression with the same value, and needs no call of a helper.
         append = ast.Call(ast.Attribute(self._held(), "append", ast.Load()), [value], [])
         last = ast.Subscript(self._held(), ast.Constant(-1), ast.Load())
         return ast.copy_location(ast.BoolOp(ast.Or(), [append, last]), value)
 
     def _wrap(self, helper: str, value: ast.expr) -> ast.expr:
-        return ast.copy_location(_call(helper, self._held(), value), value) if self._is_holding else value
+        if not self._is_holding:
+            return value
+        return ast.copy_location(_call(helper, self._held(), value), value)
 
     def _cut(self, depth: int) -> list[ast.stmt]:
+        """Return the statement that cuts the list back to the entries of the enclosing blocks."""
+        if not self._is_holding:
+            return []
         span = ast.Slice(ast.Constant(depth))
-        return [ast.Delete([ast.Subscript(self._held(), span, ast.Del())])] if self._is_holding else []
+        return [ast.Delete([ast.Subscript(self._held(), span, ast.Del())])]
+
+    def _cut_if_held(self, depth: int, since: int) -> list[ast.stmt]:
+        """Like ``_cut``, if a value has been held since the count of holds was ``since``."""
+        return self._cut(depth) if self._holds > since else []
 
     def _leave(self, inner: _Scope) -> None:
         self._captured |= inner._read | inner._captured
@@ -113,23 +125,11 @@ class _Scope:
                 node.body = members.block(node.body, 0)
                 self._leave(members)
             case ast.If() | ast.While():
-                node.test = self._expression(node.test)
-                has_held = self._holds > holds
-                node.body = [*(self._cut(depth) if has_held else ()), *self.block(node.body, depth)]
-                node.orelse = [*(self._cut(depth) if has_held else ()), *self.block(node.orelse, depth)]
-                return [node, *(self._cut(depth) if isinstance(node, ast.While) and self._holds > holds else ())]
+                return self._conditional(node, depth)
             case ast.For() | ast.AsyncFor():
-                node.target = self._expression(node.target)
-                node.iter = self._wrap("loop" if type(node) is ast.For else "aloop", self._expression(node.iter))
-                node.body = [*self._keep(depth), *self.block(node.body, depth + 1)]
-                node.orelse = node.orelse and [*self._cut(depth), *self.block(node.orelse, depth)]
+                self._for(node, depth)
             case ast.With() | ast.AsyncWith():
-                for item in node.items:
-                    item.context_expr = self._wrap("enter", self._expression(item.context_expr))
-                    item.optional_vars = item.optional_vars and self._expression(item.optional_vars)
-                self._cleanups += 1
-                node.body = [*self._keep(depth), *self.block(node.body, depth + 1)]
-                self._cleanups -= 1
+                self._with(node, depth)
             case ast.Try() | ast.TryStar():
                 self._try(node, depth)
             case ast.Match():
@@ -142,7 +142,8 @@ class _Scope:
             case ast.Assign():
                 is_unpacked = isinstance(node.targets[0], ast.Tuple | ast.List) and type(node.value) is not ast.Tuple
                 node.value, *node.targets = self._operands([node.value, *node.targets])
-                node.value = self._wrap("feed", node.value) if is_unpacked else node.value
+                if is_unpacked:
+                    node.value = self._wrap("feed", node.value)
             case ast.AnnAssign(value=ast.expr()):
                 node.value, node.target = self._operands([node.value, node.target])
             case ast.Return(ast.expr()):
@@ -157,17 +158,54 @@ class _Scope:
             case ast.Nonlocal(names):
                 self._bound.update(names)
                 self._read.update(names)
-        is_definition = isinstance(node, ast.FunctionDef | ast.AsyncFunctionDef | ast.ClassDef)
-        return [node, *(self._cut(depth) if self._holds > holds and not is_definition else ())]
+
+        if isinstance(node, ast.FunctionDef | ast.AsyncFunctionDef | ast.ClassDef):
+            return [node]
+        return [node, *self._cut_if_held(depth, since=holds)]
+
+    def _conditional(self, node: ast.If | ast.While, depth: int) -> list[ast.stmt]:
+        holds = self._holds
+        node.test = self._expression(node.test)
+
+        # What the test has held is not pending in either branch.
+        has_held = self._holds > holds
+        node.body = [*(self._cut(depth) if has_held else ()), *self.block(node.body, depth)]
+        node.orelse = [*(self._cut(depth) if has_held else ()), *self.block(node.orelse, depth)]
+
+        if isinstance(node, ast.While):
+            return [node, *self._cut_if_held(depth, since=holds)]
+        return [node]
+
+    def _for(self, node: ast.For | ast.AsyncFor, depth: int) -> None:
+        node.target = self._expression(node.target)
+        helper = "loop" if type(node) is ast.For else "aloop"
+        node.iter = self._wrap(helper, self._expression(node.iter))
+        node.body = [*self._keep(depth), *self.block(node.body, depth + 1)]
+        if node.orelse:
+            node.orelse = [*self._cut(depth), *self.block(node.orelse, depth)]
+
+    def _with(self, node: ast.With | ast.AsyncWith, depth: int) -> None:
+        for item in node.items:
+            item.context_expr = self._wrap("enter", self._expression(item.context_expr))
+            if item.optional_vars is not None:
+                item.optional_vars = self._expression(item.optional_vars)
+
+        self._cleanups += 1
+        node.body = [*self._keep(depth), *self.block(node.body, depth + 1)]
+        self._cleanups -= 1
 
     def _keep(self, depth: int) -> list[ast.stmt]:
         """Return the statement that keeps only the iterator or the managers of a block that begins."""
-        return [ast.Expr(_call("keep", self._held(), ast.Constant(depth)))] if self._is_holding else []
+        if not self._is_holding:
+            return []
+        return [ast.Expr(_call("keep", self._held(), ast.Constant(depth)))]
 
     def _function(self, node: ast.FunctionDef | ast.AsyncFunctionDef) -> None:
         inner = _Scope(self._is_library)
+        # A docstring has to stay the first statement.
         start = int(ast.get_docstring(node, clean=False) is not None)
         body = inner.block(node.body[start:], 0)
+
         head = list[ast.stmt]()
         if node.name in _FINALIZERS:
             head.append(ast.If(ast.UnaryOp(ast.Not(), _call("is_alive")), [ast.Return()], []))
@@ -177,6 +215,7 @@ class _Scope:
             no_arguments = ast.arguments([], [], None, [], [], None, [])
             cells = ast.Lambda(no_arguments, ast.Tuple([_name(name) for name in shared], ast.Load()))
             head.append(_assign(f"{HIDDEN}cells", cells))
+
         node.body[start:] = [*head, *body]
         self._leave(inner)
 
@@ -191,6 +230,8 @@ class _Scope:
         for handler in node.handlers:
             handler.body = with_exception(handler.body)
         self._cleanups -= 1
+
+        # A handler that catches everything would also catch the exception that throws the process away.
         caught = (ast.walk(handler.type or _name("BaseException")) for handler in node.handlers)
         if type(node) is ast.Try and any(getattr(part, "id", "") in _CATCH_ALL for parts in caught for part in parts):
             node.handlers.insert(0, ast.ExceptHandler(_call("fatal"), None, [ast.Raise()]))
@@ -203,6 +244,7 @@ class _Scope:
         target = self._expression(node.target)
         waits = self._waits
         node.value = self._expression(node.value)
+
         statements: list[ast.stmt] = [node]
         if self._waits > waits and self._is_holding and isinstance(target, ast.Name):
             statements.insert(0, ast.Expr(self._hold(_name(target.id))))
@@ -219,7 +261,7 @@ class _Scope:
             statements[:0] = _assign(owner, target.value), _assign(key, index), _assign(value, place(ast.Load()))
             statements.append(ast.Assign([place(ast.Store())], _name(value)))
             statements.append(ast.Delete([_name(name, ast.Del) for name in (owner, key, value)]))
-        return [*statements, *(self._cut(depth) if self._holds > holds else ())]
+        return [*statements, *self._cut_if_held(depth, since=holds)]
 
     # Expressions
 
@@ -256,15 +298,11 @@ class _Scope:
                 node.id = HIDDEN + node.id
                 return node
             case ast.Name(name, context):
-                (self._read if type(context) is ast.Load else self._bound).add(name)
+                names = self._read if type(context) is ast.Load else self._bound
+                names.add(name)
                 return node
             case ast.Lambda():
-                inner = _Scope(self._is_library)
-                node.body = inner._expression(node.body)
-                if inner._holds:
-                    parameter = ast.arguments([], [ast.arg(HELD)], None, [], [], None, [])
-                    node.body = ast.Call(ast.Lambda(parameter, node.body), [_new_list()], [])
-                self._leave(inner)
+                self._lambda(node)
                 return node
             case ast.GeneratorExp() | ast.ListComp() | ast.SetComp() | ast.DictComp():
                 self._comprehension(node)
@@ -280,33 +318,53 @@ class _Scope:
                 node.value = self._wrap("feed", self._expression(value))
             case ast.FormattedValue() | ast.NamedExpr():
                 node.value = self._expression(node.value)
-            case ast.Call(function):
-                name = getattr(function, "id", "") or getattr(function, "attr", "")
-                shown = [k for k, argument in enumerate(node.args) if _is_output(node) and _only_formats(argument)]
-                self._children(node)
-                for k in shown:
-                    node.args[k] = _call("shown", _call("quiet"), node.args[k])
-                if name == "next" and node.args and not isinstance(node.args[0], ast.Starred):
-                    node.args[0] = self._hold(node.args[0])
-                elif name in _CONSUMERS:
-                    self._consumer(node, is_builtin=isinstance(function, ast.Name))
+            case ast.Call():
+                self._function_call(node)
             case _:
                 self._children(node)
+
+        # An attribute or an operator may run a method that waits.
         is_implicit = isinstance(node, ast.Attribute | ast.BinOp | ast.Compare | ast.UnaryOp) and not self._is_library
-        self._waits += is_implicit or isinstance(node, _WAITING)
+        if is_implicit or isinstance(node, _WAITING):
+            self._waits += 1
         return node
+
+    def _lambda(self, node: ast.Lambda) -> None:
+        inner = _Scope(self._is_library)
+        node.body = inner._expression(node.body)
+        if inner._holds:
+            # A lambda has no statement that could create the list, so an inner lambda takes it as an argument.
+            parameter = ast.arguments([], [ast.arg(HELD)], None, [], [], None, [])
+            node.body = ast.Call(ast.Lambda(parameter, node.body), [_new_list()], [])
+        self._leave(inner)
+
+    def _function_call(self, node: ast.Call) -> None:
+        function = node.func
+        name = getattr(function, "id", "") or getattr(function, "attr", "")
+        shown = [k for k, argument in enumerate(node.args) if _is_output(node) and _only_formats(argument)]
+
+        self._children(node)
+        for k in shown:
+            node.args[k] = _call("shown", _call("quiet"), node.args[k])
+
+        if name == "next" and node.args and not isinstance(node.args[0], ast.Starred):
+            node.args[0] = self._hold(node.args[0])
+        elif name in _CONSUMERS:
+            self._consumer(node, is_builtin=isinstance(function, ast.Name))
 
     def _consumer(self, call: ast.Call, is_builtin: bool) -> None:
         if call.args and not isinstance(call.args[0], ast.Starred | ast.Constant):
             call.args[0] = self._wrap("feed" if is_builtin else "feed_lazy", call.args[0])
         for keyword in call.keywords:
-            keyword.value = self._wrap("record", keyword.value) if keyword.arg == "key" else keyword.value
+            if keyword.arg == "key":
+                keyword.value = self._wrap("record", keyword.value)
 
     def _comprehension(self, node: Any) -> None:
         """A generator expression may outlive its statement, so it has a list of its own for each element."""
         first = node.generators[0]
         is_lazy = isinstance(node, ast.GeneratorExp)
         scope = _Scope(self._is_library) if is_lazy else self
+
         first.iter = self._expression(first.iter)
         for clause in node.generators:
             helper = "aloop" if clause.is_async else "loop"
@@ -315,10 +373,13 @@ class _Scope:
             elif self._is_holding:
                 clause.iter = _call(helper, _new_list() if is_lazy else self._held(), clause.iter)
             clause.ifs = [scope._expression(condition) for condition in clause.ifs]
-        for field in ("key", "value") if isinstance(node, ast.DictComp) else ("elt",):
+
+        fields = ("key", "value") if isinstance(node, ast.DictComp) else ("elt",)
+        for field in fields:
             element = getattr(node, field) and scope._expression(getattr(node, field))
             is_whole = is_lazy or element is None or isinstance(element, ast.Starred)
             setattr(node, field, element if is_whole else self._hold(element))
+
         if is_lazy and scope._holds:
             own = ast.comprehension(_name(HELD, ast.Store), ast.List([_new_list()], ast.Load()), first.ifs, 0)
             first.ifs = []

@@ -37,7 +37,9 @@ _changed: dict[tuple[int, str], tuple[Any, ModelMistake]] = {}
 def _opaque(value: Any) -> Hashable:
     if type(value).__module__ == "itertools":
         return object()  # from Python 3.14 on, their position is hidden, so any use counts as a change
-    return id(value), repr(vars(value)) if isinstance(value, threading.local) else None
+    if isinstance(value, threading.local):
+        return id(value), repr(vars(value))
+    return id(value), None
 
 
 @dataclass
@@ -65,7 +67,9 @@ class _Root:
 
     @property
     def title(self) -> str:
-        return f"the global {self.name}" if isinstance(self.owner, dict) else f"{self.owner.__name__}.{self.name}"
+        if isinstance(self.owner, dict):
+            return f"the global {self.name}"
+        return f"{self.owner.__name__}.{self.name}"
 
 
 class SharedData:
@@ -83,6 +87,7 @@ class SharedData:
         self._names: set[str] = set()
         self._codes: list[CodeType] = []
         self._drawn: list[ModelMistake] = []
+
         self.caches: dict[int, _Root] = {}
         """For each function behind a ``functools.cache``, by the ``id`` of its code, the root that holds the cache."""
         self._harmless = {name for cls in classes for name in cls.harmless}
@@ -96,8 +101,12 @@ class SharedData:
         names = {*code.co_names, *(c for c in code.co_consts if isinstance(c, str) and c.isidentifier())}
         loaded = {op.argval for op in dis.get_instructions(code) if op.opname.endswith(("_GLOBAL", "_NAME"))}
         self._names |= names
+
+        # Code that calls ``globals()`` can reach any of them.
         self._add_names(frame.f_globals, set(frame.f_globals) if "globals" in loaded else loaded)
-        imported = names | ({frame.f_globals.get("__name__", "")} if "modules" in names else set())
+        imported = set(names)
+        if "modules" in names:  # as in ``sys.modules[__name__]``
+            imported.add(frame.f_globals.get("__name__", ""))
         for value in [*(sys.modules[name] for name in imported & sys.modules.keys()), *frame.f_locals.values()]:
             self._add_namespace(value if isinstance(value, type | ModuleType) else type(value))
         for module in list(self._modules):  # another function may have put the module into an attribute
@@ -119,6 +128,7 @@ class SharedData:
             new += [_Root(vars(module), name) for name in vars(module).keys() - names if name in self._names]
         new = [root for root in new if root.value is not _MISSING and not root.name.startswith("__")]
         changed += [root for root in new if root.name not in self._harmless]
+
         for root in changed:
             _changed.setdefault((id(root.owner), root.name), (root.owner, self._error(root)))
         return [_changed[id(root.owner), root.name][1] for root in changed] + self._drawn
@@ -134,6 +144,7 @@ class SharedData:
             for line in sorted({line for _, _, line in code.co_lines() if line})
             if re.search(rf"\b{re.escape(name)}\b", text := linecache.getline(code.co_filename, line))
         ]
+
         changing = [position for position, text in lines if re.search(_CHANGES.format(re.escape(name)), text)]
         if changing:
             return changing[0]
@@ -143,7 +154,10 @@ class SharedData:
 
     def _error(self, root: _Root) -> ModelMistake:
         is_code = callable(root.value) or isinstance(root.value, staticmethod | classmethod | property)
-        subject = f"data inside of {root.title} (a default argument, a closure or a cache)" if is_code else root.title
+        subject = root.title
+        if is_code:
+            subject = f"data inside of {root.title} (a default argument, a closure or a cache)"
+
         position = self.position_of_name(root.name)
         if is_code and (code := getattr(inspect.unwrap(root.value), "__code__", None)) is not None:
             position = Position(code.co_filename, code.co_firstlineno, 1)
@@ -151,7 +165,9 @@ class SharedData:
         return ModelMistake(f"{subject} changes, and all actors would share it", remedy, position)
 
     def _add_names(self, namespace: dict[str, Any], names: Iterable[str]) -> None:
-        for name in sorted(names) if not is_stdlib(namespace.get("__name__")) else ():
+        if is_stdlib(namespace.get("__name__")):
+            return
+        for name in sorted(names):
             if not name.startswith("__"):
                 self._add(_Root(namespace, name))
 
@@ -163,7 +179,9 @@ class SharedData:
             self._add_names(vars(value), self._names & vars(value).keys())
 
     def _add_class(self, cls: type) -> None:
-        for base in cls.__mro__ if cls not in self._classes else ():
+        if cls in self._classes:
+            return
+        for base in cls.__mro__:
             file = getattr(sys.modules.get(base.__module__), "__file__", None) or ""
             if base in self._classes or is_stdlib(base.__module__) or is_checker_file(file):
                 continue
@@ -177,32 +195,43 @@ class SharedData:
         key = id(root.owner), root.name
         if key in self._roots or root.name in self._harmless:
             return
+
         snapshot = Snapshot({}, _opaque)
         root.snapshot = snapshot.freeze(root.value) if key not in _changed else _MISSING
         self._roots[key] = root
         self.size += snapshot.size
         self.objects += [obj for _, obj in snapshot.seen.values()]
         self.constants |= {number: number for number in snapshot.seen}
+
         for cache in (obj for _, obj in snapshot.seen.values() if type(obj) is CACHE):
             self._add_cache(root, cache)
-        for namespace in [*snapshot.namespaces, *([root.member] if isinstance(root.member, ModuleType) else [])]:
+        for namespace in snapshot.namespaces:
             self._add_namespace(namespace)
+        if isinstance(root.member, ModuleType):
+            self._add_namespace(root.member)
         self._check_draws(root)
 
     def _add_cache(self, root: _Root, cache: Any) -> None:
         function = cache.__wrapped__
-        function = inspect.getattr_static(function, "__init__") if isinstance(function, type) else function
+        if isinstance(function, type):
+            function = inspect.getattr_static(function, "__init__")
         self.caches[id(getattr(function, "__code__", None))] = root
-        for entry in gc.get_referents(cache) if cache.cache_info().currsize else ():  # its results are among them
+        if not cache.cache_info().currsize:
+            return
+
+        # A cache does not show its results, but they are among the objects that it refers to.
+        for entry in gc.get_referents(cache):
             has_links = type(entry) is dict and any(type(v).__name__ == "_lru_list_elem" for v in entry.values())
             is_table = has_links or (type(entry) is dict and cache.cache_info().maxsize is None)
-            for result in entry.values() if is_table else [entry]:
+            results = entry.values() if is_table else [entry]
+            for result in results:
                 self.add_result(root, result)
 
     def _check_draws(self, root: _Root) -> None:
         module = root.owner
         name = root.name
-        if isinstance(cls := root.owner, type):
+        cls = root.owner
+        if isinstance(cls, type):
             module = getattr(sys.modules.get(cls.__module__), "__dict__", {})
             name = f"{cls.__qualname__}.{name}"
         if root.value is not _MISSING and (draw := find_draw(module, name)):

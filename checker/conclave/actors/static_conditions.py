@@ -14,6 +14,8 @@ UNKNOWN: Any = object()
 
 _PLAIN = (bool, int, float, str, type(None), tuple, frozenset, range, Enum)
 _PURE = {function.__name__: function for function in (len, range, min, max, abs, bool, int, any, all, sum, sorted)}
+_MAX_DEPTH = 4
+"""Limits a chain of variables that are derived from each other, which may be a cycle."""
 
 
 class ConstantEvaluator:
@@ -26,8 +28,14 @@ class ConstantEvaluator:
         self._globals = vars(sys.modules[cls.__module__]) if cls.__module__ in sys.modules else {}
         self._assigned: defaultdict[str, list[ast.expr | None]] = defaultdict(list)
         """The values that the file assigns to each name and attribute; None for one that is not explicit."""
-        assignments = [node for node in ast.walk(module) if isinstance(node, ast.Assign | ast.AnnAssign)]
-        values = {t: a.value for a in assignments for t in (a.targets if isinstance(a, ast.Assign) else [a.target])}
+
+        values: dict[ast.expr, ast.expr | None] = {}
+        for statement in ast.walk(module):
+            if isinstance(statement, ast.Assign):
+                values |= dict.fromkeys(statement.targets, statement.value)
+            elif isinstance(statement, ast.AnnAssign):
+                values[statement.target] = statement.value
+
         for function in (node for node in ast.walk(module) if isinstance(node, ast.FunctionDef | ast.AsyncFunctionDef)):
             for node in ast.walk(function):
                 if isinstance(node, ast.arg):
@@ -56,7 +64,8 @@ class ConstantEvaluator:
                     return None
                 return not decisive
             case ast.UnaryOp(ast.Not(), operand):
-                return None if (truth := self._truth(operand, me)) is None else not truth
+                truth = self._truth(operand, me)
+                return None if truth is None else not truth
             case ast.Call(ast.Attribute(attr="suspects")) if not self._has_suspicions:
                 return False
             case ast.Call(ast.Name("any" | "all" as name), [ast.GeneratorExp(element) | ast.ListComp(element)]):
@@ -65,7 +74,9 @@ class ConstantEvaluator:
             case ast.ListComp(_, loops) | ast.SetComp(_, loops):
                 if any(self._truth(part, me) is False for loop in loops for part in (loop.iter, *loop.ifs)):
                     return False
-        return None if (value := self._value(test, me, 0)) is UNKNOWN else bool(value)
+
+        value = self._value(test, me, 0)
+        return None if value is UNKNOWN else bool(value)
 
     def _value(self, expression: ast.expr, me: int, depth: int) -> Any:
         names: dict[str, Any] = {}
@@ -80,6 +91,7 @@ class ConstantEvaluator:
                 return ast.Name(name, ast.Load())
 
         try:
+            # The transformer changes a tree in place, so it gets a copy.
             source = ast.unparse(Substitution().visit(ast.parse(f"({ast.unparse(expression)})", mode="eval")))
             is_known = all(value is not UNKNOWN for value in names.values())
             return eval(source, {"__builtins__": {}, **names}) if is_known else UNKNOWN
@@ -89,8 +101,10 @@ class ConstantEvaluator:
     def _look_up(self, node: ast.expr, me: int, depth: int) -> Any:
         """Return the value of a name or an attribute, if it is plain and never changes."""
         match node:
-            case ast.Attribute(ast.Name("self"), "me" | "others" as name):
-                return me if name == "me" else [j for j in range(self._config.n) if j != me]
+            case ast.Attribute(ast.Name("self"), "me"):
+                return me
+            case ast.Attribute(ast.Name("self"), "others"):
+                return [j for j in range(self._config.n) if j != me]
             case ast.Attribute(ast.Name("self"), name):
                 if self._assigned[f".{name}"]:
                     return UNKNOWN if hasattr(self._cls, name) else self._derived(f".{name}", me, depth)
@@ -112,7 +126,9 @@ class ConstantEvaluator:
     def _derived(self, name: str, me: int, depth: int) -> Any:
         """Return the value of a variable that is assigned once, from parameters: ``self.quorum = self.n // 2 + 1``."""
         [source, *rest] = self._assigned[name]
-        if rest or source is None or depth > 4 or not any(isinstance(part, ast.Name) for part in ast.walk(source)):
+        if rest or source is None or depth > _MAX_DEPTH:
+            return UNKNOWN
+        if not any(isinstance(part, ast.Name) for part in ast.walk(source)):
             return UNKNOWN  # a literal is an initial value, and never changing it may be the bug
         value = self._value(source, me, depth + 1)
         is_plain = isinstance(value, _PLAIN) and not isinstance(value, Enum)

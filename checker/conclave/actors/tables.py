@@ -54,6 +54,7 @@ class Tables(Constants):
         self.behavior = numbering.behavior
         self._generation = generation
         self.shape = shape = numbering.shape(generation)
+
         size = self.behavior.config.size
         state_bits = (shape.states - 1).bit_length()
         masks = 1 << size if shape.reads_detector else 1
@@ -64,15 +65,19 @@ class Tables(Constants):
         payloads = max(shape.messages, shape.timers)
         outcomes = self.ways * max(shape.draws)
         readings = self.behavior.clock_readings(shape.ticks, has_clock=bool(clocks))
-        self.radices = Radices(readings, masks, payloads, size, outcomes, len(LookupKind))
+        self.radices = Radices(
+            clock=readings, unreachable=masks, payload=payloads, sender=size, outcome=outcomes, kind=len(LookupKind)
+        )
         if shape.states * math.prod(self.radices) > 1 << WORD_BITS or 2 * state_bits > WORD_BITS:
             raise UsageError("these actors have too many states and messages to number their steps: use fewer nodes")
+
         first = TICKS + shape.timers
         self.posts = tuple(tuple(accumulate(row, initial=first)) for row in shape.bursts)
         """For each source and target, the first field that holds a message."""
         ticks = [(shape.ticks + 1).bit_length() * (timer in shape.timed) for timer in range(shape.timers)]
         messages = [(shape.messages - 1).bit_length()] * (max(row[-1] for row in self.posts) - first)
         self.steps = Table(self._step, [1, 1, state_bits, *ticks, *messages], "the actor raises an exception")
+
         self._awaited = sorted(shape.awaited)
         fields = defaultdict(list)
         actors = range(size)
@@ -82,13 +87,16 @@ class Tables(Constants):
         self.awaited = tuple(tuple(tuple(fields[i, timer]) for timer in timers) for i in actors)
         watched = [[tuple(j for j in actors if (i, t, j) in shape.watched) for t in timers] for i in actors]
         self.watched = tuple(map(tuple, watched))
+
         widths = [1, size.bit_length(), 31, 1, *[2] * shape.timers, *[1] * len(self._awaited)]
         self.views = Table(self._view, widths, is_total=True)
         self.pairs = Table(self._pair, [1] * shape.timers, "awaits_actor raises an exception")
+
         self.folds = _folds(size, state_bits)
         """For each actor, whether the states before it are interned as one number so that the key does not overflow."""
         self._prefixes: list[int] = []
         self.prefixes = Table(self._prefix, [WORD_BITS // 2], "there are too many combinations of states")
+
         self.predicates = [predicate for predicate, _ in predicates]
         rows = [(partial(self._predicate_row, predicate), [1] * count) for predicate, count in predicates]
         self.predicate_tables = tuple(Table(function, widths, "it raises an exception") for function, widths in rows)
@@ -100,16 +108,22 @@ class Tables(Constants):
             key, digit = divmod(key, radix)
             digits.append(digit)
         number, choice, sender, payload, suspected, left = digits
+
         numbering = self.numbering
         lookup = LookupKind(number)
         payloads: Any = {EventKind.MESSAGE: numbering.messages, EventKind.TIMEOUT: numbering.timers}
         local = numbering.states[key]
         now = 0 if lookup is LookupKind.CRASH else self.behavior.time_at(local, left)
         event = ActorEvent(lookup.kind, payloads.get(lookup.kind, [None])[payload], sender, suspected, now)
+
         outcomes = numbering.outcomes(local, lookup, event)
         draw, way = divmod(choice, self.ways)
         groups = [[outcome] for outcome in outcomes] if lookup >= LookupKind.CUT_START else alternatives(outcomes)
-        for outcome in groups[way] if way < len(groups) else ():  # each gets draws in proportion to its probability
+        if way >= len(groups):
+            return local, None
+
+        # Each outcome gets draws in proportion to its probability.
+        for outcome in groups[way]:
             draw -= max(self.shape.draws[lookup] // math.prod(outcome.draws), 1)
             if draw < 0:
                 return local, outcome
@@ -123,6 +137,7 @@ class Tables(Constants):
             self.behavior.note_reachable(local, outcome)
             if outcome.failure is not None:
                 raise outcome.failure
+
         if not numbering.fits(self.shape):
             raise Overflow("the tables are too small", TABLES, self._generation + 1)
         if outcome is not None and outcome.after is not None and numbering.exceeds_limits(outcome.after):
@@ -130,6 +145,7 @@ class Tables(Constants):
             raise Overflow(numbering.unbounded_reason, TABLES, INFINITE_SIZE)
         if outcome is None or outcome.is_idle(local):
             return row
+
         row[ENABLED] = 1
         row[WITHIN] = outcome.after is not None
         row[AFTER] = numbering.numbers[outcome.after or local]
@@ -143,9 +159,10 @@ class Tables(Constants):
 
     def _view(self, number: int) -> list[int]:
         numbering = self.numbering
-        local = self.numbering.states[number]
+        local = numbering.states[number]
+        # The shape may have room for timers that have no name yet.
         names = [*numbering.timers, *[object()] * self.shape.timers][: self.shape.timers]
-        timers = [OFF if name not in local.timers else TIMED if local.timers[name] else UNTIMED for name in names]
+        timers = [_timer_state(local, name) for name in names]
         awaited = [
             me == local.me and self.behavior.awaits(local, names[timer], (source, target, numbering.messages[message]))
             for me, timer, source, target, message in self._awaited
@@ -168,7 +185,8 @@ class Tables(Constants):
         for is_folded in reversed(self.folds):
             key, number = divmod(key, self.shape.states)
             states.append(self.numbering.states[number])
-            key = self._prefixes[key] if is_folded else key
+            if is_folded:
+                key = self._prefixes[key]
         return states[::-1]
 
     def _predicate_row(self, predicate: GlobalPredicate, key: int) -> Sequence[int]:
@@ -179,12 +197,21 @@ class Tables(Constants):
         return results
 
 
+def _timer_state(local: LocalState, name: object) -> int:
+    if name not in local.timers:
+        return OFF
+    return TIMED if local.timers[name] else UNTIMED
+
+
 def _folds(size: int, state_bits: int) -> tuple[bool, ...]:
     folds = []
     used = 0
     for _ in range(size):
-        folds.append(used + state_bits > WORD_BITS)
-        used = (WORD_BITS // 2 if folds[-1] else used) + state_bits
+        is_folded = used + state_bits > WORD_BITS
+        folds.append(is_folded)
+        if is_folded:
+            used = WORD_BITS // 2
+        used += state_bits
     return tuple(folds)
 
 
@@ -203,10 +230,11 @@ def predicate_of(
         subjects: Any = actors
         if is_party:
             subjects = [actor for actor in actors.everybody() if actor._runtime.config.classes[actor.me] is owner]
-        if names[:1] == ["self"]:
+        if names[:1] == ["self"]:  # ``(self)`` or ``(self, actors)``
             results = [version(actor)(*(actor, actors)[: len(names)]) for actor in subjects]
-        else:
+        else:  # ``(actors)`` or ``(cls, actors)``
             results = [version(next(iter(subjects), None))(*(owner, actors)[-len(names) :])]
+
         truths = [truth_of(result, function) for result in results]
         if any(result is None for result in results):
             raise ModelFault(f"{function.__name__} returns None, not a truth value", position_of(function))

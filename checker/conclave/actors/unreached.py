@@ -47,33 +47,42 @@ class _ClassCoverage:
         """Code that is not part of any step, such as invariants."""
         self._unreached: list[tuple[Sequence[ast.stmt], set[str], bool]] = []
         """Each block, the symbols that it depends on, and whether it is the body of a method."""
+
         functions = user_functions(cls)
         self._tracer = behavior.tracer
         self._has_faults = has_faults
         self._file = functions[0].__code__.co_filename
         self._ran = {line for file, line in self._tracer.reached if file == self._file}
         self._has_code = set[int]().union(*(lines_of(function.__code__) for function in functions))
+
         try:
             module = ast.parse("".join(linecache.getlines(self._file, functions[0].__globals__)))
         except SyntaxError:  # the file has changed
             return
         self._constants = ConstantEvaluator(behavior.config, cls, module, self._tracer.has_suspicions)
+
         by_line = {function.__code__.co_firstlineno: function for function in functions}
         self.outside += [node for node in module.body if isinstance(node, Method)]
-        for method in (node for node in ast.walk(module) if isinstance(node, Method)):
-            function = by_line.get(min(node.lineno for node in (method, *method.decorator_list)))
-            if function is None:
+        for method in ast.walk(module):
+            if not isinstance(method, Method):
                 continue
-            is_observer = method.name in _OBSERVERS or any(hasattr(function, mark) for mark in MARK_KINDS)
-            self._is_start = method.name in ("on_start", "__init__", "run")
-            if is_observer or (method.name.startswith("__") and method.name != "__init__"):
-                self.outside += method.body
-            elif method.name == "on_restart" and not self._tracer.has_restarts:
-                self.excluded += method.body
-            elif self._has_run(method.body):
-                self._visit(method.body, set())
-            else:
-                self._unreached.append((method.body, {method.name, _CAUSES.get(method.name, method.name)}, True))
+            # The code of a decorated function begins at its first decorator.
+            function = by_line.get(min(node.lineno for node in (method, *method.decorator_list)))
+            if function is not None:
+                self._visit_method(method, function)
+
+    def _visit_method(self, method: Method, function: object) -> None:
+        is_observer = method.name in _OBSERVERS or any(hasattr(function, mark) for mark in MARK_KINDS)
+        self._is_start = method.name in ("on_start", "__init__", "run")
+
+        if is_observer or (method.name.startswith("__") and method.name != "__init__"):
+            self.outside += method.body
+        elif method.name == "on_restart" and not self._tracer.has_restarts:
+            self.excluded += method.body
+        elif self._has_run(method.body):
+            self._visit(method.body, set())
+        else:
+            self._unreached.append((method.body, {method.name, _CAUSES.get(method.name, method.name)}, True))
 
     def exclude_dependents(self, effects: set[str], mentioned: set[str]) -> bool:
         """Exclude one block that depends on an effect of excluded code. Return whether there was one."""
@@ -111,6 +120,7 @@ class _ClassCoverage:
         last = max((k for k, statement in enumerate(block) if self._has_run([statement])), default=-1)
         for statement in block[: last + 1]:
             symbols, is_excluded = self._visit_statement(statement)
+
         if is_excluded:
             self.excluded += block[last + 1 :]
         elif block[last + 1 :]:
@@ -126,7 +136,9 @@ class _ClassCoverage:
                 never_true = self._rules_out(test, True)
                 is_decided = self._visit(body, symbols, never_true)
                 self._visit(orelse, symbols, never_false)
-                return symbols, (never_true or never_false) if isinstance(statement, ast.If) else is_decided
+                if isinstance(statement, ast.If):
+                    return symbols, never_true or never_false
+                return symbols, is_decided
             case ast.For(_, iterable, body, orelse) | ast.AsyncFor(_, iterable, body, orelse):
                 is_decided = self._visit(body, _symbols([iterable]), self._rules_out(iterable, True))
                 self._visit(orelse, set(), is_decided)

@@ -35,6 +35,7 @@ class ActorWalk:
         self._ticks: dict[tuple[int, Hashable], int] = {}
         self._down: set[int] = set()
         self._speeds = [random.choice((1, 1, 6, 40)) for _ in initial]  # messages pile up before a slow actor
+
         self.longest = 0
         """The most messages that any link has held."""
 
@@ -44,11 +45,13 @@ class ActorWalk:
             scheduled = self._fault() or self._next_event()
             if scheduled is None:
                 continue
+
             me, event = scheduled
             local = self._states[me]
             complete = event if event.kind is EventKind.CRASH else self._with_environment(local, event)
             if complete is None:
                 return
+
             step = self._behavior.step(local, complete)
             is_cut = step.cuts and me < self._config.n and self._try_fault("crashes", 0.3)
             outcome = self._random.choice(step.cuts if is_cut else step.outcomes)
@@ -81,13 +84,16 @@ class ActorWalk:
         up = [i for i in range(n) if i not in self._down]
         if up and self._try_fault("crashes"):
             return self._random.choice(up), ActorEvent(EventKind.CRASH)
+
         parties = [i for i, may_crash in enumerate(self._behavior.may_crash) if may_crash and i >= n]
         if parties and self._try_fault("party crashes"):
             return self._random.choice(parties), ActorEvent(EventKind.CRASH)
         for fault, down in (("restarts", self._down - {*parties}), ("party restarts", self._down & {*parties})):
             if down and self._try_fault(fault, 5 * _FAULT_PROBABILITY):
                 self._down.remove(self._random.choice(sorted(down)))
-        if links := [link for link in self._links.values() if link and not self._is_reliable(link[0])]:
+
+        links = [link for link in self._links.values() if link and not self._is_reliable(link[0])]
+        if links:
             link = self._random.choice(links)
             if self._try_fault("duplicates"):
                 link.insert(0, link[0])
@@ -104,13 +110,17 @@ class ActorWalk:
                 urgent.append((me, ActorEvent(EventKind.START)))
             for timer, counts_ticks in local.timers.items():
                 if not self._ticks.get((me, timer)) and not self._is_held(local, timer):
-                    (urgent if counts_ticks else untimed).append((me, ActorEvent(EventKind.TIMEOUT, timer)))
+                    events = urgent if counts_ticks else untimed
+                    events.append((me, ActorEvent(EventKind.TIMEOUT, timer)))
+
         arrivals = []
         for (source, target), link in self._links.items():
             if link and self._states[target].is_running:
                 is_reordered = self._values["order"] is ANY and not any(map(self._is_reliable, link))
                 message = self._random.choice(link) if is_reordered else link[0]
                 arrivals.append((target, ActorEvent(EventKind.MESSAGE, message, source)))
+
+        # Time passes while a message is on its way only at the cost of a delay.
         may_tick = not urgent and any(self._ticks.values()) and (not arrivals or self._try_fault("delays", 0.2))
         events = urgent + arrivals + untimed
         if may_tick and (not events or self._random.random() < 0.7):
@@ -137,6 +147,7 @@ class ActorWalk:
         capacity = self._values["room"]
         self._states[me] = after
         self._set_timers(after, outcome)
+
         for target, message in outcome.sent:
             if target not in self._down:
                 link = self._links[me, target]

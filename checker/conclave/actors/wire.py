@@ -69,6 +69,7 @@ class Codec:
         imported = [item for module in named if isinstance(module, ModuleType) for item in vars(module).values()]
         records = [*filter(_is_record, [*imported, *named]), SimpleNamespace]
         records += [inner for cls in records for inner in vars(cls).values() if _is_record(inner)]
+
         # A class goes by its short name, unless another one has that name too.
         self._classes: dict[str, Any] = {f"{cls.__module__}:{cls.__qualname__}": cls for cls in records}
         self._classes |= {cls.__name__: cls for cls in _STANDARD} | {cls.__qualname__: cls for cls in records}
@@ -97,6 +98,7 @@ class Codec:
             return value
         if id(value) in done:
             return {f"${_AGAIN}": done[id(value)][0]}
+
         plain: Any
         if cls is list:
             plain = [self._to_json(item, depth - 1, done) for item in value]
@@ -105,7 +107,9 @@ class Codec:
         else:
             name, content = self._take_apart(value)
             plain = {f"${name}": self._to_json(content, depth - 1, done)}
-        done[object() if layout(cls)[1] or isinstance(value, Enum) else id(value)] = len(done), value
+
+        is_immutable = layout(cls)[1] or isinstance(value, Enum)
+        done[object() if is_immutable else id(value)] = len(done), value
         return plain
 
     def _take_apart(self, value: Any) -> tuple[str, Any]:
@@ -119,7 +123,8 @@ class Codec:
         if cls in _STANDARD:
             return self._names[cls], _STANDARD[cls][0](value)
         if isinstance(value, Enum):
-            return self._names[cls], value.name if value.name in type(value).__members__ else value.value
+            has_name = value.name in type(value).__members__  # a combination of flags has none
+            return self._names[cls], value.name if has_name else value.value
         fields = {name: getattr(value, name) for name in _fields(cls) if hasattr(value, name)}
         return self._names[cls], fields | attributes_of(value)
 
@@ -153,8 +158,12 @@ class Codec:
             return cls[content] if isinstance(content, str) else cls(content)
         if not content.keys() >= set(_fields(cls)):
             raise ValueError(f"{name} has other fields")
+
         base: Any = layout(cls)[0]
-        instance = tuple.__new__(cls, map(content.pop, cls._fields)) if base is tuple else base.__new__(cls)
+        if base is tuple:
+            instance = tuple.__new__(cls, map(content.pop, cls._fields))
+        else:
+            instance = base.__new__(cls)
         for slot in layout(cls)[2]:
             if slot.__name__ in content:
                 slot.__set__(instance, content.pop(slot.__name__))

@@ -13,7 +13,7 @@ import os
 import sys
 import warnings
 from collections.abc import Callable, Hashable, Iterator, Sequence
-from contextlib import AbstractContextManager, nullcontext
+from contextlib import AbstractContextManager
 from copy import deepcopy
 from dataclasses import replace
 from random import Random
@@ -59,6 +59,7 @@ class ProgramBehavior(Behavior):
         raise_all(mistake for cls in programs for mistake in _mistakes(cls))
         self.world = config.world
         self._modules = modules or Modules(_search_path(programs), [name for cls in programs for name in cls.harmless])
+
         self._version = self.world.version
         self._replays = 0
         self._collections = gc.get_stats()
@@ -68,6 +69,7 @@ class ProgramBehavior(Behavior):
         self._cuts: dict[Hashable, MoveOutcome] = {}
         self._remains: dict[LocalState, Remains] = {}
         self._crashed: dict[tuple[int, Remains], LocalState] = {}
+
         super().__init__(config, may_crash)
         self.tracer.is_complete = False
         self.last_tick = math.inf
@@ -140,18 +142,23 @@ class ProgramBehavior(Behavior):
     def _execute(self, local: LocalState, event: ActorEvent, output: Any) -> EventOutcomes:
         if event.kind is EventKind.CRASH and local in self._remains:
             after = self._after_crash(local, ActorMove(event), self._remains[local])
-            return EventOutcomes((MoveOutcome(ActorMove(event), after),), (), False, False)
+            outcome = MoveOutcome(ActorMove(event), after)
+            return EventOutcomes((outcome,), (), False, False)
+
         if gc.get_count()[0] > _COLLECTION_THRESHOLD:
             self._drop_spares()
             gc.collect()
-        if self._collections != (collections := gc.get_stats()):  # it has changed what the spare processes hold
+        collections = gc.get_stats()
+        if collections != self._collections:  # a collection has changed what the spare processes hold
             self._collections = collections
             self._modules.was_observed = True
             self._drop_spares()
+
         self._schedules = set()
         self._cuts = {}
         step = super()._execute(local, event, output)
         self.dropped_coroutines.clear()
+
         distinct: dict[Hashable, MoveOutcome] = {}
         for outcome in step.outcomes:  # most orders of threads end alike
             is_drawn = outcome.move if outcome.draws else None
@@ -193,7 +200,8 @@ class ProgramBehavior(Behavior):
 
     def _beginning(self, local: LocalState) -> tuple[CheckedProcess, Sequence[ActorMove]]:
         """Begin at the last crash, of which only the files matter."""
-        (process, moves) = super()._beginning(local)
+        process, moves = super()._beginning(local)
+
         crashed = local
         while crashed.is_running and crashed.parent is not None:
             crashed = crashed.parent
@@ -207,6 +215,7 @@ class ProgramBehavior(Behavior):
         if process is not None and not process.machine.is_resumable:
             process.close()
             process = None
+
         if process is None:
             self._replays += 1
             is_tested = self._replays < _TESTED_REPLAYS or self._replays % _TESTED_REPLAYS == 0
@@ -220,13 +229,16 @@ class ProgramBehavior(Behavior):
             return
         self._spares[after] = process
         if len(self._spares) > _SPARES:
-            self._spares.pop(next(iter(self._spares))).close()
+            oldest = next(iter(self._spares))
+            self._spares.pop(oldest).close()
 
     def _shown_choices(self, process: CheckedProcess) -> list[str]:
         return [f"chooses {format_value(options[k])}" for k, options in process.chosen if options[k] is not Unshown]
 
     def _observe(self, process: CheckedProcess) -> bool:
-        with process.entered() if isinstance(process, ProgramProcess) else nullcontext():
+        if not isinstance(process, ProgramProcess):
+            return super()._observe(process)
+        with process.entered():
             return super()._observe(process)
 
     def _view(self, process: CheckedProcess) -> tuple[Any, Any, bool]:
@@ -240,6 +252,7 @@ class ProgramBehavior(Behavior):
         process = self.live(local)
         if not isinstance(process, ProgramProcess) or not local.is_running:
             return local.leader, local.term, local.is_rightful
+
         now = process.machine.now
         process.machine.now = ticks * self.world.tick + (0 if self.world.is_absolute else now)
         try:
@@ -280,6 +293,7 @@ class ProgramBehavior(Behavior):
     def _unreadable_error(self, process: CheckedProcess, error: UnreadableState | RecursionError) -> ModelMistake:
         if not isinstance(process, ProgramProcess) or not isinstance(error, UnreadableState):
             return super()._unreadable_error(process, error)
+
         if error.position is not None:
             problem = f"the program waits in {error.description}"
             return ModelMistake(problem, "wait in a function of a module", error.position)
@@ -301,7 +315,8 @@ def _search_path(programs: Sequence[type[Program]]) -> list[str]:
     """Return the directories of the classes' files, and those from which their packages are imported."""
     path = []
     for cls in programs:
-        path.append(home := os.path.dirname(inspect.getfile(cls)))
+        home = os.path.dirname(inspect.getfile(cls))
+        path.append(home)
         for _ in range(cls.__module__.count(".")):
             home = os.path.dirname(home)
         path.append(home)
@@ -314,10 +329,12 @@ def _mistakes(cls: type[Program]) -> Iterator[ModelMistake]:
     if file is None or "<locals>" in cls.__qualname__:
         yield ModelMistake(f"no process can import {cls.__name__}", "define it at the top level of a file", place)
     elif (cls.script is None) == (cls.main is Program.main):
-        problem = f"{cls.__name__} has {'neither a script nor' if cls.script is None else 'both a script and'} a main"
+        has = "neither a script nor" if cls.script is None else "both a script and"
+        problem = f"{cls.__name__} has {has} a main"
         yield ModelMistake(problem, 'write either script = "node.py" or def main(self)', place)
     elif cls.script is not None and not os.path.isfile(script := os.path.join(os.path.dirname(file), cls.script)):
         yield ModelMistake(f"there is no script {script}", "give its path relative to this file", place)
+
     for name in (*HANDLERS, "state", "awaits_message", "awaits_actor"):
         if overrides(cls, name) and inspect.isfunction(method := getattr(cls, name)):
             remedy = "use main, or derive from Actor"

@@ -25,28 +25,45 @@ def format_packet(message: object) -> str:
     if isinstance(message, Datagram):
         return format_bytes(message.data)
     if isinstance(message, Segment):
-        data = format_bytes(message.data) if message.data else ""
-        if message.closes:
-            end = "[close]"
-        elif message.ends:
-            end = "[end of data]"
-        else:
-            end = ""
-        return " ".join(filter(None, [f"[connect to {message.opens}]" * bool(message.opens), data, end]))
+        return _format_segment(message)
     if isinstance(message, Reset):
         return "[connection reset]"
     return format_message(message)
 
 
+def _format_segment(segment: Segment) -> str:
+    parts = []
+    if segment.opens:
+        parts.append(f"[connect to {segment.opens}]")
+    if segment.data:
+        parts.append(format_bytes(segment.data))
+    if segment.closes:
+        parts.append("[close]")
+    elif segment.ends:
+        parts.append("[end of data]")
+    return " ".join(parts)
+
+
+def _without_length_prefix(data: bytes) -> bytes:
+    for width in (2, 4, 8):
+        payload = data[width:]
+        if payload and int.from_bytes(data[:width]) == len(payload):
+            return payload
+    return data
+
+
 def format_bytes(data: bytes) -> str:
     """Format text, which includes JSON, as it is; Redis's protocol without its framing; and the rest as a literal."""
-    text = next((data[k:] for k in (2, 4, 8) if data[k:] and int.from_bytes(data[:k]) == len(data) - k), data)
+    text = _without_length_prefix(data)
+
     if _RESP.fullmatch(text):
         lines = (re.sub(rb"^[+:-]", b"", re.sub(rb"^(_|[$*]-1)$", b"nil", line)) for line in text.split(b"\r\n"))
         words = [b" ".join(line.split()) for line in lines if line and not re.fullmatch(rb"[*$%>~]\d+", line)]
         text = b" ".join(word if len(word) <= _MAX_WORD else word[: _MAX_WORD // 2] + b"..." for word in words)
+
     decoded = text.decode(errors="replace").rstrip("\r\n").replace("\r\n", "\n").replace("\n", " ⏎ ")
-    shown = decoded if decoded.strip() and decoded.isprintable() and "\ufffd" not in decoded else repr(data)
+    is_text = decoded.strip() and decoded.isprintable() and "\ufffd" not in decoded
+    shown = decoded if is_text else repr(data)
     return shown if len(shown) <= _MAX_PAYLOAD else f"{shown[:_MAX_PAYLOAD]}..."
 
 
@@ -55,10 +72,12 @@ def format_program(process: ProgramProcess) -> dict[str, str]:
     parts = dict(flatten("", process.variables(), 2, {id(process.actor)}, process.is_own))
     if process.actor is not None:
         parts |= election_parts(process.actor)
+
     places = defaultdict[str, list[str]](list)
     for name, position in process.waits():
         source = textwrap.shorten(linecache.getline(position.file, position.line).partition("  #")[0], 60)
         places[f"{name} waits at"].append(f"{os.path.basename(position.file)}:{position.line} `{source}`")
     parts |= {name: " and ".join(sorted(lines)) for name, lines in places.items()}
+
     files = {key: format_bytes(v) if type(v) is bytes else format_value(v) for key, v in process.disk.items()}
     return parts | {f"disk[{format_value(key)}]": text for key, text in files.items()}

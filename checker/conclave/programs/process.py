@@ -67,13 +67,16 @@ class VirtualProcess(CheckedProcess):
         """Send a packet, and return the message that carries it."""
         link = (target, packet.number, packet.from_client) if isinstance(packet, Segment) else None
         if link in self._joinable and packet.opens is None:
+            # What one step writes to a connection travels as one segment.
             first = self.sent[self._joinable[link]][1]
             packet = replace(first, data=first.data + packet.data, ends=first.ends or packet.ends, closes=packet.closes)
             self.sent[self._joinable[link]] = target, packet
         else:
-            self._joinable |= {link: len(self.sent)} if link else {}
+            if link:
+                self._joinable[link] = len(self.sent)
             self.limit_messages()
             self.sent.append((target, packet))
+
         return packet
 
     def _set_alarm(self, deadlines: Sequence[int]) -> None:
@@ -87,6 +90,7 @@ class ServerProcess(VirtualProcess):
         super().__init__(config, me)
         self._connections: set[Connection] = set()
         self._span = 0
+        # The k-th server of a group listens on the port of its class plus k.
         groups = (config.values[name] for name in config.parties)
         first = next((group[0] for group in groups if isinstance(group, range) and me in group), me)
         self.world.bind("tcp", config.classes[me].port + me - first, me, ANY_HOST)  # type: ignore[attr-defined]
@@ -96,11 +100,13 @@ class ServerProcess(VirtualProcess):
         if server is not None and move.event.now:
             server.on_elapsed(move.event.now * self.world.tick)
         super().take(move)
+
         server = self.actor
         if server is None:
             self._connections = set()
             self._span = 0
             return
+
         deadlines = [self.world.duration(left) for left in server.deadlines()]
         self._span = max(deadlines, default=0) // self.world.tick
         self._set_alarm(deadlines)
@@ -112,6 +118,7 @@ class ServerProcess(VirtualProcess):
                 self._connections.remove(connection)
                 server.on_close(connection)
             return
+
         connection = sender, message.number
         if message.opens is not None and not message.closes:
             self._connections.add(connection)
@@ -195,29 +202,40 @@ class ProgramProcess(VirtualProcess):
         self.cuts = []
         self._switches = 0
         self._explored_from = self._fingerprint = self.view = None
+
         event = move.event
         machine = self.machine
         version = self.world.version
-        machine.now = event.now * self.world.tick + (0 if self.world.is_absolute else machine.now)
+        if self.world.is_absolute:
+            machine.now = event.now * self.world.tick
+        else:
+            machine.now += event.now * self.world.tick
         machine.is_early = event.kind is EventKind.MESSAGE and any(t.deadline == machine.now for t in machine.threads)
+
         if event.kind is not EventKind.CRASH:
             with self.entered(is_looking=False), suppress(StepAborted):
                 self.modules.resume()
                 self._handle(event.kind, event.sender, getattr(event.payload, "value", None))
                 machine.run()
         machine.is_early = False
+
+        # A thread only records its exception, and a late import raises none: the version tells whether the world has
+        # changed.
         if self.world.version != version:
             raise Retuned
         if isinstance(machine.error, NotVirtual):
             raise _not_virtual(machine.error)
         if machine.error is not None:
             raise machine.error
+
         self.disk = self.files.contents()
         if event.kind is EventKind.CRASH or (move.cut and machine.is_halted):
             self.crash(self.remains())
         elif machine.is_halted:
             self._end()
+
         self._set_alarm([t.deadline - machine.now for t in self.machine.threads if t.deadline is not None])
+        # The sort is stable: each link keeps its order, and the order between links makes no difference.
         self.sent.sort(key=lambda item: item[0])
 
     def remains(self) -> Remains:
@@ -225,6 +243,7 @@ class ProgramProcess(VirtualProcess):
 
     def crash(self, remains: Remains) -> None:
         self.close()
+
         self._power_on()
         self.files.thaw(remains[0])
         self._rounds = dict(remains[1])
@@ -262,6 +281,8 @@ class ProgramProcess(VirtualProcess):
         except SystemExit as leaving:
             if leaving.code:
                 raise
+
+        # As Python does at its exit: wait for the threads that are no daemons, then call the handlers of atexit.
         self.modules.threading._shutdown()
         while self.machine.exit_handlers:
             self.machine.exit_handlers.pop()()
@@ -273,10 +294,12 @@ class ProgramProcess(VirtualProcess):
         name = declared.__module__.replace("__main__", "__check__")
         module = self.modules.loaded[name] = self.modules.new_module(name, self._file, name.rpartition(".")[0])
         self.modules.execute(module)
+
         cls: Any = module
         for part in declared.__qualname__.split("."):
             cls = getattr(cls, part)
         self.globals = vars(module)
+
         self.actor = cls.__new__(cls)
         object.__setattr__(self.actor, "_runtime", self)
         cls.__init__(self.actor)
@@ -312,7 +335,8 @@ class ProgramProcess(VirtualProcess):
 
     def schedule(self, count: int) -> int:
         """Choose among ready threads. Orders that meet in the same state are continued only once."""
-        self._switches += count > 1
+        if count > 1:
+            self._switches += 1
         is_new = len(self.chosen) >= len(self._move.choices) and self._explored_from is None
         if count > 1 and self._switches > 1 and is_new and self.schedules is not None and not self._move.cut:
             state = self._digest(())[0], tuple(sorted(self.sent, key=lambda item: item[0])), tuple(self._draws.items())
@@ -326,6 +350,7 @@ class ProgramProcess(VirtualProcess):
 
     def may_crash_here(self) -> None:
         """Called before each change of the files."""
+        # A crash here must keep what is sent so far apart from what follows.
         self._joinable = {}
         self.cuts.append(Cut(self.remains(), sorted(self.sent, key=lambda item: item[0]), len(self.chosen)))
         if len(self.cuts) == self._move.cut:
@@ -335,6 +360,7 @@ class ProgramProcess(VirtualProcess):
         fresh = self.config.values["fresh_values"]
         assumption = f"a random id is out of use when its line has drawn {fresh} more (see fresh_values=)"
         self.world.assumptions.add(assumption)
+
         if site not in self._draws:
             self._rounds[site] = (self._rounds.get(site, -1) + 1) % fresh
         self._draws[site] = self._draws.get(site, 0) + 1
@@ -364,11 +390,13 @@ class ProgramProcess(VirtualProcess):
             self.modules.switch(self, is_looking=True)
             was_quiet = machine.is_quiet
             machine.is_quiet = True
+
             walk = Fingerprint(self.modules.journal.shared, self.modules.journal.readers, machine, ignored)
             kernel = machine.descriptors, sorted(network.bound.items()), sorted(network.connections.items())
             lasting = self.files.entries, sorted(self._rounds.items()), self.has_started
             settings = machine.exit_handlers, machine.default_timeout
             roots = self.actor, self.globals, machine.threads, kernel, lasting, *settings
+
             try:
                 return walk.digest(roots, self.modules.changes()), walk
             finally:
@@ -391,15 +419,19 @@ class ProgramProcess(VirtualProcess):
         machine = self.machine
         world = self.world
         span = world.horizon if world.is_absolute else self._fingerprint[1]
+
         listens = any(endpoint.is_listening for endpoint in self.network.bound.values())
         peers = sum({1 << peer for peer, _, _ in self.network.connections})
         first = min((thread.deadline for thread in machine.threads if thread.deadline is not None), default=-1)
         sources = [getattr(thread.is_ready, "__self__", None) for thread in machine.threads if thread.deadline == first]
         awaited = {source.link[0] if isinstance(source, Endpoint) and source.link else None for source in sources}
+
         if len(awaited) != 1 or None in awaited or not self.config.values["pauses"]:
             return MachineView(span, listens, peers)
-        span += not world.is_absolute
-        due = max(first - (0 if world.is_absolute else machine.now), 0) // world.tick
+        if not world.is_absolute:
+            span += 1
+            first -= machine.now
+        due = max(first, 0) // world.tick
         return MachineView(span, listens, peers, awaited.pop(), max(span - due, 0))
 
     # For invariants and reports
@@ -408,8 +440,12 @@ class ProgramProcess(VirtualProcess):
         """Return this process's copy of an invariant, whose globals are the libraries that the processes use."""
         own = inspect.getattr_static(type(self.actor), function.__name__, function)
         own = getattr(own, "__func__", own)
+
+        if not sees_all:
+            return own
+
         codes = [own.__code__]
-        for code in codes if sees_all else ():  # the list grows during the loop
+        for code in codes:  # the list grows during the loop
             codes += filter(inspect.iscode, code.co_consts)
             for name in code.co_names:
                 value = own.__globals__.get(name)
@@ -431,6 +467,8 @@ class ProgramProcess(VirtualProcess):
         """Return the user's frames of each waiting thread and task, the innermost first."""
         seen = self._walk(())[1].seen.values()
         stacks = [frames_of(thread.greenlet.gr_frame) for thread in self.machine.threads]
+
+        # A suspended coroutine has no callers. Its stack is the chain of awaits, from one that nothing awaits.
         coroutines: list[Any] = [value for _, value in seen if type(value) is CoroutineType and value.cr_frame]
         awaited = {id(coroutine.cr_await) for coroutine in coroutines}
         for link in (coroutine for coroutine in coroutines if id(coroutine) not in awaited):
@@ -438,6 +476,7 @@ class ProgramProcess(VirtualProcess):
             while getattr(link, "cr_frame", None):
                 stacks[-1].insert(0, link.cr_frame)
                 link = link.cr_await
+
         own = ([frame for frame in stack if is_users(frame.f_code.co_filename)] for stack in stacks)
         return [stack for stack in own if stack]
 
@@ -454,6 +493,7 @@ class ProgramProcess(VirtualProcess):
                 scopes.append(("" if vars(module) is self.globals else f"{module.__name__}.", vars(module)))
         for stack in self._stacks():
             scopes += [(f"{frame.f_code.co_name}.", live_variables(frame)) for frame in stack[::-1]]
+
         variables: dict[str, Any] = {}
         for prefix, scope in scopes:
             for name, value in scope.items():

@@ -49,7 +49,9 @@ class World:
         if "tcp" in self.features:
             parts.append("TCP neither loses nor splits what a step writes, and connects without a wait")
         if self.is_absolute:
-            place = f" ({os.path.basename(self.absolute_at.file)}:{self.absolute_at.line})" if self.absolute_at else ""
+            place = ""
+            if self.absolute_at:
+                place = f" ({os.path.basename(self.absolute_at.file)}:{self.absolute_at.line})"
             parts.append(f"a program needs the exact time{place}, so runs end at last_tick={self.horizon - 1}")
         return [*parts, f"a tick is {self.tick / 1000:g} s"]
 
@@ -60,7 +62,8 @@ class World:
     def duration(self, milliseconds: int) -> int:
         """Return a duration as a multiple of the tick, which becomes finer unless it is given."""
         if self._given_tick:
-            milliseconds += -milliseconds % self.tick
+            milliseconds += -milliseconds % self.tick  # rounds up
+
         divisor = self._divisor
         horizon = self.horizon
         self._divisor = math.gcd(divisor, milliseconds)
@@ -73,7 +76,10 @@ class World:
         """Tell ``more`` of the past apart. None stands for an exact age, which only absolute time always has."""
         if more is None and self.memory > 2 * max(self._longest, self.tick):
             self.make_absolute(position)
-        self.memory += max(self.memory, self.tick) if more is None else max(math.ceil(more), 1)
+        if more is None:
+            self.memory += max(self.memory, self.tick)
+        else:
+            self.memory += max(math.ceil(more), 1)
         self._retune()
 
     def make_absolute(self, position: Position | None) -> NoReturn:
@@ -89,6 +95,7 @@ class World:
     def bind(self, protocol: str, port: int, member: int, host: str) -> None:
         if (member, host) not in self._binders[protocol, port]:
             self._binders[protocol, port].add((member, host))
+            # Steps that have looked this port up have missed the new binder.
             if (protocol, port) in self._looked_up:
                 self._looked_up.clear()
                 self._retune()

@@ -44,6 +44,10 @@ _TRANSPARENT_ITERATORS = (chain, compress, filterfalse, starmap)
 _DEVICES = {module.__name__ for module in (clock, entropy, files, network, rewriting, sockets, threads, library)}
 """The modules of Conclave whose objects are part of a program's state."""
 _OPAQUE = ("conclave.", "importlib.", "_frozen_importlib")
+_IMMUTABLE_TYPE = 1 << 8
+"""``Py_TPFLAGS_IMMUTABLETYPE``."""
+_MARSHAL_VERSION = 2
+"""The last one that writes no back references, with which equal tokens could give different bytes."""
 _codes: dict[tuple[CodeType, str], int] = {}
 _known_codes: dict[int, tuple[int, CodeType]] = {}
 
@@ -61,7 +65,7 @@ def is_host_class(cls: type) -> bool:
     owner: Any = sys.modules.get(cls.__module__)
     for name in cls.__qualname__.split("."):
         owner = getattr(owner, "__dict__", {}).get(name)
-    return owner is cls or not cls.__flags__ & HEAP_TYPE or bool(cls.__flags__ & 1 << 8)
+    return owner is cls or not cls.__flags__ & HEAP_TYPE or bool(cls.__flags__ & _IMMUTABLE_TYPE)
 
 
 def _is_inert(value: Any, depth: int = 4) -> bool:
@@ -84,6 +88,7 @@ def _code(code: CodeType) -> int:
         return _known_codes[id(code)][0]
     number = _codes.setdefault((code, code.co_filename), len(_codes))
     if code.co_filename[0] != "<":
+        # Holding the code keeps its id from being reused.
         _known_codes[id(code)] = number, code
     return number
 
@@ -101,13 +106,18 @@ def _module(module: ModuleType) -> Parts:
 
 def reader_of(cls: type) -> Callable[[Any], Parts]:
     """Return the function that takes the instances of a class apart."""
-    if cls in _PARTS or issubclass(cls, type | ModuleType):
-        return _PARTS.get(cls, _class if issubclass(cls, type) else _module)
+    if cls in _PARTS:
+        return _PARTS[cls]
+    if issubclass(cls, type):
+        return _class
+    if issubclass(cls, ModuleType):
+        return _module
     if cls.__module__ in ("typing", "_typing") or cls in (types.GenericAlias, types.UnionType, *DESCRIPTORS):
         return lambda value: (repr(value), ())
     if cls.__module__.startswith(_OPAQUE) and cls.__module__ not in _DEVICES and is_host_class(cls):
         return lambda value: (cls.__name__, ())
-    (base, _, slots) = layout.__wrapped__(cls)
+
+    base, _, slots = layout.__wrapped__(cls)
     has_dict = cls.__dictoffset__
 
     def parts(value: Any) -> Parts:
@@ -117,7 +127,9 @@ def reader_of(cls: type) -> Callable[[Any], Parts]:
                 members.append(slot.__get__(value))
             except AttributeError:
                 members.append(Ellipsis)
-        return "object", members if base is object else [*members, *_contents(base, value)]
+        if base is not object:
+            members.extend(_contents(base, value))
+        return "object", members
 
     return parts
 
@@ -125,7 +137,9 @@ def reader_of(cls: type) -> Callable[[Any], Parts]:
 def _contents(base: Any, value: Any) -> Iterable[Any]:
     """Return the state that an object has in its base class in C."""
     if base in (dict, OrderedDict, defaultdict):
-        return *chain.from_iterable(base.items(value)), value.default_factory if base is defaultdict else None
+        entries = [*chain.from_iterable(base.items(value))]
+        factory = value.default_factory if base is defaultdict else None
+        return *entries, factory
     if base in (set, frozenset):
         return [frozenset(base.__iter__(value))]
     if issubclass(base, weakref.ref):
@@ -150,12 +164,14 @@ def _frame(frame: FrameType) -> Parts:
         return "resource", ()
     code = frame.f_code
     variables = live_variables(frame)
+
     is_generated = code.co_filename == "<string>" and code.co_name == "__init__"  # by dataclasses: nothing is pending
     is_rewritten = f"{HIDDEN}rewritten" in frame.f_globals and code.co_filename[0] != "<"
     is_readable = is_rewritten and (code.co_flags & inspect.CO_OPTIMIZED or frame.f_locals is frame.f_globals)
     if not (is_readable or is_generated or is_checker_file(code.co_filename)):
         place = position_in(frames_of(frame))
         raise UnreadableState(f"{code.co_name} of {code.co_filename}, whose pending values cannot be read", place)
+
     namespace = frame.f_globals if is_guest(frame.f_globals) else None
     return (_code(code), place_of(frame)[0], *variables), (namespace, *variables.values())
 
@@ -229,14 +245,18 @@ class Fingerprint:
         for collection, removed, entries in changes:
             kept = [entry for entry in entries if not self._is_ignored(entry[0])]
             self._deferred.append((-id(collection), isinstance(collection, set), [*((key,) for key in removed), *kept]))
+
         self._walk([*roots])
         while self._deferred:
+            # Strong entries come first, since they may reach what a weak one refers to.
             is_strong = (not any(map(_is_weak, chain(*entries))) for _, _, entries in self._deferred)
             self._resolve(*self._deferred.pop(next((k for k, strong in enumerate(is_strong) if strong), 0)))
+
         self._readers = {}  # a cycle would keep what was seen alive, and so delay the program's finalizers
+        # Of forgotten points in time, only the order is left.
         ranks = sorted(set(self._old))
         self.tokens.append([ranks.index(value) for value in self._old])
-        return hashlib.blake2b(marshal.dumps(self.tokens, 2), digest_size=32).digest()
+        return hashlib.blake2b(marshal.dumps(self.tokens, _MARSHAL_VERSION), digest_size=32).digest()
 
     def _walk(self, queue: list[Any]) -> None:
         emit = self.tokens.append
@@ -316,8 +336,10 @@ class Fingerprint:
         seen = len(self.seen)
         deferred = len(self._deferred)
         old = len(self._old)
+
         self._walk([entry])
-        trial = marshal.dumps(self.tokens[tokens:], 2)
+        trial = marshal.dumps(self.tokens[tokens:], _MARSHAL_VERSION)
+
         del self.tokens[tokens:], self._deferred[deferred:], self._old[old:]
         while len(self.seen) > seen:
             self.seen.popitem()
@@ -325,11 +347,13 @@ class Fingerprint:
 
     def _instant(self, instant: Instant) -> Any:
         machine = self._machine
-        (value, is_blurred) = instant.known(machine)
+        value, is_blurred = instant.known(machine)
         is_current = instant.read == machine.now
         offset = value - machine.now * NANOSECONDS
+
         if value > instant.value:
-            self._old += [] if instant.is_blurred else [instant.value]
+            if not instant.is_blurred:
+                self._old.append(instant.value)
             return "forgotten", instant.epoch, instant.is_blurred
         self.span = max(self.span, 1, (offset // NANOSECONDS + machine.world.memory) // machine.world.tick + 1)
         return "instant", instant.epoch, offset, is_blurred, is_current

@@ -38,14 +38,22 @@ class _Chunk:
         self.collections = collections
         self._views = list[Any]()
         self._others = list[Any]()
+
         for collection in collections:
             if isinstance(collection, type):
                 self._views.append(vars(collection).values())
             elif isinstance(collection, dict):
-                self._views += [] if "__builtins__" in collection else [dict.keys(collection)]
-                self._views.append(collection.values() if type(collection) is OrderedDict else dict.values(collection))
+                if "__builtins__" not in collection:
+                    self._views.append(dict.keys(collection))
+                if type(collection) is OrderedDict:  # its order is not that of the dict beneath
+                    self._views.append(collection.values())
+                else:
+                    self._views.append(dict.values(collection))
+            elif isinstance(collection, (set, *_SEQUENCES)):
+                self._views.append(collection)
             else:
-                (self._views if isinstance(collection, (set, *_SEQUENCES)) else self._others).append(collection)
+                self._others.append(collection)
+
         self._lengths = list(map(len, self._views))
         self._items = list(chain.from_iterable(self._views))
         self._referents = gc.get_referents(*self._others)
@@ -90,12 +98,16 @@ class Journal:
                 found[id(value)] = value
                 with suppress(UnreadableState):
                     queue += self._reader_of(type(value))(value)[1]
+
         kinds = {self._layout(cls)[0] for cls in set(map(type, found.values()))}
+        # The position of an iterator or of a random generator cannot be written back.
         if is_strict and any(issubclass(kind, Iterator | _random.Random) for kind in kinds):
             return False
+
         self.shared |= found
         new = [value for value in found.values() if self._is_collection(value)]
         self._first |= {id(collection): self._read(collection) for collection in (*old, *new)}
+
         for k in changed:
             self._chunks[k] = _Chunk(self._chunks[k].collections)
         self._chunks += [_Chunk(new[k : k + _CHUNK]) for k in range(0, len(new), _CHUNK)]
@@ -118,7 +130,10 @@ class Journal:
         if _is_same(first, present) and _is_same(first.values(), present.values()):
             return Change(collection, [], [])
         if isinstance(collection, _SEQUENCES):
-            return Change(collection, [], [] if _is_same(first[0], present[0]) else [(0, present[0])])
+            if _is_same(first[0], present[0]):
+                return Change(collection, [], [])
+            return Change(collection, [], [(0, present[0])])
+
         kept = [key for key in first if key in present]
         if isinstance(collection, dict) and kept != list(present)[: len(kept)]:  # the order has changed
             return Change(collection, list(first), list(present.items()))
@@ -128,6 +143,8 @@ class Journal:
     def undo(self, changes: list[Change]) -> None:
         for change in changes:
             self._write(change.collection, self._first[id(change.collection)])
+
+        # What has changed once is likely to change again. In a chunk of its own, it makes no others suspect.
         for collection in (change.collection for change in changes if id(change.collection) not in self._busy):
             self._busy.add(id(collection))
             k = next(k for k, chunk in enumerate(self._chunks) if id(collection) in map(id, chunk.collections))
@@ -143,13 +160,15 @@ class Journal:
         if isinstance(collection, type):
             return {name: member for name, member in vars(collection).items() if name != "__slotnames__"}
         if isinstance(collection, dict):
-            return dict((OrderedDict if isinstance(collection, OrderedDict) else dict).items(collection))
+            base: Any = OrderedDict if isinstance(collection, OrderedDict) else dict
+            return dict(base.items(collection))
         if isinstance(collection, set):
             return dict.fromkeys(collection)
         if isinstance(collection, _SEQUENCES):
             return {0: tuple(collection)}
         if type(collection) is CellType:
             return dict(enumerate(gc.get_referents(collection)))
+
         slots = {}
         for slot in self._layout(type(collection))[2]:
             with suppress(AttributeError):
@@ -159,9 +178,14 @@ class Journal:
     def _write(self, collection: Any, contents: dict[Any, Any]) -> None:
         kind: Any = next((k for k in (OrderedDict, dict, set, *_SEQUENCES) if isinstance(collection, k)), None)
         if kind is not None:
+            # The methods of the base class are called, since a subclass may override them.
             kind.clear(collection)
-            kind.extend(collection, contents[0]) if kind in _SEQUENCES else kind.update(collection, contents)
+            if kind in _SEQUENCES:
+                kind.extend(collection, contents[0])
+            else:
+                kind.update(collection, contents)
             return
+
         present = self._read(collection)
         for key in present | contents:
             if key not in contents:
@@ -173,7 +197,14 @@ class Journal:
 def _set(owner: Any, key: Any, value: tuple[Any, ...]) -> None:
     """Set an attribute of a class, a slot or the content of a cell; delete it if there is no value."""
     if isinstance(owner, type):
-        (type.__setattr__ if value else type.__delattr__)(owner, key, *value)
+        if value:
+            type.__setattr__(owner, key, *value)
+        else:
+            type.__delattr__(owner, key)
+        return
+
+    slot = vars(CellType)["cell_contents"] if type(owner) is CellType else key
+    if value:
+        slot.__set__(owner, *value)
     else:
-        slot = vars(CellType)["cell_contents"] if type(owner) is CellType else key
-        (slot.__set__ if value else slot.__delete__)(owner, *value)
+        slot.__delete__(owner)

@@ -135,6 +135,7 @@ def _cached(function: Any, limit: int | None, is_typed: bool, info: Any) -> Any:
         if is_pure:
             return function(*arguments, **keywords)
         key = *arguments, *keywords.items(), *(map(type, (*arguments, *keywords.values())) if is_typed else ())
+        # A hit moves to the end, so that the first entry is the least recently used.
         result = results[key] = results.pop(key) if key in results else function(*arguments, **keywords)
         if limit is not None and len(results) > limit:
             del results[next(iter(results))]
@@ -244,7 +245,10 @@ def _adjust_logging(logging: Any) -> None:
         is_mapping = len(arguments) == 1 and type(arguments[0]) is dict
         was_quiet = quiet()
         try:
-            line = str(message) % (arguments[0] if is_mapping else arguments) if arguments else message
+            if arguments:
+                line: object = str(message) % (arguments[0] if is_mapping else arguments)
+            else:
+                line = message
         except (TypeError, ValueError, KeyError):  # as in logging itself, a wrong format stops nothing
             line = f"{message} {arguments}"
         print(logging.getLevelName(level), line)
@@ -263,6 +267,7 @@ def _pop_timer(timers: list[Any]) -> Any:
 
 def _adjust_event_loop(events: Any) -> None:
     def drop(loop: Any, timer: Any) -> None:
+        # asyncio only marks a cancelled timer, which would stay in the state until its time.
         loop._scheduled[:] = [other for other in loop._scheduled if other is not timer]
 
     async def resolve(loop: Any, host: Any, port: Any, **options: Any) -> Any:

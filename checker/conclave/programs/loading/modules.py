@@ -51,10 +51,12 @@ class Modules:
         self._specs: dict[tuple[str, ...], ModuleSpec | None] = {}
         self._codes: dict[tuple[str, bool], CodeType] = {}
         self._is_sharing = False
+
         helpers = rewriting.HELPERS | {one.__name__: one for one in (caught, fatal, is_alive, quiet, shown)}
         self.builtins = vars(builtins) | _unbound(library.BUILTINS)
         self.builtins |= {HIDDEN + name: helper for name, helper in helpers.items()}
         self.builtins["__import__"] = self._import
+
         self.loaded: dict[str, Any] = {}
         self.journal.leave_alone([*vars(builtins).values(), library.CONSOLE])
         self.sys: Any = self._copy("sys")
@@ -63,6 +65,7 @@ class Modules:
         vars(names).update(self.builtins, __builtins__=vars(names))
         self.builtins = vars(names)
         self.loaded |= {"sys": self.sys, "builtins": names, "__main__": self.new_module("__main__")}
+
         self.journal.accept([self.loaded, self.builtins])
         self._import_shared("_pyio")
         self.import_module("collections.abc")
@@ -98,10 +101,15 @@ class Modules:
     ) -> Any:
         absolute = resolve_name("." * level + name, namespace["__package__"]) if level else name
         module = self.import_module(absolute)
+
         fromlist = keywords.get("fromlist", fromlist)
         if not fromlist:
             return self.loaded[absolute.partition(".")[0]]
-        for member in fromlist if hasattr(module, "__path__") else ():
+        if not hasattr(module, "__path__"):
+            return module
+
+        # The names that are imported from a package may be modules that are not loaded yet.
+        for member in fromlist:
             for child in getattr(module, "__all__", ()) if member == "*" else [member]:
                 if not hasattr(module, child) and self._find(f"{absolute}.{child}", module.__path__):
                     self.import_module(f"{absolute}.{child}")
@@ -111,10 +119,16 @@ class Modules:
         name = resolve_name(name, package)
         if name in self.loaded:
             return self.loaded[name]
+
         parent = name.rpartition(".")[0]
         path = getattr(self.import_module(parent), "__path__", ()) if parent else self.sys.path
+        # Importing the parent may have imported this module, too.
         if name not in self.loaded and not self._is_own(name, spec := self._find(name, path or ())):
-            self._load(name, spec) if self._is_sharing else self._import_shared(name)
+            if self._is_sharing:
+                self._load(name, spec)
+            else:
+                self._import_shared(name)
+        # A library that imports a module of one process cannot be shared.
         if name not in self.loaded and self._is_sharing:
             raise Impure
         if name not in self.loaded:
@@ -151,6 +165,7 @@ class Modules:
         self.switch(None)
         first_path = self.sys.path[:]
         self.sys.path[:] = path
+
         try:
             with without_collector(), using(Machine(None, World({"last_tick": 0, "tick_ms": 0}))):
                 try:
@@ -193,7 +208,8 @@ class Modules:
             if parent:  # in a circular import, Python would look for it among the checker's modules
                 vars(self.loaded[parent]).setdefault(child, module)
             try:
-                self.execute(module) if origin else None
+                if origin:  # a namespace package has no code
+                    self.execute(module)
             except BaseException:
                 if is_alive():
                     del self.loaded[name]
@@ -205,16 +221,22 @@ class Modules:
 
     def new_module(self, name: str, file: str = "", package: str | None = None) -> ModuleType:
         module = ModuleType(name)
-        vars(module).update({"__file__": file} if file else {}, __builtins__=self.builtins, __package__=package)
+        if file:
+            module.__file__ = file
+        vars(module).update(__builtins__=self.builtins, __package__=package)
         return module
 
     def execute(self, module: ModuleType) -> None:
+
         key = str(module.__file__), self._is_sharing
         if key not in self._codes:
             with using(None):
                 self._codes[key] = _compile(*key)
             restart_watchdog()
-        vars(module).update({f"{HIDDEN}rewritten": True} | ({} if self._is_sharing else {HELD: []}))
+
+        vars(module)[f"{HIDDEN}rewritten"] = True
+        if not self._is_sharing:
+            vars(module)[HELD] = []
         exec(self._codes[key], vars(module))
 
     def _copy(self, name: str) -> ModuleType:
@@ -222,6 +244,7 @@ class Modules:
             members = dict(vars(importlib.import_module(name)))
         module = ModuleType(name)
         self.journal.leave_alone(members.values())
+
         inner = {key for key, value in members.items() if type(value) is ModuleType and f"{name}.{key}" in sys.modules}
         vars(module).update({k: v for k, v in members.items() if k not in inner or "__path__" not in members})
         vars(module).update(library.REPLACED.get(name, {}), __builtins__=self.builtins)
@@ -238,6 +261,7 @@ class Modules:
             elif name in library.REFUSALS and callable(value) and not key.startswith(library.ABSENT):
                 shown_name = f"{'os' if name == 'posix' else name}.{key}"
                 setattr(module, key, library.refusal(shown_name, *library.REFUSALS[name]))
+
         vars(module).update(_unbound(library.VIRTUAL.get(name, {})))
         if name == "posix":
             vars(module)["environ"] = dict(os.environb)
@@ -279,9 +303,11 @@ def _compile(file: str, is_library: bool) -> CodeType:
     source = Path(file).read_bytes()
     digest = hashlib.blake2b(_rewriter_version() + os.fsencode(file) + source, digest_size=16).hexdigest()
     path = cache_directory() / "programs" / digest
+
     if is_library and (cached := read_cached(path)) is not None:
         code: CodeType = marshal.loads(cached)
         return code
+
     code = compile(rewriting.rewrite(ast.parse(source, file), is_library), file, "exec", dont_inherit=True)
     if is_library:
         write_cached(path, marshal.dumps(code))

@@ -78,7 +78,9 @@ def _is_number(value: Any) -> bool:
 
 def _comparison(compare: Callable[[Any, Any], bool]) -> Any:
     def method(self: _Reading, other: Any) -> Any:
-        return compare(self._sign(other), 0) if _is_number(other) or type(other) in (Instant, Age) else NotImplemented
+        if _is_number(other) or type(other) in (Instant, Age):
+            return compare(self._sign(other), 0)
+        return NotImplemented
 
     return method
 
@@ -125,13 +127,15 @@ class Instant(_Reading):
     def __sub__(self, other: Any) -> Any:
         if type(other) is not Instant:
             return self + -other
+
         machine = current()
-        (mine, is_blurred) = self.known(machine)
-        (theirs, is_theirs_blurred) = other.known(machine)
+        mine, is_blurred = self.known(machine)
+        theirs, is_theirs_blurred = other.known(machine)
         if self.epoch != other.epoch:
             self._needs_number()
         if is_blurred and is_theirs_blurred:
             machine.world.remember(None, caller())
+
         overshoot = -_OVERSHOOT if machine.is_early else _OVERSHOOT
         difference = mine - theirs + overshoot * ((self.read == machine.now) - (other.read == machine.now))
         if is_blurred or is_theirs_blurred:
@@ -141,7 +145,9 @@ class Instant(_Reading):
     def _sign(self, other: Any) -> Any:
         if type(other) is Instant:
             are_old = all(not one.is_blurred and one.known(current())[1] for one in (self, other))
-            return self.value - other.value if are_old and self.epoch == other.epoch else self - other
+            if are_old and self.epoch == other.epoch:  # the state keeps the order of forgotten points in time
+                return self.value - other.value
+            return self - other
         if type(other) is Age or not (other == math.inf or other < self.epoch / 2 > -self.value / 1e9):
             self._needs_number()
         return -1 if other == math.inf else 1  # such as the 0 that stands for "never"
@@ -157,7 +163,8 @@ class Instant(_Reading):
             return "a point in time"
         value, is_blurred = self.known(Machine.current)
         offset = round(value / NANOSECONDS) - Machine.current.now
-        return f"{'before ' * is_blurred}now{f'{offset / 1000:+g}s' if offset else ''}"
+        moment = f"now{offset / 1000:+g}s" if offset else "now"
+        return f"before {moment}" if is_blurred else moment
 
 
 class Age(_Reading):
@@ -170,10 +177,14 @@ class Age(_Reading):
         self.scale = scale
 
     def __add__(self, other: Any) -> Any:
-        return Age(self.bound + other, self.scale) if _is_number(other) else self._needs_number()
+        if not _is_number(other):
+            self._needs_number()
+        return Age(self.bound + other, self.scale)
 
     def __mul__(self, other: Any) -> Any:
-        return Age(self.bound * other, self.scale * other) if _is_number(other) and other else self._needs_number()
+        if not _is_number(other) or not other:
+            self._needs_number()
+        return Age(self.bound * other, self.scale * other)
 
     def __neg__(self) -> Any:
         return self * -1
@@ -217,6 +228,7 @@ def _read(epoch: int) -> Any:
         return epoch  # its start, for the output only
     machine = of_process()
     machine.process.note_clock()
+
     if not machine.world.is_absolute:
         return Instant(epoch, machine.now * NANOSECONDS, machine.now)
     overshoots = -2 if machine.is_early else min(machine.now // machine.world.tick, 800)
@@ -231,7 +243,10 @@ def _sleep(seconds: Any) -> None:
     if seconds < -1e-5:
         raise ValueError("sleep length must be non-negative")
     machine = of_process()
-    machine.suspend(None) if machine.is_no_time(seconds) else machine.suspend(bool, seconds)
+    if machine.is_no_time(seconds):
+        machine.suspend(None)
+    else:
+        machine.suspend(bool, seconds)  # ``bool()`` is false, so only the deadline ends this wait
 
 
 TIME: dict[str, Any] = {

@@ -23,7 +23,8 @@ def urandom(size: int) -> bytes:
 
 def _choose(options: list[Any], assumption: str = "") -> Any:
     machine = of_process()
-    machine.world.assumptions.update([assumption] if assumption else [])
+    if assumption:
+        machine.world.assumptions.add(assumption)
     return options[machine.process.choose(options, False)]
 
 
@@ -44,7 +45,9 @@ class Random:
     def getrandbits(self, bits: int) -> int:
         if self._generator is not None:
             return int(self._generator.getrandbits(bits))
-        return below(self, 1 << bits) if 1 << bits <= FEW else int.from_bytes(urandom(bits // 8 + 1)) % (1 << bits)
+        if 1 << bits <= FEW:
+            return below(self, 1 << bits)
+        return int.from_bytes(urandom(bits // 8 + 1)) % (1 << bits)
 
 
 def below(self: Any, limit: int) -> int:
@@ -55,4 +58,5 @@ def below(self: Any, limit: int) -> int:
         return int(_choose(list(range(limit))))
     if limit <= _WIDEST_RANGE and sys._getframe(1).f_code.co_name in ("randrange", "randint"):
         return int(_choose([0, limit - 1], _ENDS))
+    # Eight more bytes than the limit needs make the bias of the remainder negligible.
     return int.from_bytes(urandom(limit.bit_length() // 8 + 8)) % limit

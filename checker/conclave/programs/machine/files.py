@@ -82,7 +82,8 @@ def _look_up(path: Any) -> File | None:
 
 
 def _opened(descriptor: int) -> OpenFile:
-    if not isinstance(opened := of_process().descriptors.get(descriptor), OpenFile):
+    opened = of_process().descriptors.get(descriptor)
+    if not isinstance(opened, OpenFile):
         raise os_error(errno.EBADF)
     return opened
 
@@ -98,21 +99,32 @@ def _link(path: Any, entry: File | None, may_exist: bool = False, instead_of: An
     target = _resolve(path)
     if target in system.entries and not may_exist:
         raise os_error(errno.EEXIST, path)
+    # The parent must be a directory. The default makes a missing one count as a file.
     if system.entries.get(posixpath.dirname(target), File()) is not None:
         raise os_error(errno.ENOENT, path)
     current().process.may_crash_here()
+
     entries = system.entries
     if instead_of is not None:
         old = _resolve(instead_of)
+        # What is below a renamed directory moves with it.
         entries = {target + p[len(old) :] if f"{p}/".startswith(f"{old}/") else p: e for p, e in entries.items()}
+    # Sorted, so that the order in which files were made is no part of the state.
     system.entries = dict(sorted((entries | {target: entry}).items()))
 
 
 def _change(file: File, content: bytes, is_synced: bool = False) -> None:
-    if content != file.content:
-        current().process.may_crash_here()
+    if content == file.content:
+        return
+    current().process.may_crash_here()
+
+    if is_synced:
+        file.older = ()
+    else:
+        synced = file.older[0] if file.older else file.content
         truncated = (content,) if len(content) < len(file.content) else file.older[1:]
-        file.content, file.older = content, () if is_synced else (*(file.older[:1] or [file.content]), *truncated)
+        file.older = (synced, *truncated)
+    file.content = content
 
 
 def _open(path: Any, flags: int, mode: int = 0o777, *, dir_fd: None = None) -> int:
@@ -120,7 +132,9 @@ def _open(path: Any, flags: int, mode: int = 0o777, *, dir_fd: None = None) -> i
         _link(path, File())
     file = _look_up(path)
     if flags & (os.O_WRONLY | os.O_RDWR):
-        _change(_regular(file, path), b"" if flags & os.O_TRUNC else _regular(file).content)
+        regular = _regular(file, path)
+        if flags & os.O_TRUNC:
+            _change(regular, b"")
     return current().open(OpenFile(file, flags))
 
 
@@ -144,12 +158,14 @@ def _read_into(descriptor: int, buffer: Any) -> int:
 
 def _write(descriptor: int, buffer: Any) -> int:
     data = bytes(buffer)
-    if descriptor in (1, 2):
+    if descriptor in (1, 2):  # standard output and error
         print(data.decode(errors="replace"), end="")
         return len(data)
+
     opened = _opened(descriptor)
     if not opened.flags & (os.O_WRONLY | os.O_RDWR):
         raise os_error(errno.EBADF)
+
     file = _regular(opened.file)
     start = len(file.content) if opened.flags & os.O_APPEND else opened.offset
     opened.offset = start + len(data)
@@ -160,7 +176,9 @@ def _write(descriptor: int, buffer: Any) -> int:
 
 def _seek(descriptor: int, offset: int, whence: int) -> int:
     opened = _opened(descriptor)
-    opened.offset = offset + (0, opened.offset, len(opened.file.content) if opened.file else 0)[whence]
+    size = len(opened.file.content) if opened.file else 0
+    origins = (0, opened.offset, size)  # for SEEK_SET, SEEK_CUR and SEEK_END
+    opened.offset = origins[whence] + offset
     return opened.offset
 
 
@@ -230,7 +248,9 @@ class _Scan:
 
 
 def _unlink(path: Any, *, dir_fd: None = None, is_directory: bool = False) -> None:
-    if _list(path) if is_directory else not _regular(_look_up(path), path):
+    if not is_directory:
+        _regular(_look_up(path), path)
+    elif _list(path):
         raise os_error(errno.ENOTEMPTY, path)
     current().process.may_crash_here()
     del _system().entries[_resolve(path)]

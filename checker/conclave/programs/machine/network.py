@@ -16,6 +16,8 @@ ANY_HOST = "0.0.0.0"
 _EPHEMERAL = 61_000
 _PORTS_EACH = 200
 """Each process has its own range of the ports that the system assigns."""
+_MULTICAST = range(224, 240)
+"""The first bytes of multicast addresses."""
 
 
 @dataclass(eq=False)
@@ -60,6 +62,7 @@ class Network:
             raise os_error(errno.EADDRINUSE)
         if port:
             self.machine.world.bind(protocol, port, me, host)
+
         port = port or lowest_free((taken for _, taken in self.bound), _EPHEMERAL + _PORTS_EACH * me)
         endpoint.address = (host, port)
         self.bound[protocol, port] = endpoint
@@ -67,16 +70,21 @@ class Network:
     def _owners(self, protocol: str, host: str, port: int) -> list[int]:
         """Return the process at an address; for a broadcast, all that bind the port."""
         binders = self.machine.world.binders(protocol, port)
-        member = (port - _EPHEMERAL) // _PORTS_EACH
         if not binders:
+            # A port that the system has assigned tells its process.
+            member = (port - _EPHEMERAL) // _PORTS_EACH
             return [member] if 0 <= member < self.machine.process.config.size else []
+
         members = list(dict.fromkeys(member for member, _ in binders))
         first = host.partition(".")[0]
-        if host == "<broadcast>" or host.endswith(".255") or (first.isdigit() and 224 <= int(first) < 240):
+        is_multicast = first.isdigit() and int(first) in _MULTICAST
+        if host == "<broadcast>" or host.endswith(".255") or is_multicast:
             return members
+
         named = [member for member, bound in binders if host in (bound, f"node{member}")]
         anywhere = [member for member, bound in binders if bound == ANY_HOST or not first.isdigit()]
-        if len(owners := list(dict.fromkeys(named or anywhere))) > 1:
+        owners = list(dict.fromkeys(named or anywhere))
+        if len(owners) > 1:
             remedy = "give each process its own port or address, or call the hosts node0, node1, ..."
             refuse(f"several processes bind port {port}, and {host} does not say which is meant", remedy)
         return owners
@@ -86,10 +94,14 @@ class Network:
         if endpoint.address is None:
             self.bind(endpoint, ANY_HOST, 0)
         assert endpoint.address is not None
+
         source = endpoint.address[0]
         me = self.machine.process.me
         if source == ANY_HOST:
-            source = f"node{me}" if len(self.machine.world.binders("udp", endpoint.address[1])) > 1 else LOOPBACK
+            # If several processes bind the port, an answer finds this one only by its name.
+            is_port_shared = len(self.machine.world.binders("udp", endpoint.address[1])) > 1
+            source = f"node{me}" if is_port_shared else LOOPBACK
+
         for member in self._owners("udp", host, port):
             self.machine.process.post(member, Datagram(data, port, (source, endpoint.address[1])))
 
@@ -100,6 +112,7 @@ class Network:
         peers = self._owners("tcp", host, port)
         if not peers or (not self._listener(port) if peers[0] == process.me else process.suspects(peers[0])):
             raise os_error(errno.ECONNREFUSED)
+
         number = lowest_free((k for peer, k, is_client in self.connections if is_client and peer == peers[0]), 0)
         endpoint.link = (peers[0], number, True)
         endpoint.remote = (host, port)
@@ -122,13 +135,17 @@ class Network:
 
     def close(self, endpoint: Endpoint) -> None:
         self.bound = {key: other for key, other in self.bound.items() if other is not endpoint}
-        for pending in endpoint.queue if endpoint.is_listening else ():
-            self.close(pending)
+        if endpoint.is_listening:
+            for pending in endpoint.queue:
+                self.close(pending)
         if endpoint.twin is not None:
             endpoint.twin.has_ended = endpoint.twin.is_orphan = True
-        if (link := endpoint.link) is not None:
+
+        link = endpoint.link
+        if link is not None:
             segment = self.machine.process.post(link[0], Segment(*link[1:], closes=True))
             if link[2] and segment.opens is None:
+                # The number stays taken until the server has closed its end, too.
                 self.connections[link] = None
             else:
                 del self.connections[link]
@@ -147,7 +164,9 @@ class Network:
             listener.queue.append(accepted)
         elif segment.opens is not None and not segment.closes:
             self.machine.process.post(sender, farewell)
-        if (endpoint := self.connections.get(link)) is not None:
+
+        endpoint = self.connections.get(link)
+        if endpoint is not None:
             endpoint.data += segment.data
             endpoint.has_ended |= segment.ends
         if segment.closes and link in self.connections:
@@ -157,6 +176,7 @@ class Network:
 
     def reset(self, peer: int) -> None:
         """Break the connections with a peer. A reader sees the end of the data or an error, as systems differ."""
+
         links = [link for link in self.connections if link[0] == peer]
         is_open = any(self.connections[link] for link in links)
         is_error = is_open and self.machine.process.choose([Phrase("an end of file"), Phrase("a reset")], False)
@@ -164,7 +184,8 @@ class Network:
             self._detach(link, errno.ECONNRESET if is_error else 0)
 
     def _detach(self, link: tuple[int, int, bool], error: int = 0) -> None:
-        if (endpoint := self.connections.pop(link)) is not None:
+        endpoint = self.connections.pop(link)
+        if endpoint is not None:
             endpoint.link = None
             endpoint.has_ended = True
             endpoint.is_orphan = True

@@ -24,6 +24,8 @@ from conclave.programs.world import World
 
 MAIN_THREAD = 1
 _MAX_SWITCHES = 10_000
+_FIRST_DESCRIPTOR = 3
+"""The lower ones are the standard streams."""
 _NOISE = 1e-5
 """Seconds that count as none, since clocks show a little more than their tick."""
 
@@ -94,12 +96,15 @@ class Machine:
             if not ready:
                 self._drop_tracebacks()
                 continue
+
             thread = self.running = ready[self.process.schedule(len(ready))]
+            # When the thread ends, control goes to its parent.
             thread.greenlet.parent = self._scheduler
             thread.greenlet.switch()
             self.running = None
             if thread.greenlet.dead:
                 self.threads.remove(thread)
+
         problem = "threads keep waking each other, so that a step does not end"
         raise ModelMistake(problem, "let time pass: time.sleep(0.1)", position_in(frames_of(thread.greenlet.gr_frame)))
 
@@ -116,7 +121,9 @@ class Machine:
         return bool(is_ready())
 
     def is_no_time(self, seconds: Any) -> bool:
-        return bool(seconds <= 0 if self.is_early else seconds < _NOISE)
+        if self.is_early:  # just before a deadline, the little that is left of it is a real wait
+            return bool(seconds <= 0)
+        return bool(seconds < _NOISE)
 
     def suspend(self, is_ready: Callable[[], object] | None, timeout: Any = None) -> None:
         thread = self.running
@@ -146,6 +153,7 @@ class Machine:
         self.is_halted = True
         _discarded.setdefault(self._os_thread, []).extend(self.threads)
         self.threads = []
+
         with using(None):
             for thread in _discarded.pop(get_ident(), ()):
                 if thread.greenlet:
@@ -161,7 +169,7 @@ class Machine:
 
     def open(self, resource: Any) -> int:
         """Return a new descriptor for a socket or a file."""
-        descriptor = lowest_free(self.descriptors, 3)
+        descriptor = lowest_free(self.descriptors, _FIRST_DESCRIPTOR)
         self.descriptors = dict(sorted([*self.descriptors.items(), (descriptor, resource)]))
         return descriptor
 
@@ -201,7 +209,8 @@ def fatal() -> type[BaseException]:
 
 def caught(held: list[Any], depth: int) -> None:
     """Called as a handler or a ``finally`` block begins."""
-    held[depth:] = [error := sys.exception()]
+    error = sys.exception()
+    held[depth:] = [error]
     if error is not None and Machine.current is not None:
         Machine.current.caught.append(error)
         Machine.current.is_quiet = False

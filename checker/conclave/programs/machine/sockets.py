@@ -30,6 +30,7 @@ class Socket:
     __slots__ = ("_descriptor", "_family", "_machine", "_timeout", "_type")
 
     def __init__(self, family: int = -1, type: int = -1, proto: int = -1, fileno: int | None = None) -> None:
+        # If the rest fails, ``__del__`` must find nothing to close.
         self._descriptor = -1
         self._machine = of_process()
         self._timeout = current().default_timeout
@@ -37,7 +38,10 @@ class Socket:
         self._type = _socket.SOCK_STREAM if type == -1 else int(type)
         if fileno is None and (self._family not in (_socket.AF_INET, _socket.AF_INET6) or self._type not in _PROTOCOLS):
             refuse("the program opens a socket that is neither TCP nor UDP", "use AF_INET with a port")
-        self._descriptor = self._machine.open(Endpoint(_PROTOCOLS[self._type])) if fileno is None else fileno
+        if fileno is None:
+            self._descriptor = self._machine.open(Endpoint(_PROTOCOLS[self._type]))
+        else:
+            self._descriptor = fileno
 
     family = property(lambda self: self._family)
     type = property(lambda self: self._type)
@@ -46,7 +50,8 @@ class Socket:
 
     @property
     def _endpoint(self) -> Endpoint:
-        if not isinstance(endpoint := current().descriptors.get(self._descriptor), Endpoint):
+        endpoint = current().descriptors.get(self._descriptor)
+        if not isinstance(endpoint, Endpoint):
             raise os_error(errno.EBADF)
         return endpoint
 
@@ -66,6 +71,7 @@ class Socket:
             _network().close(current().descriptors.pop(self.detach()))
 
     def __del__(self) -> None:
+        # A collection may come while another process runs, whose descriptors have the same numbers.
         if is_alive() and getattr(self, "_machine", None) is Machine.current:
             Socket.close(self)
 
@@ -126,10 +132,14 @@ class Socket:
     def _await_input(self, flags: int = 0) -> Endpoint:
         endpoint = self._endpoint
         timeout = 0 if flags & _socket.MSG_DONTWAIT else self._timeout
+
         if endpoint.protocol == "tcp" and not (endpoint.is_listening or endpoint.remote or endpoint.twin):
             raise os_error(errno.ENOTCONN)
+
         if not current().wait(endpoint.is_readable, timeout):
-            raise TimeoutError("timed out") if timeout else os_error(errno.EAGAIN)
+            if timeout:
+                raise TimeoutError("timed out")
+            raise os_error(errno.EAGAIN)
         if endpoint.error and not endpoint.data:
             number = endpoint.error
             endpoint.error = 0
@@ -148,10 +158,13 @@ class Socket:
         if endpoint.queue:
             data, origin = endpoint.queue[0] if is_peek else endpoint.queue.pop(0)
             return data[:size], origin
+
         if flags & _socket.MSG_WAITALL and self._timeout is None:
             current().wait(lambda: len(endpoint.data) >= size or endpoint.has_ended)
+
         data = endpoint.data[:size]
-        endpoint.data = endpoint.data[0 if is_peek else size :]
+        if not is_peek:
+            endpoint.data = endpoint.data[size:]
         return data, None
 
     def recv(self, size: int, flags: int = 0) -> bytes:
@@ -205,7 +218,8 @@ def _pair(family: int = -1, kind: int = -1, proto: int = 0) -> tuple[Socket, Soc
 
 
 def _resolve(host: Any, port: Any, family: int = 0, type: int = 0, proto: int = 0, flags: int = 0) -> list[Any]:
-    address = _host(host) if host or flags & _socket.AI_PASSIVE else LOOPBACK, int(port or 0)
+    has_host = host or flags & _socket.AI_PASSIVE
+    address = (_host(host) if has_host else LOOPBACK), int(port or 0)
     protocols = {_socket.SOCK_STREAM: _socket.IPPROTO_TCP, _socket.SOCK_DGRAM: _socket.IPPROTO_UDP}
     return [(_socket.AF_INET, kind, number, "", address) for kind, number in protocols.items() if type in (0, kind)]
 
@@ -214,13 +228,16 @@ def _select(readers: Iterable[Any], writers: Iterable[Any], failed: Iterable[Any
     def resource(source: Any) -> Any:
         descriptor = source if isinstance(source, int) else source.fileno()
         if descriptor not in current().descriptors:
-            raise os_error(errno.EBADF) if descriptor >= 0 else ValueError("file descriptor cannot be negative")
+            if descriptor < 0:
+                raise ValueError("file descriptor cannot be negative")
+            raise os_error(errno.EBADF)
         return current().descriptors[descriptor]
 
     def readable() -> list[Any]:
         return [source for source, opened in watched if not isinstance(opened, Endpoint) or opened.is_readable()]
 
     watched = [(source, resource(source)) for source in readers]
+    # Buffers are unlimited, so whatever is open can be written.
     writable = list(filter(resource, writers))
     of_process().wait(readable, 0 if writable else timeout)
     return readable(), writable, []

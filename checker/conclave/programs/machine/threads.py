@@ -20,6 +20,7 @@ class Lock:
             limit = None
         else:
             limit = timeout
+
         if self._is_locked and not current().wait(lambda: not self._is_locked, limit):
             return False
         self._is_locked = True
@@ -34,6 +35,7 @@ class Lock:
         return self._is_locked
 
     def __exit__(self, *details: object) -> None:
+        # A thread that is thrown away unwinds through its ``with`` blocks, which must change nothing.
         if is_alive():
             self.release()
 
@@ -43,7 +45,8 @@ class Lock:
 
 class RLock:
     def __init__(self) -> None:
-        self._owner = self._count = 0
+        self._owner = 0
+        self._count = 0
 
     def acquire(self, blocking: bool = True, timeout: Any = -1) -> bool:
         if not blocking:
@@ -52,17 +55,19 @@ class RLock:
             limit = None
         else:
             limit = timeout
+
         if self._count and not self._is_owned() and not current().wait(lambda: not self._count, limit):
             return False
         self._owner = get_ident()
-        self._count = self._count + 1
+        self._count += 1
         return True
 
     def release(self) -> None:
         if not self._is_owned():
             raise RuntimeError("cannot release un-acquired lock")
         self._count -= 1
-        self._owner *= bool(self._count)
+        if not self._count:
+            self._owner = 0
 
     def locked(self) -> bool:
         return bool(self._count)
@@ -166,7 +171,9 @@ def _start(function: Callable[[], object], handle: Handle | None = None, daemon:
 
 
 def _start_new(function: Any, arguments: tuple[Any, ...], keywords: dict[str, Any] | None = None) -> int:
-    return _start(function if not arguments and not keywords else lambda: function(*arguments, **keywords or {})).ident
+    if not arguments and not keywords:
+        return _start(function).ident
+    return _start(lambda: function(*arguments, **keywords or {})).ident
 
 
 def _join_all() -> None:

@@ -69,6 +69,7 @@ class _Client(FakeSocket):
         self._watch_notified = session.is_dirty
         for key, database in self._watches:
             database.add_watch(key, self)
+
         self.queued: list[Command] = []
         for command in session.setup:
             self.run(command)
@@ -93,12 +94,17 @@ class _Client(FakeSocket):
 
     def _run_command(self, func: Any, sig: Any, args: list[Any], from_script: bool) -> Any:
         name = sig.name
-        options = {word.upper() for word in args[2 if sig.name == "set" else 1 :]}
+        first_option = 2 if name == "set" else 1  # after the key, and the value of SET
+        options = {word.upper() for word in args[first_option:]}
         is_known = _GROUPS.search(getattr(func, "__module__", "")) or _OTHERS.fullmatch(name)
         has_date = name in ("set", "getex", "msetex", "increx") and options & {b"EXAT", b"PXAT"}
         if not is_known or has_date or _REFUSED.fullmatch(name) or _REFUSED_IN_HASHES.fullmatch(name):
-            self.refused = name.upper() + " with a date" * bool(has_date)  # a script could catch an exception
+            # It is noted and not raised, since a script could catch an exception.
+            self.refused = name.upper()
+            if has_date:
+                self.refused += " with a date"
             return None
+
         if name.startswith("eval"):  # as in Redis, a script cannot reach the machine
             self._get_server_runtime(self._server).execute("os, io, python, math.random = false, false, false, nil")
         result = SimpleString(b"OK") if name == "auth" else super()._run_command(func, sig, args, from_script)
@@ -120,16 +126,8 @@ def execute(data: Data, caller: Hashable, command: Command, attempt: str) -> tup
 
     attempt: "first", or for a command that has waited, "again" or "last".
     """
-    server = FakeServer(version=(7,))
-    server.dbs = defaultdict(lambda: _StoppedDatabase(server.lock))
-    server.script_cache = dict(data.scripts)
-    loader = _Client(server, Session())
-    ttl = dict(data.ttl)
-    for key, value in data.keys:
-        number, name = key if isinstance(key, tuple) else (0, key)
-        loader.select(number)
-        loader.run((b"SET", name, value) if isinstance(value, bytes) else (value[0], name, *value[1:]))
-        server.dbs[number][name].expireat = max(ttl[key], _LAST_MOMENT) / 1000 if key in ttl else None
+    server = _server_with(data)
+
     clients = {who: _Client(server, session) for who, session in ({caller: Session()} | dict(data.sessions)).items()}
     client = clients[caller]
     client.attempt = attempt
@@ -137,18 +135,47 @@ def execute(data: Data, caller: Hashable, command: Command, attempt: str) -> tup
     if client.refused:
         remedy = "it has strings, hashes, lists, sets, relative expiry, transactions, scripts and channels"
         raise ModelMistake(f"RedisServer does not support {client.refused}", remedy)
+
+    keys, ttl = _contents_of(server)
+
+    sessions = sorted((who, session) for who, one in clients.items() if (session := one.session()) != Session())
+    output = {who: b"".join(_reply(one, command, reply) for reply in one.replies) for who, one in clients.items()}
+    scripts = sorted(server.script_cache.items())
+    return Data(tuple(keys.items()), tuple(ttl.items()), tuple(scripts), tuple(sessions)), output, client.timeout
+
+
+def _server_with(data: Data) -> FakeServer:
+    """Return a new server that holds the keys and the scripts."""
+    server = FakeServer(version=(7,))
+    server.dbs = defaultdict(lambda: _StoppedDatabase(server.lock))
+    server.script_cache = dict(data.scripts)
+
+    loader = _Client(server, Session())
+    ttl = dict(data.ttl)
+    for key, value in data.keys:
+        number, name = key if isinstance(key, tuple) else (0, key)
+        loader.select(number)
+        if isinstance(value, bytes):
+            loader.run((b"SET", name, value))
+        else:
+            loader.run((value[0], name, *value[1:]))
+        # The clock stands at 0, so the time of expiry is the time that is left.
+        server.dbs[number][name].expireat = max(ttl[key], _LAST_MOMENT) / 1000 if key in ttl else None
+    return server
+
+
+def _contents_of(server: FakeServer) -> tuple[dict[Any, Any], dict[Any, int]]:
+    """Return the values and the milliseconds left, sorted by key so that equal contents give equal data."""
     keys: dict[Any, Any] = {}
     ttl = {}
     for number, database in sorted(server.dbs.items()):
         for name, item in sorted(database.items()):
             key = (number, name) if number else name
-            (verb, read) = _READERS.get(_type(item.value), (b"", bytes))
+            verb, read = _READERS.get(_type(item.value), (b"", bytes))
             keys[key] = (verb, *read(item.value)) if verb else item.value
-            ttl |= {} if item.expireat is None else {key: round(item.expireat * 1000)}
-    sessions = sorted((who, session) for who, one in clients.items() if (session := one.session()) != Session())
-    output = {who: b"".join(_reply(one, command, reply) for reply in one.replies) for who, one in clients.items()}
-    scripts = sorted(server.script_cache.items())
-    return Data(tuple(keys.items()), tuple(ttl.items()), tuple(scripts), tuple(sessions)), output, client.timeout
+            if item.expireat is not None:
+                ttl[key] = round(item.expireat * 1000)
+    return keys, ttl
 
 
 def _type(value: Any) -> bytes:
@@ -165,7 +192,9 @@ def _reply(client: _Client, command: Command, value: Any) -> bytes:
     if value is None and not is_resp3 and name in (b"exec", b"blpop", b"brpop", b"bzpopmin", b"bzpopmax"):
         return b"*-1\r\n"
     is_push = is_resp3 and isinstance(value, list) and (client._pubsub or name.endswith(b"subscribe"))
-    return b">" + _encode(value, True)[1:] if is_push else _encode(value, is_resp3)
+    if is_push:  # an array with another first byte
+        return b">" + _encode(value, is_resp3=True)[1:]
+    return _encode(value, is_resp3)
 
 
 def _encode(value: Any, is_resp3: bool) -> bytes:

@@ -71,9 +71,11 @@ class RedisServer(Server):
             self._unread[connection] = parsed[1]
             has_run = True
             gives_up = False
+
         self._unread = {who: rest for who, rest in self._unread.items() if rest}
-        for other in list(self._blocked) if has_run else ():
-            self._serve(other)
+        if has_run:
+            for other in list(self._blocked):
+                self._serve(other)
 
     def _execute(self, connection: Any, command: tuple[bytes, ...], attempt: str = "first") -> int | None:
         tables = self.keys, self.ttl, self._scripts, self._sessions
@@ -88,15 +90,22 @@ class RedisServer(Server):
 
 def _first_command(data: bytes) -> tuple[tuple[bytes, ...], bytes] | None:
     """Split off an array of bulk strings or an inline command. Return None if it is incomplete."""
-    if not (header := _HEADER.match(data)):
+    header = _HEADER.match(data)
+    if not header:
         line, end, rest = data.partition(b"\n")
         return (tuple(line.split()), rest) if end else None
+
     words = []
     at = header.end()
     for _ in range(int(header[1])):
-        if not (size := _HEADER.match(data, at)) or (at := size.end() + int(size[1]) + 2) > len(data):
+        size = _HEADER.match(data, at)
+        if not size:
             return None
-        words.append(data[size.end() : at - 2])
+        word_end = size.end() + int(size[1])
+        at = word_end + len(b"\r\n")
+        if at > len(data):
+            return None
+        words.append(data[size.end() : word_end])
     return tuple(words), data[at:]
 
 
