@@ -128,6 +128,7 @@ class Actor:
         if not choices:
             raise ValueError("choose() needs at least one option")
         if isinstance(options, set | frozenset):
+            # The order of a set differs between processes, and a choice is replayed by its index.
             choices.sort(key=repr)
         return choices[self._runtime.choose(choices, bool(at_random))]
 
@@ -206,7 +207,9 @@ class Actors:
         if name.startswith("_") or name not in self._config.parties:
             raise AttributeError(f"there is no party {name}; loop over the nodes: for actor in actors")
         numbers = self._config.values[name]
-        return self[numbers] if isinstance(numbers, int) else [self[k] for k in numbers]
+        if isinstance(numbers, int):
+            return self[numbers]
+        return [self[k] for k in numbers]
 
     def everybody(self) -> list[Any]:
         return [runtime.actor for runtime in self._runtimes if runtime.actor is not None]

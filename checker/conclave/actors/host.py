@@ -43,10 +43,12 @@ class Host(Runtime):
         self._tick = tick
         self._patience = patience
         super().__init__(config, me, self._load())
+
         self._timers: dict[Hashable, asyncio.TimerHandle] = {}
         self._outboxes = [asyncio.Queue[bytes](_BACKLOG) for _ in addresses]
         self._connected = [asyncio.Event() for _ in addresses]
         self._incoming: set[asyncio.StreamWriter] = set()
+
         self._has_started = asyncio.Event()
         self._has_failed = asyncio.Event()
         self._failure: BaseException | None = None
@@ -64,6 +66,7 @@ class Host(Runtime):
         except OSError as error:
             raise UsageError(f"cannot listen on {host}:{port}: {error.strerror}; choose another port") from None
         log.info("%s listens on %s:%d", self.config.names[self.me], host, port)
+
         links = [asyncio.create_task(self._send_loop(j)) for j in range(self.config.size)]
         try:
             if self._saved is None:  # as in the model, no message is lost just because its receiver starts late
@@ -97,17 +100,23 @@ class Host(Runtime):
             self._failure = failure
             self._has_failed.set()
             return
+        self._log_change_of_view()
+
+    def _log_change_of_view(self) -> None:
         assert self.actor is not None
-        if (now := (self.actor.leader, self.actor.term)) != self._logged_view:
-            leader, term = self._logged_view = now
-            following = f"follows node {leader}"
-            if leader == self.me:
-                status = "leads"
-            elif leader is None:
-                status = "knows of no leader"
-            else:
-                status = following
-            log.info("%s %s%s", self.config.names[self.me], status, f" in term {term}" if term else "")
+        view = self.actor.leader, self.actor.term
+        if view == self._logged_view:
+            return
+        self._logged_view = view
+
+        leader, term = view
+        if leader == self.me:
+            status = "leads"
+        elif leader is None:
+            status = "knows of no leader"
+        else:
+            status = f"follows node {leader}"
+        log.info("%s %s%s", self.config.names[self.me], status, f" in term {term}" if term else "")
 
     # Disk
 
@@ -131,6 +140,8 @@ class Host(Runtime):
             raise UsageError(f"the disk cannot store {error}: keep plain data there") from None
         if data == self._saved:
             return
+
+        # A crash leaves either the old file or the new one. The renaming is durable once the folder is synced.
         new = self._file.with_name(f"{self._file.name}.new")
         with new.open("wb") as file:
             file.write(data)
@@ -148,12 +159,14 @@ class Host(Runtime):
 
     def send(self, target: int, message: Any) -> None:
         name = self.config.names[target]
+        # The model assumes that what was written before a message is durable when the message leaves.
         self._save()
         try:
             line = self._codec.encode([self.me, message])
         except Unencodable as error:
             log.warning("dropped a message to %s: it holds %s", name, error)
             return
+
         if len(line) > MAX_MESSAGE_BYTES:
             log.warning("dropped a message to %s: it has more than %d bytes", name, MAX_MESSAGE_BYTES)
         elif self._outboxes[target].full():
@@ -199,6 +212,7 @@ class Host(Runtime):
                     if not is_too_long:
                         log.warning("dropped a message of more than %d bytes", MAX_MESSAGE_BYTES)
                     is_too_long = True
+                    # The rest of this line is read and dropped, so that the next message is found.
                     await reader.readexactly(error.consumed)
                     continue
                 if not is_too_long:
@@ -242,6 +256,7 @@ class Host(Runtime):
         return int((self._loop.time() - self._epoch) / self._tick)
 
     def end_request(self, is_answered: bool) -> None:
+        # A reply to an earlier life of this process may still arrive, so the number is random and not counted.
         self.request_number = random.SystemRandom().getrandbits(52)
 
 

@@ -62,11 +62,16 @@ def find_draw(namespace: Namespace, name: str) -> tuple[str, Position] | None:
     pending = list[_Source]([(namespace, name)])
     visited = set()
     for module, item in pending:  # the list grows during the loop
-        if (id(module), item) not in visited:
-            visited.add((id(module), item))
-            if isinstance(item, ast.Call) and any(_is_draw(f, item, module) for f in _callees(item, module)):
-                return ast.unparse(item), Position(module["__file__"], item.lineno, item.col_offset + 1)
-            pending += _writers(module, item) if isinstance(item, str) else _inputs(module, item)
+        if (id(module), item) in visited:
+            continue
+        visited.add((id(module), item))
+
+        if isinstance(item, ast.Call) and any(_is_draw(f, item, module) for f in _callees(item, module)):
+            return ast.unparse(item), Position(module["__file__"], item.lineno, item.col_offset + 1)
+        if isinstance(item, str):
+            pending += _writers(module, item)
+        else:
+            pending += _inputs(module, item)
     return None
 
 
@@ -82,20 +87,35 @@ def _writers(module: Namespace, name: str) -> Iterator[_Source]:
 
 def _inputs(module: Namespace, node: ast.AST) -> Iterator[_Source]:
     """Yield the code and the globals that the evaluation of a node uses."""
-    for child in [node.args] if isinstance(node, _FUNCTIONS) else ast.iter_child_nodes(node):
-        yield module, child
+    if isinstance(node, _FUNCTIONS):  # a definition evaluates the defaults, but not the body
+        yield module, node.args
+    else:
+        for child in ast.iter_child_nodes(node):
+            yield module, child
+
     if isinstance(node, ast.Name | ast.Attribute) and isinstance(node.ctx, ast.Load):
         yield module, ast.unparse(node)
     if isinstance(node, ast.Attribute) and isinstance(owner := resolve(node.value, module), ModuleType):
         yield vars(owner), node.attr
-    for function in filter(inspect.isfunction, _callees(node, module)) if isinstance(node, ast.Call) else ():
-        for definition in (d for d in ast.walk(syntax_tree(function.__globals__)) if isinstance(d, _FUNCTIONS)):
-            if [*getattr(definition, "decorator_list", ()), definition][0].lineno == function.__code__.co_firstlineno:
-                yield from ((function.__globals__, child) for child in ast.iter_child_nodes(definition))
+    if isinstance(node, ast.Call):
+        for function in filter(inspect.isfunction, _callees(node, module)):
+            yield from _parts_of(function)
+
+
+def _parts_of(function: Any) -> Iterator[_Source]:
+    """Yield the code in the definition of a function, which is found by its first line."""
+    for definition in ast.walk(syntax_tree(function.__globals__)):
+        if not isinstance(definition, _FUNCTIONS):
+            continue
+        first = [*getattr(definition, "decorator_list", ()), definition][0]
+        if first.lineno == function.__code__.co_firstlineno:
+            for child in ast.iter_child_nodes(definition):
+                yield function.__globals__, child
 
 
 def _is_draw(function: Any, call: ast.Call, module: Namespace) -> bool:
     if getattr(function, "__self__", None) is vars(random)["_inst"]:
+        # After ``random.seed(...)``, all processes draw the same.
         calls = (node for node in ast.walk(syntax_tree(module)) if isinstance(node, ast.Call) and node.args)
         return not any(resolve(node.func, module) is random.seed for node in calls)
     name = f"{getattr(function, '__module__', '')}.{getattr(function, '__qualname__', '')}"

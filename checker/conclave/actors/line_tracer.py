@@ -42,8 +42,10 @@ class LineTracer:
         self.reached: set[SourceLine] = set()
         self.is_complete = True
         """False if a step ran that could not be traced."""
-        self.has_restarts = self.has_suspicions = False
-        """Whether any reachable step is a restart, and whether any has a suspicion."""
+        self.has_restarts = False
+        """Whether any reachable step is a restart."""
+        self.has_suspicions = False
+        """Whether any reachable step has a suspicion."""
         self._files = {function.__code__.co_filename for cls in classes for function in user_functions(cls)}
         self._codes: list[CodeType] = []
         self._pending: dict[int, set[SourceLine]] = {}
@@ -79,12 +81,14 @@ class LineTracer:
         code = frame.f_code
         pending = self._pending.get(id(code))
         if pending is None:
-            is_user_code = code.co_filename in self._files
-            lines = {(code.co_filename, line) for _, _, line in code.co_lines() if line} if is_user_code else set()
+            lines: set[SourceLine] = set()
+            if code.co_filename in self._files:
+                lines = {(code.co_filename, line) for _, _, line in code.co_lines() if line}
             pending = self._pending[id(code)] = lines - self.reached
             self._codes.append(code)
             if code.co_name == "call_blocking":  # Python does not announce the frames that a greenlet resumes
                 self.is_complete = False
+
         if not pending:
             return None
         self._seen.add((code.co_filename, frame.f_lineno))

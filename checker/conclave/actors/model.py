@@ -192,6 +192,7 @@ class ActorSystem(Election):
         self._take(i, kind, timer, 0, way)
 
     def _key(self, i: int, kind: int, payload: int, sender: int, way: int) -> int:
+        # The digits are those of ``Radices``, and ``Tables.outcome`` takes them apart.
         ticks, masks, payloads, members, ways, kinds = self._constants.radices
         key = self.actor[i] * ticks + (self._reading(i) if ticks > 1 and kind != CRASH else 0)
         suspected = 0
@@ -216,14 +217,14 @@ class ActorSystem(Election):
         self.actor[i] = look_up(self._tables.steps, key, AFTER)
         if kind != CRASH:
             self._act(i, key)
-        when(
-            look_up(self._tables.steps, key, ENABLED) == 1
-        )  # last: a guard between two fields would look the row up twice
+        # This comes last: a guard between two fields would look the row up twice.
+        when(look_up(self._tables.steps, key, ENABLED) == 1)
 
     def _act(self, i: int, key: int) -> None:
         for timer in self.Alarm:
             if self._constants.ticking[timer]:
                 ticks = look_up(self._tables.steps, key, TICKS + timer)
+                # The row has the ticks plus 1, and 0 for a timer that the step leaves alone.
                 if ticks > 0:
                     self._set_ticks(i, timer, ticks - 1)
         for j in self.Member:
@@ -281,6 +282,7 @@ class ActorSystem(Election):
         return look_up(self._tables.predicate_tables[predicate], key, field) == 1
 
     def _leader_number(self, i: int) -> int:
+        # The number of the leader plus 1, and 0 for none.
         return self._view(i, LEADER)
 
     def is_leader(self, i: int) -> bool:

@@ -25,15 +25,20 @@ def numbered_types(tables: Tables) -> dict[str, NumberedType]:
         """Return the initial attributes of an actor that has many; only deviations from them are shown."""
         me = states[number].me
         first = next((local for local in states if local.me == me and local.is_running), None)
-        return {} if first is None or len(behavior.parts(first)) <= _MAX_SHOWN_ATTRIBUTES else behavior.parts(first)
+        if first is None or len(behavior.parts(first)) <= _MAX_SHOWN_ATTRIBUTES:
+            return {}
+        return behavior.parts(first)
 
     def state(number: int) -> str:
+        # A type has room for more numbers than are in use.
         if number >= len(states):
             return "?"
         shown = [f"{name}={value}" for name, value in parts(number).items() if defaults(number).get(name) != value]
         if not states[number].is_running:
             return f"<{' '.join(['not running', *shown])}>"
-        return f"<{' '.join([*shown, '...'] if defaults(number) else shown)}>"
+        if defaults(number):
+            shown.append("...")
+        return f"<{' '.join(shown)}>"
 
     def changes(old: int, new: int) -> list[tuple[str, str, str]]:
         before = parts(old)
@@ -43,10 +48,14 @@ def numbered_types(tables: Tables) -> dict[str, NumberedType]:
         return [(name, x, y) for name, x, y in triples if x != y and {x, y} != {_UNSET, omitted.get(name)}]
 
     def message(number: int) -> str:
-        return behavior.format_message(numbering.messages[number].value) if number < len(numbering.messages) else "?"
+        if number >= len(numbering.messages):
+            return "?"
+        return behavior.format_message(numbering.messages[number].value)
 
     def timer(number: int) -> str:
-        return format_message(numbering.timers[number]) if number < len(numbering.timers) else "none"
+        if number >= len(numbering.timers):
+            return "none"
+        return format_message(numbering.timers[number])
 
     def hidden(count: int) -> NumberedType:
         return NumberedType(0, max(count - 1, 0), str, is_shown=False)

@@ -30,6 +30,7 @@ def truth_of(result: Any, predicate: Callable[..., Any]) -> bool:
     function = inspect.unwrap(getattr(predicate, "__func__", predicate))
     if not inspect.isfunction(function):
         return bool(result)
+
     code = function.__code__
     remedy = _FORGOT_ALL
     if result is None and code.co_names and not _returning_lines(code):  # without names, it is a placeholder
@@ -48,6 +49,7 @@ def truth_of(result: Any, predicate: Callable[..., Any]) -> bool:
         description = f"a {type(result).__name__} of truth values"
     else:
         return bool(result)
+
     sys.setprofile(None)  # the sandbox would blame the actor for the files that the error message reads
     lines = _returning_lines(code)
     is_plain = not code.co_flags & (inspect.CO_GENERATOR | inspect.CO_COROUTINE)
@@ -79,6 +81,7 @@ def _test_mistakes(predicate: Any, methods: Mapping[str, Any]) -> Iterator[Model
         tree = ast.parse(textwrap.dedent("".join(source)))
     except (OSError, TypeError, SyntaxError):
         return
+
     for test in _tests_in(tree):
         if isinstance(test, ast.Attribute) and _is_method(test.attr, methods) and _is_actor(test.value, tree):
             problem = f"{ast.unparse(test)} is a method, and so always true"
@@ -120,6 +123,7 @@ def _tests_in(tree: ast.AST) -> Iterator[ast.expr]:
                 tests.append(test)
             case ast.comprehension(ifs=filters):
                 tests += filters
+
     for test in tests:  # the list grows during the loop
         if isinstance(test, ast.BoolOp):
             tests += test.values

@@ -39,8 +39,9 @@ def _moves(trace: Trace) -> list[tuple[TraceStep, LocalState, MoveOutcome]]:
 def confirm(trace: Trace) -> None:
     """Raise ``ModelMistake`` unless live actors agree with the tables in every step of a run."""
     moves = _moves(trace)
-    loop = [] if trace.loop_start is None else [move for move in moves if move[0].number > trace.loop_start]
-    moves += loop * (_LOOP_ITERATIONS - 1)
+    if trace.loop_start is not None:
+        loop = [move for move in moves if move[0].number > trace.loop_start]
+        moves += loop * (_LOOP_ITERATIONS - 1)
     HiddenStateAudit(_system(trace.model)._tables).follow([(local, outcome) for _, local, outcome in moves])
 
 
@@ -65,9 +66,11 @@ def replay(trace: Trace, before_step: Callable[[TraceStep], None] | None = None)
     moves = _moves(trace)
     numbering = _system(trace.model)._tables.numbering
     live = [numbering.behavior.new_process(local.me) for local in numbering.initial]
+    # A start that no other actor can observe is no step of the trace.
     for process, local in zip(live, numbering.initial, strict=True):
         for move in local.history():
             process.take(move)
+
     for step, local, outcome in moves:
         if before_step is not None:
             before_step(step)
@@ -89,6 +92,7 @@ def debug(trace: Trace) -> None:
         caller = sys._getframe(1)
         if caller.f_code not in entries:
             return None
+        # From here on pdb traces, as if the user had typed ``next`` in the handler.
         sys.settrace(None)
         debugger.reset()
         debugger.botframe = caller.f_back

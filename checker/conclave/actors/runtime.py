@@ -106,7 +106,11 @@ class Runtime(ABC):
         actor = self.actor = cls.__new__(cls)
         object.__setattr__(actor, "_runtime", self)
         cls.__init__(actor)
-        (actor.on_restart if is_restart else actor.on_start)()
+
+        if is_restart:
+            actor.on_restart()
+        else:
+            actor.on_start()
         if overrides(cls, "run"):
             self.task = actor.run()
             self._resume(None)
@@ -118,6 +122,7 @@ class Runtime(ABC):
         if isinstance(message, Request):
             self.send(sender, Reply(message.number, actor.on_request(sender, message.body)))
         elif isinstance(message, Reply):
+            # Any other reply belongs to a request that has timed out or is answered already.
             if self.waiting == Wait(WaitKind.request, sender) and message.number == self.request_number:
                 self.end_request(is_answered=True)
                 self._resume(message.body)
@@ -138,21 +143,27 @@ class Runtime(ABC):
             return
         if timer is WaitKind.request:
             self.end_request(is_answered=False)
-        self._resume(None, None if timer is WaitKind.sleep else TimeoutError(f"{timer.name} has timed out"))
+        if timer is WaitKind.sleep:
+            self._resume(None)
+        else:
+            self._resume(None, TimeoutError(f"{timer.name} has timed out"))
 
     def _resume(self, value: Any, error: Exception | None = None) -> None:
         assert self.task is not None
         if self.waiting is not None:
             self.cancel_timer(self.waiting.kind)
         self.waiting = None
+
         try:
             waiting = self.task.send(value) if error is None else self.task.throw(error)
         except StopIteration:
             self.task = None
             self.mailbox = []
             return
+
         if not isinstance(waiting, Wait):
             problem = TypeError("run can only await self.sleep, self.receive and self.request")
+            # Thrown into ``run``, the error shows the user's line. If ``run`` catches it, it is raised all the same.
             self.task.throw(problem)
             raise problem
         self.waiting = waiting

@@ -59,6 +59,8 @@ _HARMLESS_OWNERS = {list, dict, set, frozenset, str, bytes, tuple, int}
 
 STEP_TIMEOUT_SECONDS = 5.0
 """Limit on a step's processor time. The limit on wall-clock time is twelve times as long."""
+_WALL_CLOCK_FACTOR = 12
+_SAMPLES_PER_TIMEOUT = 20
 _BLOCKED_SAMPLES = 6
 """The watchdog samples a step twenty times within that limit. If this many samples in a row are idle, it is blocked."""
 
@@ -97,7 +99,8 @@ class CallMonitor:
         elif event == "return":
             if root := self.shared.caches.get(id(frame.f_code)):
                 is_constructor = frame.f_code.co_name == "__init__"
-                self.shared.add_result(root, frame.f_locals[frame.f_code.co_varnames[0]] if is_constructor else value)
+                result = frame.f_locals[frame.f_code.co_varnames[0]] if is_constructor else value
+                self.shared.add_result(root, result)
         elif event == "c_call" and type(value.__self__) not in _HARMLESS_OWNERS:
             name, effect = _builtin_effect(value)
             if effect is not None:
@@ -107,7 +110,11 @@ class CallMonitor:
         code = frame.f_code
         module = frame.f_globals.get("__name__") or ""
         package = module.partition(".")[0]
-        effect = _THREADS if code in _WAITS else _FORBIDDEN_MODULES.get(package) or _FORBIDDEN_MODULES.get(module)
+        if code in _WAITS:
+            effect: tuple[str, str] | None = _THREADS
+        else:
+            effect = _FORBIDDEN_MODULES.get(package) or _FORBIDDEN_MODULES.get(module)
+
         if effect is not None and module != "asyncio.coroutines":  # that module only inspects objects
             self._refuse(frame, f"{package}.{code.co_qualname}", effect)
         elif is_stdlib(module) or is_checker_file(code.co_filename):
@@ -127,7 +134,9 @@ class CallMonitor:
         methods = [method for cls in self._classes for base in cls.__mro__ for method in user_functions(base)]
         for file, namespace in {method.__code__.co_filename: method.__globals__ for method in methods}.items():
             lines = set[int]().union(*(lines_of(m.__code__) for m in methods if m.__globals__ is namespace))
-            lines -= {refused.line} if refused and refused.file == file else set()
+            if refused and refused.file == file:  # that call is reported already
+                lines.discard(refused.line)
+
             calls = (node for node in ast.walk(syntax_tree(namespace)) if isinstance(node, ast.Call))
             for call in sorted((call for call in calls if call.lineno in lines), key=lambda call: call.lineno):
                 if effect := _static_effect(resolve(call.func, namespace)):
@@ -185,6 +194,7 @@ def call_sandboxed(monitor: CallMonitor, function: Any, *arguments: Any) -> Any:
     monitor.refusal = None
     gc.disable()  # the finalizers and callbacks of a collection are not the actor's
     _WATCHDOG.begin(monitor)
+
     sys.setprofile(monitor)
     try:
         return function(*arguments)
@@ -214,7 +224,7 @@ class _Watchdog:
 
     def _watch(self) -> None:
         pause = threading.Event()
-        interval = STEP_TIMEOUT_SECONDS / 20
+        interval = STEP_TIMEOUT_SECONDS / _SAMPLES_PER_TIMEOUT
         steps = -1
         samples = list[float]()
         while not pause.wait(interval) and (self.step is not None or steps != self._steps):
@@ -222,9 +232,14 @@ class _Watchdog:
             if step is None or step[0] != steps:
                 steps = self._steps
                 samples = []
+
             samples.append(time.process_time())
             is_idle = len(samples) > _BLOCKED_SAMPLES and samples[-1] - samples[-1 - _BLOCKED_SAMPLES] < interval / 10
-            is_overdue = samples[-1] - samples[0] > STEP_TIMEOUT_SECONDS or len(samples) > 12 * 20
+            is_overdue = (
+                samples[-1] - samples[0] > STEP_TIMEOUT_SECONDS
+                or len(samples) > _WALL_CLOCK_FACTOR * _SAMPLES_PER_TIMEOUT
+            )
+            # Under a debugger, a step may stand at a breakpoint for any time.
             if step and (is_idle or is_overdue) and "pydevd" not in sys.modules and _abort(*step[1:], is_overdue):
                 samples = []
         self._thread = None
@@ -238,6 +253,7 @@ def _abort(thread: int, monitor: CallMonitor, is_overdue: bool) -> bool:
         snapshot.freeze(dict(frame.f_locals))
     reachable = [*(obj for _, obj in snapshot.seen.values()), *monitor.shared.objects]
     locks = {obj for obj in reachable if type(obj) is LOCK and obj.locked()}
+
     if is_overdue:
         problem = f"a step has not ended after {STEP_TIMEOUT_SECONDS:g} seconds"
         remedy = f"a step has to end: {monitor.how_to_wait}"
@@ -246,6 +262,7 @@ def _abort(thread: int, monitor: CallMonitor, is_overdue: bool) -> bool:
         remedy = "use threading.RLock(), or remove the lock: the steps of an actor never overlap"
     else:
         return False
+
     monitor.refusal = ModelMistake(problem, remedy, user_position(walk_stack(frame)))
     ctypes.pythonapi.PyThreadState_SetAsyncExc(ctypes.c_ulong(thread), ctypes.py_object(StepAborted))
     for lock in locks:  # a thread receives the exception only after its wait has ended
@@ -259,7 +276,8 @@ _WATCHDOG = _Watchdog()
 
 def restart_watchdog() -> None:
     """Do not count the time so far against the present step."""
-    if (step := _WATCHDOG.step) is not None:
+    step = _WATCHDOG.step
+    if step is not None:
         _WATCHDOG.begin(step[2])
 
 

@@ -44,17 +44,23 @@ async def serve(
     for name in parameters.keys() - known.keys():
         hint = f"{did_you_mean(name, known)} (it has {', '.join(known)})"
         raise UsageError(f"{kind.__name__} has no parameter {name}{hint}")
+
     values = {name: param.default for name, param in known.items()}
     for name, value in parameters.items():
         values[name] = known[name].parse(value) if isinstance(value, str) else known[name].accept(value)
     config = config_of(kind, values)
-    for cls in (cls for cls in config.classes if cls.__is_virtual__):
-        raise UsageError(f"{cls.__name__} exists only on the checker's virtual machine: start the real program instead")
+    for cls in config.classes:
+        if cls.__is_virtual__:
+            raise UsageError(
+                f"{cls.__name__} exists only on the checker's virtual machine: start the real program instead"
+            )
+
     numbers = {str(k): k for k in range(config.size)} | {name: k for k, name in enumerate(config.names)}
     if str(me) not in numbers:
         raise UsageError(f"there is no node or party {me}: there are {', '.join(config.names)}")
     if not 0 < tick < 1e6 or not patience >= 0:
         raise UsageError("a tick takes more than 0 seconds, and the patience at least 0")
+
     endpoints = [_address(text) for text in addresses or [f"{LOOPBACK}:{port + k}" for k in range(config.size)]]
     if len(set(endpoints)) != config.size or len(endpoints) != config.size:
         wanted = agreeing(config.size, "1 address, for", f"{config.size} different addresses, one for each of")

@@ -111,6 +111,7 @@ class Snapshot:
             return plain
         if cls is tuple:
             return (cls, *map(self.freeze, value))
+        # Python takes True, 1 and 1.0 for equal, and code can tell them apart.
         if cls is bool or cls is float:
             return cls, repr(value)
         if id(value) in self.seen:
@@ -119,11 +120,13 @@ class Snapshot:
             if issubclass(cls, _NAMESPACES):
                 self.namespaces.append(value)
             return cls, value
+
         base, is_value, _ = layout(cls)
         if not is_value or (cls is types.FunctionType and vars(value)):
             if id(value) in self._known and not is_value:
                 return "shared", self._known[id(value)]
             self.seen[id(value)] = len(self.seen), value
+
         try:
             return cls, self.attributes(value), self._contents(base, value)  # accessing __dict__ may create it
         except UnreadableState:
@@ -168,6 +171,7 @@ def pickled_state(base: Any, value: Any) -> tuple[Any, ...]:
         reduced = base.__reduce_ex__(value, 4)
     except Exception:
         raise UnreadableState(f"a {type(value).__name__}, whose state cannot be read") from None
+
     if isinstance(reduced, str):
         return (reduced,)
     _, arguments, state, items, pairs = (*reduced, None, None, None)[:5]
@@ -180,6 +184,7 @@ def layout(cls: type) -> tuple[type, bool, tuple[Any, ...]]:
     base = next(ancestor for ancestor in cls.__mro__ if not ancestor.__flags__ & HEAP_TYPE or _is_in_c(ancestor))
     members = (member for owner in cls.__mro__ if "__slots__" in vars(owner) for member in vars(owner).values())
     slots = tuple(member for member in members if isinstance(member, types.MemberDescriptorType))
+
     options = getattr(cls, "__dataclass_params__", None)
     is_frozen = options is not None and options.frozen and options.eq
     is_library_value = base.__module__ in ("datetime", "decimal")

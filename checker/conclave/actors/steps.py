@@ -29,6 +29,7 @@ def outcome_of(model: ActorSystem, rule: Rule, step: Step, before: State) -> tup
     step_kind = (STEP_KINDS | _FAULT_KINDS).get(getattr(rule.function, "__name__", ""))
     if step_kind is None:
         return None
+
     given = {argument.name: argument.value for argument in step.arguments}
     model.load(before)
     payload = given.get("message", given.get("timer", 0))
@@ -42,10 +43,14 @@ def output_of(model: ActorSystem, rule: Rule, step: Step, before: State, number:
     """Return what an actor chooses, prints and raises in a step. Step 1 includes the output of silent starts."""
     numbering = model._tables.numbering
     result = outcome_of(model, rule, step, before)
-    early = [
-        f"{line} ({numbering.behavior.config.names[local.me]}, at its start)"
-        for local in (numbering.initial if number == 1 else ())
-        if local.parent is not None and local.move is not None
-        for line in numbering.behavior.step(local.parent, local.move.event).outcomes[0].output
-    ]
-    return (*early, *(result[1].output if result else ()))
+
+    lines: list[str] = []
+    if number == 1:
+        for local in numbering.initial:
+            if local.parent is not None and local.move is not None:
+                start = numbering.behavior.step(local.parent, local.move.event).outcomes[0]
+                name = numbering.behavior.config.names[local.me]
+                lines += [f"{line} ({name}, at its start)" for line in start.output]
+    if result is not None:
+        lines += result[1].output
+    return tuple(lines)

@@ -47,14 +47,18 @@ def write_cached(path: Path, content: bytes) -> bool:
 def _read(path: Path) -> bytes | None:
     try:
         with path.open("rb") as file:
+            # The cache holds code, and the fallback is in a folder to which everybody can write.
             if os.fstat(file.fileno()).st_uid != os.getuid():
                 return None
             content = file.read()
     except OSError:
         return None
+
     digest = content[:_DIGEST_BYTES]
     payload = content[_DIGEST_BYTES:]
-    return payload if payload and hashlib.sha256(payload).digest() == digest else None
+    if not payload or hashlib.sha256(payload).digest() != digest:
+        return None
+    return payload
 
 
 def _write(path: Path, content: bytes) -> bool:

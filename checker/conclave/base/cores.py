@@ -9,7 +9,10 @@ from pathlib import Path, PurePosixPath
 
 def usable_cores(root: Path = Path("/")) -> int:
     """Return the number of cores in the affinity mask, capped by quotas. ``root`` contains ``proc`` and ``sys``."""
-    allowed = len(os.sched_getaffinity(0)) if hasattr(os, "sched_getaffinity") else os.cpu_count() or 1
+    if hasattr(os, "sched_getaffinity"):
+        allowed = len(os.sched_getaffinity(0))
+    else:
+        allowed = os.cpu_count() or 1
     return max(1, min([allowed, *map(math.ceil, _quotas(root))]))
 
 
@@ -31,6 +34,7 @@ def control_groups(controller: str, root: Path) -> Iterator[Path]:
     with suppress(OSError, ValueError):
         for line in (root / "proc/self/cgroup").read_text().splitlines():
             _, controllers, group_path = line.split(":", 2)
+            # The line of cgroup v2 names no controllers.
             if not controllers or controller in controllers.split(","):
                 path = PurePosixPath(group_path.lstrip("/"))
                 for name in dict.fromkeys((controllers, controllers and controller)):

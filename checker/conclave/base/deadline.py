@@ -207,11 +207,11 @@ def time_limit(deadline: Deadline) -> Iterator[None]:
         if deadline.remaining is None:
             yield
             return
-        with (
-            _alarm_after(deadline.remaining + GRACE_SECONDS)
-            if is_main
-            else deadline_scope(_Alarm(deadline.remaining + GRACE_SECONDS))
-        ):
+
+        seconds = deadline.remaining + GRACE_SECONDS
+        # Only the main thread receives signals.
+        alarm = _alarm_after(seconds) if is_main else deadline_scope(_Alarm(seconds))
+        with alarm:
             yield
     except KeyboardInterrupt:
         if deadline.remaining != 0:
@@ -229,7 +229,10 @@ def _alarm_after(seconds: float) -> Iterator[None]:
     try:
         yield
     finally:
-        remaining = max(outer_delay - (time.perf_counter() - started), 1e-3) if outer_delay else 0.0
+        # A process has one such timer, so that of an outer limit is set again. A delay of 0 would switch it off.
+        remaining = 0.0
+        if outer_delay:
+            remaining = max(outer_delay - (time.perf_counter() - started), 1e-3)
         signal.setitimer(signal.ITIMER_REAL, remaining, outer_interval)
         signal.signal(signal.SIGALRM, old_handler)
 
@@ -259,8 +262,9 @@ def cancel_alarm() -> None:
     """Cancel the innermost time limit, so that a short remainder of the work can finish."""
     if threading.current_thread() is threading.main_thread():
         signal.setitimer(signal.ITIMER_REAL, 0)
-    for alarm in [active for active in _deadlines.get() if isinstance(active, _Alarm)][-1:]:
-        alarm.seconds = None
+    alarms = [active for active in _deadlines.get() if isinstance(active, _Alarm)]
+    if alarms:
+        alarms[-1].seconds = None
 
 
 def _simulate_interrupt(signum: int, frame: FrameType | None) -> None:

@@ -53,9 +53,12 @@ class ModelMistake(ConclaveError):
 
     def text(self) -> str:
         """Format the position, the problem and the remedy."""
-        place = f"{self.position}: " if self.position else ""
-        remedy = f"\n    {self.remedy}" if self.remedy else ""
-        return f"{place}{self.problem}{remedy}"
+        text = self.problem
+        if self.position:
+            text = f"{self.position}: {text}"
+        if self.remedy:
+            text = f"{text}\n    {self.remedy}"
+        return text
 
 
 class ModelFault(ConclaveError):

@@ -27,4 +27,4 @@ def _peak_memory() -> int:
     if status.exists():  # on Linux, ru_maxrss includes the parent's memory at the time of the fork
         return next(int(line.split()[1]) << 10 for line in status.open() if line.startswith("VmHWM:"))
     peak = resource.getrusage(resource.RUSAGE_SELF).ru_maxrss
-    return peak if sys.platform == "darwin" else peak << 10
+    return peak if sys.platform == "darwin" else peak << 10  # macOS counts bytes, and the others kilobytes

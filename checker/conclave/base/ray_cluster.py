@@ -147,6 +147,8 @@ def ray_connection(address: str) -> Iterator[Any]:
     if ray.is_initialized():
         yield ray
         return
+
+    # Ray installs a handler of its own, with which partial results would not be reported.
     handler = signal.getsignal(signal.SIGTERM)
     try:
         _require_listener(address)
@@ -155,6 +157,7 @@ def ray_connection(address: str) -> Iterator[Any]:
         raise UsageError(_connection_advice(address, str(error))) from None
     finally:
         signal.signal(signal.SIGTERM, handler)
+
     with suppress(ImportError):  # Ray reports lost workers on standard output, which is for results
         setattr(import_module("ray._private.worker"), "print_to_stdstream", lambda *_, **__: None)  # noqa: B010
     try:

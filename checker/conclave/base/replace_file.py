@@ -25,17 +25,24 @@ def replace_file(path: Path, content: str | bytes) -> None:
         with contextlib.suppress(BrokenPipeError), open(descriptor, "wb", closefd=False) as stream:
             stream.write(data)
         return
+
     summary = os.environ.get("GITHUB_STEP_SUMMARY")
     if summary and path.resolve() == Path(summary).resolve():
         with path.open("ab") as file:
             file.write(b"\n\n" + data if file.tell() else data)  # a Markdown block must follow an empty line
         return
+
+    # A renaming would replace a read-only file, since it needs only the permission of the folder.
     if path.exists() and not os.access(path, os.W_OK):
         raise PermissionError(errno.EACCES, os.strerror(errno.EACCES), str(path))
     if path.exists() and not path.is_file():
         path.write_bytes(data)
         return
-    path = path.resolve()  # preserve symbolic links
+    _write_and_rename(path.resolve(), data)  # resolving preserves symbolic links
+
+
+def _write_and_rename(path: Path, data: bytes) -> None:
+    # A renaming is atomic only within one file system, so the temporary file is in the same folder.
     handle, temporary = tempfile.mkstemp(dir=path.parent, prefix=f".{path.name}.")
     try:
         with os.fdopen(handle, "wb") as new:
@@ -61,6 +68,7 @@ def _descriptor_of(path: Path) -> int | None:
         if not link.is_symlink():
             break
         link = link.parent / link.readlink()
+
     for descriptor in (1, 2):
         with contextlib.suppress(OSError):
             if os.path.samestat(path.stat(), os.fstat(descriptor)):

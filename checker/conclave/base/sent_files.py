@@ -27,6 +27,7 @@ class SentFiles:
         global _sent
         _sent = self
         old_cwd = Path.cwd()
+
         try:
             if self.content:
                 self._write()

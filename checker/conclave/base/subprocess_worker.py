@@ -28,6 +28,7 @@ def command_for(function: Callable[[], None], memory: int | None = None, may_out
     cwd = os.path.realpath(os.curdir) if os.path.exists(os.curdir) else ""
     path = [entry for entry in sys.path if entry and os.path.realpath(entry) != cwd]
     path.append(str(Path(__file__).parents[2]))
+
     watch = f"from {end_with_parent.__module__} import end_with_parent; end_with_parent({os.getpid()}, {memory})"
     lines = (
         f"import sys; sys.path[:] = {path!r}",
@@ -122,6 +123,8 @@ def serve() -> None:
         target = pickle.load(sys.stdin.buffer)()
         while True:
             method, arguments, is_streamed = pickle.load(sys.stdin.buffer)
-            send(getattr(target, method)(*((send, *arguments) if is_streamed else arguments)))
+            if is_streamed:
+                arguments = (send, *arguments)
+            send(getattr(target, method)(*arguments))
     finally:
         os._exit(2)  # status 1 means out of memory

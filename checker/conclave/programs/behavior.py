@@ -143,7 +143,7 @@ class ProgramBehavior(Behavior):
         if event.kind is EventKind.CRASH and local in self._remains:
             after = self._after_crash(local, ActorMove(event), self._remains[local])
             outcome = MoveOutcome(ActorMove(event), after)
-            return EventOutcomes((outcome,), (), False, False)
+            return EventOutcomes((outcome,), cuts=(), reads_detector=False, reads_environment=False)
 
         if gc.get_count()[0] > _COLLECTION_THRESHOLD:
             self._drop_spares()

@@ -219,8 +219,7 @@ class ProgramProcess(VirtualProcess):
                 machine.run()
         machine.is_early = False
 
-        # A thread only records its exception, and a late import raises none: the version tells whether the world has
-        # changed.
+        # A thread only records its exception, and a late import raises none, so the version is compared.
         if self.world.version != version:
             raise Retuned
         if isinstance(machine.error, NotVirtual):

@@ -26,6 +26,7 @@ def with_absolute_counters(trace: Trace) -> Trace:
     model = trace.model
     if not model.counting:
         return trace
+
     absolute = vars(model).get(_ABSOLUTE_MODEL) or vars(model).setdefault(_ABSOLUTE_MODEL, absolute_model(model))
     interpreter = Interpreter(absolute)
     rules = {rule.name: rule for rule in absolute.rules}
@@ -42,18 +43,24 @@ def with_absolute_counters(trace: Trace) -> Trace:
             if normal_form(model) != step.state:
                 raise ReplayError(f"step {step.number} of the run, {step.step}, leads elsewhere with real numbers")
             outcome = replace(outcome, state=reset_dead_counters(model))
+
         replayed = trace_step(absolute, rules[step.step.rule], step.number, state, outcome)
         steps.append(replace(replayed, changes=tuple(c for c in replayed.changes if not _is_dead_counter(model, c))))
-        state = state if outcome.state is None else outcome.state
+        if outcome.state is not None:
+            state = outcome.state
+
     result = replace(trace, model=absolute, steps=tuple(steps))
     grown = " and ".join(f"{name} grows by {amount}" for name, amount in _absolute_growth(model, result).items())
-    return replace(result, remark=f"Each time round, {grown}. {trace.remark}".strip()) if grown else result
+    if not grown:
+        return result
+    return replace(result, remark=f"Each time round, {grown}. {trace.remark}".strip())
 
 
 def normalized_step_names(model: Model, trace: Trace) -> list[str]:
     """Return the step names that a run with absolute counters has in the normalizing ``model``."""
     if not model.counting:
         return trace.names
+
     interpreter = Interpreter(model)
     state = trace.initial
     names = list[str]()
@@ -65,17 +72,16 @@ def normalized_step_names(model: Model, trace: Trace) -> list[str]:
         )
         names.append(str(normalized))
         outcome = interpreter.perform(state, normalized)
-        state = state if outcome is None or outcome.state is None else outcome.state
+        if outcome is not None and outcome.state is not None:
+            state = outcome.state
     return names
 
 
 def loop_growth(trace: Trace) -> dict[str, int]:
     """Return how much the minimum of each growing counter type increases in one iteration of a lasso's loop."""
-    return (
-        _absolute_growth(trace.model, with_absolute_counters(trace))
-        if trace.model.counting and trace.loop_start is not None
-        else {}
-    )
+    if not trace.model.counting or trace.loop_start is None:
+        return {}
+    return _absolute_growth(trace.model, with_absolute_counters(trace))
 
 
 def _absolute_growth(model: Model, absolute: Trace) -> dict[str, int]:

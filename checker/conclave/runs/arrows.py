@@ -51,6 +51,7 @@ def arrows_of(trace: Trace) -> tuple[Arrow, ...]:
     arrows: list[Arrow] = []
     in_transit: _InTransit = {}
     _reconcile(trace.model, trace.initial, arrows, in_transit, 0)
+
     for step in trace.steps:
         if step.received is not None:
             _consume(step, arrows, in_transit)
@@ -76,18 +77,17 @@ def _consume(step: TraceStep, arrows: list[Arrow], in_transit: _InTransit) -> No
     matches = [k for k, arrow in enumerate(link) if arrows[arrow].message.content == step.received.content]
     if not matches:
         return
+
     first = matches[0]
     arrow = link[first]
     if step.rule.is_delivery_optional:  # The message stays on the link and may arrive again.
         pending = next((link[k] for k in matches if arrows[link[k]].end is None), None)
-        received = replace(
-            arrows[arrow if pending is None else pending], end=step.number, outcome=MessageOutcome.RECEIVED
-        )
-        if pending is None:
-            arrows.append(received)
+        if pending is None:  # each further arrival gets an arrow of its own
+            arrows.append(replace(arrows[arrow], end=step.number, outcome=MessageOutcome.RECEIVED))
         else:
-            arrows[pending] = received
+            arrows[pending] = replace(arrows[pending], end=step.number, outcome=MessageOutcome.RECEIVED)
         return
+
     if step.rule.action is RuleAction.DUPLICATE:
         link.insert(first + 1, len(arrows))
         arrows.append(replace(arrows[arrow], duplicated_at=step.number))
@@ -108,6 +108,7 @@ def _reconcile(model: Model, state: State, arrows: list[Arrow], in_transit: _InT
                 for k, arrow in enumerate(link):
                     if k not in kept and arrows[arrow].end is None:
                         arrows[arrow] = replace(arrows[arrow], end=number, outcome=MessageOutcome.DROPPED)
+
                 remaining = [arrow for k, arrow in enumerate(link) if k in kept]
                 for content in unknown:
                     remaining.append(len(arrows))
@@ -120,11 +121,14 @@ def _match_contents(links: Links, tracked: list[Plain], queue: list[Plain]) -> t
     """Return the indices of the tracked messages still on a link, matched newest first, and the untracked contents."""
     if links.is_monotonic:
         return {k for k, content in enumerate(tracked) if content in queue}, [c for c in queue if c not in tracked]
+
     kept: set[int] = set()
     unknown: list[Plain] = []
     k = len(tracked)
     for content in reversed(queue):
-        candidates = range(k - 1, -1, -1) if links.order is Order.FIFO else range(len(tracked) - 1, -1, -1)
+        # On a FIFO link, an older message can only match before the last match.
+        end = k if links.order is Order.FIFO else len(tracked)
+        candidates = reversed(range(end))
         match = next((p for p in candidates if p not in kept and tracked[p] == content), None)
         if match is None:
             unknown.insert(0, content)

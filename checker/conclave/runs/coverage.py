@@ -24,7 +24,11 @@ def coverage_note(unreached: Sequence[UnreachedLines]) -> str:
     spans = []
     for file, ranges in groupby(unreached[:_MAX_SHOWN], key=lambda lines: lines.file):
         for index, lines in enumerate(ranges):
+            # Only the first range of a file names it.
             start = str(lines.first) if index else format_position(Position(file, lines.first, 1))
             spans.append(start if lines.first == lines.last else f"{start}-{lines.last}")
-    more = f" and {len(unreached) - _MAX_SHOWN} more (see --json)" if len(unreached) > _MAX_SHOWN else ""
-    return f"lines that no reachable step ran, and so not checked: {', '.join(spans)}{more}"
+
+    note = f"lines that no reachable step ran, and so not checked: {', '.join(spans)}"
+    if len(unreached) > _MAX_SHOWN:
+        note += f" and {len(unreached) - _MAX_SHOWN} more (see --json)"
+    return note

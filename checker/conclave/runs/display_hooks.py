@@ -1,6 +1,4 @@
-"""Renderers of traces and results for notebooks and ``print``. ``reports`` is a higher layer, so it registers them
-here.
-"""
+"""Renderers for notebooks and ``print``. ``reports`` is a higher layer, so it registers them here."""
 
 from collections.abc import Callable
 from typing import Any
@@ -18,10 +16,14 @@ text_renderers: dict[str, Callable[[Any], str]] = {}
 def render_picture(value: object) -> str | None:
     """Render ``value`` as SVG or HTML; None if no renderer is loaded, in which case notebooks show text."""
     draw = picture_renderers.get(type(value).__name__)
-    return None if draw is None else API_LOCK.synchronized(draw)(value)
+    if draw is None:
+        return None
+    return API_LOCK.synchronized(draw)(value)
 
 
 def render_text(value: object) -> str:
     """Render ``value`` as text, falling back on ``repr`` if no renderer is loaded."""
     write = text_renderers.get(type(value).__name__)
-    return repr(value) if write is None else API_LOCK.synchronized(write)(value)
+    if write is None:
+        return repr(value)
+    return API_LOCK.synchronized(write)(value)

@@ -42,6 +42,7 @@ def unclaimed_properties(cls: type[Model]) -> list[str]:
     if not isinstance(names, tuple | list) or not all(isinstance(name, str) for name in names):
         remedy = 'write claims = ("uniqueness", "agreement") or all_but("termination"); give anything else another name'
         raise ModelMistake("claims is a tuple of the claims that the model makes", remedy, _claims_position(cls))
+
     listed = [normalize_property_name(name) for name in names]
     for name in listed:
         if name not in standard:
@@ -50,8 +51,10 @@ def unclaimed_properties(cls: type[Model]) -> list[str]:
                 f"claimed of elections is: {', '.join(standard)}; properties of the model itself are asked anyway",
                 _claims_position(cls),
             )
+
     inapplicable = inapplicable_properties(cls)
-    return [name for name in standard if (name in listed) is isinstance(cls.claims, AllBut) or name in inapplicable]
+    lists_exceptions = isinstance(cls.claims, AllBut)
+    return [name for name in standard if (name in listed) == lists_exceptions or name in inapplicable]
 
 
 def unclaimed_among(cls: type[Model], names: list[str]) -> list[str]:
@@ -71,6 +74,7 @@ def _claims_position(cls: type[Model]) -> Position | None:
         file = inspect.getsourcefile(owner)
     except (OSError, TypeError):
         return None
+
     matches = [
         (line.index("claims"), number) for number, line in enumerate(lines, first) if _CLAIMS_ASSIGNMENT.match(line)
     ]

@@ -15,6 +15,9 @@ from conclave.runs.progress import Progress
 _WINDOW = math.log(30)
 """The fit uses the samples since the search had 30 times fewer states."""
 _MAX_STATES = 1e30
+_MIN_SAMPLES = 8
+_MIN_SAMPLE_DISTANCE = 0.01
+"""In the logarithm of the number of states, so that frequent reports do not outweigh the others."""
 _TAIL_FACTOR = 2
 """The states that are still to come are about this many times the estimate."""
 _GRAPH_FACTOR = 2
@@ -30,7 +33,9 @@ SLOWDOWN = 1 / 3
 
 def speculation_credit(explorer: Progress, spent: float) -> float:
     """Return the seconds of delay that speculation may still cause. If the states will not fit, it is the only hope."""
-    return _SPECULATION_SHARE * explorer.expected_seconds - spent if explorer.will_fit else math.inf
+    if not explorer.will_fit:
+        return math.inf
+    return _SPECULATION_SHARE * explorer.expected_seconds - spent
 
 
 @dataclass
@@ -59,25 +64,32 @@ class Forecast:
         self.record(progress)
         found = max(1, progress.states)
         estimate = self.states
-        growth = 1 + _TAIL_FACTOR * max(0.0, estimate / found - 1) if estimate else _TAIL_FACTOR
-        graph_seconds = min(_GRAPH_FACTOR * search_seconds, _GRAPH_SECONDS_PER_STATE * found) * self._needs_graph
+
+        growth: float = _TAIL_FACTOR
+        if estimate:
+            growth = 1 + _TAIL_FACTOR * max(0.0, estimate / found - 1)
+        graph_seconds = 0.0
+        if self._needs_graph:
+            graph_seconds = min(_GRAPH_FACTOR * search_seconds, _GRAPH_SECONDS_PER_STATE * found)
         seconds = self._started + (search_seconds + graph_seconds) * growth
+
         state_bytes = min(_MAX_STATE_BYTES, 2 * progress.memory / found)  # with symmetry, most states take no memory
         return replace(progress, expected_seconds=seconds, will_fit=estimate * state_bytes <= progress.limit)
 
     def record(self, progress: Progress) -> None:
         if 0 < progress.frontier < progress.states and not progress.is_reclaiming:
             log_states = math.log(progress.states)
-            if not self._samples or log_states > self._samples[-1][0] + 0.01:
+            if not self._samples or log_states > self._samples[-1][0] + _MIN_SAMPLE_DISTANCE:
                 self._samples.append((log_states, math.log1p(-progress.frontier / progress.states) ** 2))
 
     @property
     def states(self) -> float:
         """The estimated final number of states; 0 if there are too few samples."""
         recent = [sample for sample in self._samples if sample[0] > self._samples[-1][0] - _WINDOW]
-        if len(recent) < 8 or recent[-1][0] - recent[0][0] < 1:
+        if len(recent) < _MIN_SAMPLES or recent[-1][0] - recent[0][0] < 1:
             return 0
+
         mean_x, mean_y = (sum(sample[k] for sample in recent) / len(recent) for k in (0, 1))
         slope = sum((x - mean_x) * (y - mean_y) for x, y in recent) / sum((x - mean_x) ** 2 for x, _ in recent)
-        end = mean_x - mean_y / slope if slope < 0 else math.inf
+        end = mean_x - mean_y / slope if slope < 0 else math.inf  # growth that does not slow has no end in sight
         return math.exp(min(max(end, recent[-1][0]), math.log(_MAX_STATES)))

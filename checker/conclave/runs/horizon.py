@@ -8,31 +8,24 @@ and are counted like those of any rule. If only faults are cut off, the state re
 from dataclasses import replace
 from typing import Any
 
-from conclave.language.classes.bound_rules import Rule, RuleAction
+from conclave.language.classes.bound_rules import Rule
 from conclave.language.rules import Fairness, RuleKind
 from conclave.runs.interpreter import Interpreter
 
 HORIZON = Rule(
-    "go beyond the horizon",
-    RuleKind.RULE,
-    Fairness.WEAK,
-    (),
-    RuleAction.METHOD,
-    None,
-    None,
-    ("", "", ""),
-    None,
-    "A bound of the model cuts the run short.",
-    None,
+    name="go beyond the horizon",
+    kind=RuleKind.RULE,
+    fairness=Fairness.WEAK,
+    parameters=(),
+    doc="A bound of the model cuts the run short.",
 )
-
-
 HORIZON_BY_FAULT = replace(HORIZON, name=f"{HORIZON.name} by a fault", kind=RuleKind.FAULT, fairness=Fairness.NONE)
 
 HORIZONS = (HORIZON, HORIZON_BY_FAULT)
 
 
 def at_horizon(model: Any) -> bool:
+    # The interpreter overwrites the model's state, which the caller still reads.
     state = model.dump()
     is_cut_off = Interpreter(model).is_at_horizon(state)
     model.load(state)

@@ -58,7 +58,9 @@ class Instrumentation:
 
     def applied(self) -> AbstractContextManager[None]:
         """Return a context in which the functions have the replacement code."""
-        return self._applied() if self.codes or self.may_log else _UNINSTRUMENTED
+        if not self.codes and not self.may_log:
+            return _UNINSTRUMENTED
+        return self._applied()
 
     @contextmanager
     def _applied(self) -> Iterator[None]:
@@ -80,7 +82,8 @@ class Instrumentation:
 
     def without_assertions(self, functions: Iterable[FunctionType]) -> Instrumentation:
         """Return a copy that also strips the assertions of ``functions``, except for ``assert False``."""
-        return Instrumentation(self.codes | {f: _recompile(f, False, False) for f in functions}, self.may_log)
+        stripped = {function: _recompile(function, is_method=False, keeps_assertions=False) for function in functions}
+        return Instrumentation(self.codes | stripped, self.may_log)
 
 
 def instrumentation(model: type[Model], extra: FunctionType | None = None) -> Instrumentation:
@@ -101,6 +104,7 @@ def _is_covered(function: FunctionType, model: type[Model]) -> bool:
 def _instrumentation(model: type[Model], extra: FunctionType | None) -> Instrumentation:
     if extra is None and str(getattr(sys.modules.get(model.__module__), "__file__", "")).startswith(SHIPPED_DIRS):
         return Instrumentation({})
+
     codes = {}
     may_log = False
     for function, is_method in user_functions(model, extra).items():
@@ -110,33 +114,34 @@ def _instrumentation(model: type[Model], extra: FunctionType | None) -> Instrume
                 source = source_of(function)
                 may_log |= any(isinstance(node, ast.Attribute) and node.attr in LOG_LEVELS for node in source.nodes)
                 if _mutated_names(source, is_method) or any(map(_needs_rewriting, source.nodes)):
-                    codes[function] = _recompile(function, is_method, True)
+                    codes[function] = _recompile(function, is_method=is_method, keeps_assertions=True)
     return Instrumentation(codes, may_log)
 
 
 def user_functions(model: type[Model], extra: FunctionType | None = None) -> dict[FunctionType, bool]:
     """Map each user function that the model's methods may call to whether it is itself such a method."""
-    methods = {
-        method: True for cls in model.__mro__ for method in _functions_in(own_members(cls).values(), methods=True)
-    }
-    worklist = [
-        *methods,
-        *(callee for cls in model.__mro__ for callee in _functions_in(own_members(cls).values())),
-        *([extra] if extra else []),
-    ]
+    members = [member for cls in model.__mro__ for member in own_members(cls).values()]
+    methods = dict.fromkeys(_functions_in(members, methods=True))
+    worklist = [*methods, *_functions_in(members)]
+    if extra:
+        worklist.append(extra)
+
     seen: dict[FunctionType, bool] = {}
     for function in worklist:  # The list grows during the loop.
         if function in seen or is_foreign(function, model):
             continue
         seen[function] = function in methods
+
         names = set(names_in(function.__code__))
         cells = []
         for cell in function.__closure__ or ():
             with suppress(ValueError):  # empty cell
                 cells.append(cell.cell_contents)
         for value in [*cells, *(global_value(function.__globals__, name) for name in names)]:
-            is_module = isinstance(value, ModuleType)
-            worklist += _functions_in([vars(value).get(name) for name in names] if is_module else [value])
+            if isinstance(value, ModuleType):
+                worklist += _functions_in(vars(value).get(name) for name in names)
+            else:
+                worklist += _functions_in([value])
     return seen
 
 
@@ -149,7 +154,9 @@ def _functions_in(values: Iterable[Any], methods: bool = False) -> Iterator[Func
             yield from _functions_in(
                 part.cls for _, part in nested_declarations(value) if isinstance(part, ClassRecord)
             )
-        value = value.fget if isinstance(value, property) else value
+        if isinstance(value, property):
+            value = value.fget
+
         if isinstance(value, FunctionType):
             yield value
         elif isinstance(value, type) and not methods and (is_record_class(value) or issubclass(value, Enum)):
@@ -164,24 +171,27 @@ def _functions_in(values: Iterable[Any], methods: bool = False) -> Iterator[Func
 def function_that_failed(error: AssertionError, model: type[Model]) -> FunctionType | None:
     """Return the user function that contains the failed assertion, possibly in a nested function."""
     traceback = error.__traceback__
-    while traceback is not None and traceback.tb_next is not None:
+    if traceback is None:
+        return None
+    while traceback.tb_next is not None:
         traceback = traceback.tb_next
-    for function in user_functions(model) if traceback is not None else ():
-        assert traceback is not None
-        if function.__code__.co_filename == traceback.tb_frame.f_code.co_filename:
-            with suppress(ModelMistake):
-                nodes = source_of(function).nodes
-                if any(
-                    _may_fail(node) and node.lineno <= traceback.tb_lineno <= (node.end_lineno or 0)
-                    for node in nodes
-                    if isinstance(node, ast.Assert)
-                ):
-                    return function
+
+    for function in user_functions(model):
+        if function.__code__.co_filename != traceback.tb_frame.f_code.co_filename:
+            continue
+        with suppress(ModelMistake):
+            assertions = (
+                node for node in source_of(function).nodes if isinstance(node, ast.Assert) and _may_fail(node)
+            )
+            if any(node.lineno <= traceback.tb_lineno <= (node.end_lineno or 0) for node in assertions):
+                return function
     return None
 
 
 def _mutated_names(source: FunctionSource, is_method: bool) -> frozenset[str]:
-    return source.mutated_names - set(source.parameters[:is_method])
+    if is_method:  # ``self`` is the model, which needs no view
+        return source.mutated_names - set(source.parameters[:1])
+    return source.mutated_names
 
 
 def _needs_rewriting(node: ast.AST) -> bool:
@@ -197,23 +207,31 @@ def _recompile(function: FunctionType, is_method: bool, keeps_assertions: bool) 
     source = source_of(function)
     original = function.__code__
     is_builtin_print = "print" not in (*source.local_names, *original.co_freevars, *function.__globals__)
-    tree = _Instrumenter(_mutated_names(source, is_method), is_builtin_print, keeps_assertions).visit(
-        copy.deepcopy(source.tree)
-    )
+    instrumenter = _Instrumenter(_mutated_names(source, is_method), is_builtin_print, keeps_assertions)
+    tree = instrumenter.visit(copy.deepcopy(source.tree))
+
+    # The new code must have the same free variables, so it is compiled inside of a function that has these.
     wrapper = ast.parse(f"def around({', '.join(original.co_freevars)}): pass")
     assert isinstance(wrapper.body[0], ast.FunctionDef)
     if isinstance(tree, ast.FunctionDef):
         tree.name = "%function"  # Otherwise its own name would become a free variable.
         vars(tree)["type_params"] = []  # Otherwise its code would be nested one level deeper.
     wrapper.body[0].body = [tree if isinstance(tree, ast.stmt) else ast.Expr(tree)]
+
     code = compile(ast.fix_missing_locations(wrapper), source.file, "exec", dont_inherit=True)
-    for _ in range(2):
+    for _ in range(2):  # from the module to the wrapper, and from there to the function
         code = [const for const in code.co_consts if isinstance(const, CodeType)][-1]
     return _insert_hooks(code).replace(co_name=original.co_name, co_qualname=original.co_qualname)
 
 
 def _insert_hooks(code: CodeType) -> CodeType:
-    constants = (_insert_hooks(c) if isinstance(c, CodeType) else _Hooks if c == _HOOKS else c for c in code.co_consts)
+    constants = []
+    for constant in code.co_consts:
+        if isinstance(constant, CodeType):
+            constant = _insert_hooks(constant)
+        elif constant == _HOOKS:
+            constant = _Hooks
+        constants.append(constant)
     return code.replace(co_consts=tuple(constants))
 
 
@@ -230,8 +248,11 @@ class _Instrumenter(ast.NodeTransformer):
     def visit_Name(self, node: ast.Name) -> ast.expr:
         if isinstance(node.ctx, ast.Load) and node.id in self.changed:
             return ast.copy_location(ast.Call(_hook("live"), [node], []), node)
-        return ast.copy_location(_hook("print"), node) if node.id == "print" and self.silences_print else node
+        if node.id == "print" and self.silences_print:
+            return ast.copy_location(_hook("print"), node)
+        return node
 
+    # A pattern may hold names, but no calls.
     def visit_MatchValue(self, node: ast.pattern) -> ast.pattern:
         return node
 
@@ -239,11 +260,12 @@ class _Instrumenter(ast.NodeTransformer):
         return node
 
     def visit_AugAssign(self, node: ast.AugAssign) -> list[ast.AST]:
-        name = node.target.id if isinstance(node.target, ast.Name) else None
-        read = (
-            [ast.copy_location(ast.Expr(self.visit(ast.Name(name, ast.Load()))), node)] if name in self.changed else []
-        )
-        return [*read, self.generic_visit(node)]
+        if not isinstance(node.target, ast.Name) or node.target.id not in self.changed:
+            return [self.generic_visit(node)]
+
+        # The target of ``+=`` cannot be wrapped in a call, so a statement before it makes the view live.
+        read = ast.Expr(self.visit(ast.Name(node.target.id, ast.Load())))
+        return [ast.copy_location(read, node), self.generic_visit(node)]
 
     def visit_Assert(self, node: ast.Assert) -> ast.AST:
         if self.keeps_assertions or not _may_fail(node):
@@ -254,8 +276,7 @@ class _Instrumenter(ast.NodeTransformer):
         self.generic_visit(node)
         name = f"%turns{node.lineno}"
         bump = ast.Call(_hook("turn"), [ast.Name(name, ast.Load())], [])
-        start, count = (
-            ast.copy_location(ast.Assign([ast.Name(name, ast.Store())], rhs), node) for rhs in (ast.Constant(0), bump)
-        )
+        start = ast.copy_location(ast.Assign([ast.Name(name, ast.Store())], ast.Constant(0)), node)
+        count = ast.copy_location(ast.Assign([ast.Name(name, ast.Store())], bump), node)
         node.body.insert(0, count)
         return [start, node]

@@ -52,11 +52,14 @@ class Interpreter:
 
         The order is by rule declaration, then receiver, sender, parameters and message.
         """
-        for rule in self.model.rules if rules is None else rules:
+        if rules is None:
+            rules = self.model.rules
+        for rule in rules:
             choices = self._choices.get(rule.name)
             if choices is None:
                 ranges = [[Argument(p.name, p.type, v) for v in p.values()] for p in rule.parameters]
                 choices = self._choices[rule.name] = [Step(rule.name, chosen) for chosen in product(*ranges)]
+
             if rule.network is None:
                 yield from choices
                 continue
@@ -79,6 +82,7 @@ class Interpreter:
         obstacle = self.obstacle(state, step)
         if isinstance(obstacle, Disabled):
             return None
+
         if obstacle is not None:
             return StepOutcome(step, None, as_model_error(obstacle))
         return StepOutcome(step, normal_form(model), None, tuple(model._sent))
@@ -126,7 +130,8 @@ class Interpreter:
                 last = obstacle if self._keeps_frames else obstacle.with_traceback(None)
             except Exception as obstacle:
                 last = obstacle
-            return limits.error or (Beyond() if limits.is_beyond else last), last
+            first = limits.error or (Beyond() if limits.is_beyond else last)
+            return first, last
 
     def _is_disabled_later(self, state: State, step: Step, failed: AssertionError) -> bool:
         """Return whether a guard would disable the step if the failing assertions were skipped."""
@@ -143,6 +148,7 @@ class Interpreter:
     def evaluate(self, predicate: Callable[[Any], Any], state: State) -> Any:
         """Evaluate a predicate of the model in ``state``; raise ``ModelFault`` if that fails."""
         self.model.load(state)
+
         code = self._code
         if isinstance(predicate, FunctionType) and not is_checker_file(predicate.__code__.co_filename):
             code = instrumentation(type(self.model), predicate)
@@ -163,10 +169,15 @@ class Interpreter:
             if rule.receivers is not None and target not in rule.receivers:
                 continue
             for s, source in enumerate(nodes):
-                if queue := values[s][t]:
-                    deliverable = queue[:1] if links.order is Order.FIFO else sorted(set(queue), key=links.carries.pack)
-                    ends = (Argument(target_name, links.node, target), Argument(source_name, links.node, source))
-                    yield ends, [Argument(message_name, links.carries, message) for message in deliverable]
+                queue = values[s][t]
+                if not queue:
+                    continue
+                if links.order is Order.FIFO:
+                    deliverable = queue[:1]
+                else:
+                    deliverable = sorted(set(queue), key=links.carries.pack)
+                ends = (Argument(target_name, links.node, target), Argument(source_name, links.node, source))
+                yield ends, [Argument(message_name, links.carries, message) for message in deliverable]
 
     def _execute(self, rule: Rule, step: Step) -> None:
         model = self.model
@@ -177,23 +188,24 @@ class Interpreter:
             view = getattr(model, rule.network).queue(source, target)
             if not view or message not in view.plain:
                 raise Disabled
-            if rule.action is RuleAction.METHOD:
-                if not model.is_up(target) or (rule.receivers is not None and target not in rule.receivers):
-                    raise Disabled
-                if not links.is_monotonic:
-                    _remove_message(view, links, message)
-            else:
+            if rule.action is not RuleAction.METHOD:
                 self._execute_link_fault(rule, view, links, message)
                 return
+            if not model.is_up(target) or (rule.receivers is not None and target not in rule.receivers):
+                raise Disabled
+            if not links.is_monotonic:  # a monotonic link keeps the message, which may arrive again
+                _remove_message(view, links, message)
         elif rule.is_node_step and rule.actor is not None and not model.is_up(arguments[rule.actor]):
             raise Disabled
         if rule.is_node_step and rule.actor is not None and _is_suspended(model, arguments[rule.actor], rule.may_hang):
             raise Disabled
+
         assert rule.function is not None
         values = [to_view(argument.type, argument.value) for argument in step.arguments]
         if rule.counter is None:
             rule.function(model, *values)
             return
+
         budget = getattr(model, rule.counter)
         if budget == 0:
             raise Disabled
@@ -201,18 +213,26 @@ class Interpreter:
         setattr(model, rule.counter, min(getattr(model, rule.counter), budget - 1))
 
     def _execute_link_fault(self, rule: Rule, view: Any, links: Any, message: Plain) -> None:
-        budget, fault = (links.losses, "losses") if rule.action is RuleAction.LOSE else (links.duplicates, "duplicates")
+        if rule.action is RuleAction.LOSE:
+            budget = links.losses
+            fault = "losses"
+        else:
+            budget = links.duplicates
+            fault = "duplicates"
         if budget > 0:
             name = f"{rule.network}_{fault}_left"
             remaining = getattr(self.model, name)
             if remaining == 0:
                 raise Disabled
             setattr(self.model, name, remaining - 1)
+
         if rule.action is RuleAction.LOSE:
             _remove_message(view, links, message)
             return
         if len(view) >= links.capacity:
-            raise links.link.overflow(len(view) + 1) if links.is_open else Disabled
+            if links.is_open:
+                raise links.link.overflow(len(view) + 1)
+            raise Disabled
         if links.order is Order.FIFO:
             view.place().write((message, *view.plain))
         else:
@@ -242,6 +262,7 @@ def as_model_error(error: Exception) -> ModelFault:
         raise error
     if isinstance(error, ModelFault) and error.position is not None:
         return error
+
     position = exception_position(error)
     if isinstance(error, ModelFault):
         return error.at(position)

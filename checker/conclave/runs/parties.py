@@ -24,6 +24,7 @@ def node_type(model: Model) -> Type | None:
 
 def parties(model: Model) -> tuple[Plain, ...]:
     """Return every process that can send, receive or act: the nodes, then the other network endpoints."""
+    # With its type, since False and an enum member can equal 0.
     typed = ((type(party), party) for _, party_type in party_types(model) for party in party_type)
     return tuple(party for _, party in dict.fromkeys(typed))
 
@@ -42,11 +43,13 @@ def party_types(model: Model) -> list[tuple[str, Type]]:
     nodes = node_type(model)
     named_types = [] if nodes is None else [("node", nodes)]
     named_types += [(party.title, party.resolve(model.parameters, model)) for party in model.declared_parties.values()]
+
     for name, links in model.networks.items():
         ends: tuple[Domain[Any], ...] = model.declared_variables[name].ends  # type: ignore[attr-defined]
         for end, party_type in zip(ends, links.groups or (links.node,), strict=True):
             if not isinstance(end, Parties):
-                named_types.append((_noun_for(end) or ("node" if nodes is None else "party"), party_type))
+                fallback = "node" if nodes is None else "party"
+                named_types.append((_noun_for(end) or fallback, party_type))
     return named_types
 
 

@@ -30,17 +30,18 @@ def format_rounded(number: Fraction | int, digits: int = 4, rounding: str = ROUN
     """Format a number as ``2.667`` or ``1.0e-08``, with extra digits if it would otherwise round to 1."""
     approx = Context(digits, rounding).divide(Decimal(number.numerator), Decimal(number.denominator)).normalize()
     if approx == 1 and number != 1:
-        sign = "-+"[number > 1]
         gap = abs(1 - Fraction(number))
-        return (
-            format_rounded(number, digits + 1, rounding)
-            if gap >= Fraction(1, 10**12)
-            else f"1 {sign} {format_rounded(gap, 2)}"
-        )
+        if gap >= Fraction(1, 10**12):
+            return format_rounded(number, digits + 1, rounding)
+        sign = "+" if number > 1 else "-"
+        return f"1 {sign} {format_rounded(gap, 2)}"
+
     if not approx or -4 <= approx.adjusted() < max(digits, 4):
         return f"{approx:f}"
     mantissa = f"{approx.scaleb(-approx.adjusted()):f}"
-    return f"{mantissa if '.' in mantissa else mantissa + '.0'}e{approx.adjusted():+03d}"
+    if "." not in mantissa:
+        mantissa += ".0"
+    return f"{mantissa}e{approx.adjusted():+03d}"
 
 
 def format_percent(probability: Fraction) -> str:
@@ -48,7 +49,9 @@ def format_percent(probability: Fraction) -> str:
     text = f"{float(probability) * 100:.2f}"
     if text == "0.00" and probability:
         return format_rounded(probability * 100, 2)
-    return ">99.99" if text == "100.00" and probability != 1 else text
+    if text == "100.00" and probability != 1:
+        return ">99.99"
+    return text
 
 
 @dataclass(frozen=True)
@@ -72,6 +75,7 @@ class Value:
             return format_exact(self.low)
         for digits in range(9, 0, -1):
             approx = round(self.low, digits)
+            # A probability that is only close to 0 or 1 must not look like a certainty.
             if approx == round(self.high, digits) and (approx not in (0, 1) or self.low <= approx <= self.high):
                 return f"≈{float(approx):.{digits}f}"
         return f"{format_rounded(self.low, 3)} to {format_rounded(self.high, 3)}"

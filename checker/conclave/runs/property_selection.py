@@ -58,18 +58,22 @@ def select_properties(model: Model, names: Sequence[str] = ()) -> PropertySelect
     states += step_and_reachability_properties(model)
     if names:
         states += _disambiguate(model, lemmas_of(model))
+
     valid = [NO_MODEL_ERROR.name, *(prop.name for prop in states), *(prop.name for prop in temporal)]
     unclaimed = unclaimed_properties(type(model))
-    left_out = {} if names else dict.fromkeys(unclaimed, "not claimed by the model")
+    left_out = {}
     if not names:
+        left_out = dict.fromkeys(unclaimed, "not claimed by the model")
         optional = subject_of(model).left_out_by_default()
         left_out |= {name: reason for name, reason in optional.items() if name in valid and name not in left_out}
+
     selected = [_resolve_name(model, valid, name) for name in names] or [name for name in valid if name not in left_out]
     skipped = {
         name: reason for name, reason in inapplicable_properties(type(model)).items() if name in (*selected, *left_out)
     }
     selected = [name for name in selected if name not in skipped]
     left_out = left_out | skipped
+
     formulas = []
     for prop, formula in map_all(lambda p: (p, p.formula(model)), [p for p in temporal if p.name in selected]):
         if isinstance(formula, LeftOut):
@@ -77,7 +81,10 @@ def select_properties(model: Model, names: Sequence[str] = ()) -> PropertySelect
         else:
             formulas.append((prop, formula))
     return PropertySelection(
-        tuple(p for p in states if p.name in selected), tuple(formulas), NO_MODEL_ERROR.name in selected, left_out
+        states=tuple(prop for prop in states if prop.name in selected),
+        temporal=tuple(formulas),
+        errors=NO_MODEL_ERROR.name in selected,
+        left_out=left_out,
     )
 
 
@@ -99,6 +106,7 @@ def _disambiguate(model: Model, properties: Sequence[P]) -> list[P]:
     states, temporal = election_properties(type(model))
     taken = {NO_MODEL_ERROR.name} | {prop.name for prop in states} | {prop.name for prop in temporal}
     unique = {prop.name for prop in properties} - taken
+
     renamed = []
     for prop in properties:
         name = prop.name

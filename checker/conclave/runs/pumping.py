@@ -100,39 +100,55 @@ class _PumpSearch:
         steps = [entry.step for entry in trace]
         states = list(trace.states)
         if len(states) == len(steps):
+            # The last step has overflowed. With the large sizes, it may have a successor.
             last = self._interpreter.perform(states[-1], steps[-1])
-            states += [] if last is None or last.state is None else [last.state]
+            if last is not None and last.state is not None:
+                states.append(last.state)
+
         first = max(0, len(states) - 1 - _SUFFIX_STEPS)
         used = {k: self._usage(states[k]) for k in range(first, len(states))}
         self._record_usage(states[-1])
+
         for length in range(1, len(states) - first):
             for start in range(first, len(states) - length):
                 end = start + length
-                if self._steps_left > 0 and any(size.name == name for size in _grown(used[start], used[end])):
-                    loop = tuple(steps[start:end])
-                    if grown := self._repeat(states[end], loop):
-                        size = min(grown, key=lambda s: bool(s.keyword))  # a number may bound all else
-                        raising = [
-                            k for k in range(start, end) if _causes_growth(used[k], used[k + 1], size, grown[size])
-                        ]
-                        rule = min(
-                            (self._rules[steps[k].rule] for k in raising or [start]), key=lambda r: bool(r.network)
-                        )
-                        increases = () if size.keyword else self._increases(states[start], loop)
-                        self._result.pump = Pump(tuple(steps[:start]), loop, size, grown[size], rule, increases)
-                        return self._result
+                if self._steps_left <= 0 or not any(size.name == name for size in _grown(used[start], used[end])):
+                    continue
+                loop = tuple(steps[start:end])
+                grown = self._repeat(states[end], loop)
+                if not grown:
+                    continue
+
+                size = min(grown, key=lambda s: bool(s.keyword))  # a number may bound all else
+                path = grown[size]
+                raising = [k for k in range(start, end) if _causes_growth(used[k], used[k + 1], size, path)]
+                rules = [self._rules[steps[k].rule] for k in raising or [start]]
+                self._result.pump = Pump(
+                    prefix=tuple(steps[:start]),
+                    loop=loop,
+                    size=size,
+                    path=path,
+                    rule=min(rules, key=lambda rule: bool(rule.network)),
+                    increases=() if size.keyword else self._increases(states[start], loop),
+                )
+                return self._result
         return self._result
 
     def _repeat(self, state: State, loop: Sequence[Step]) -> dict[Size, str]:
         """Return the parts that grow if ``loop`` can repeat forever; otherwise an empty dict."""
         states = [state]
         try:
-            while len(states) <= PUMP_ITERATIONS and (after := self._iterate(states[-1], loop)) is not None:
+            while len(states) <= PUMP_ITERATIONS:
+                after = self._iterate(states[-1], loop)
+                if after is None:
+                    break
                 states.append(after)
             is_unbounded = len(states) > PUMP_ITERATIONS and self._survives_extrapolation(states[-2], states[-1], loop)
         except Overflow:
             is_unbounded = len(states) > _MIN_ITERATIONS
         self._record_usage(states[-1])
+
+        # Unless the bounded part of the state repeats, the loop uses something up, and will end.
         later = states[len(states) // 2 :]
         if not is_unbounded or self._bounded_part(later[-1]) not in map(self._bounded_part, later[:-1]):
             return {}
@@ -168,6 +184,7 @@ class _PumpSearch:
             return [step]
         wanted = [argument.value for argument in step.arguments]
         candidates = [(s, [a.value for a in s.arguments]) for s in self._interpreter.steps(state, [rule])]
+        # The third argument is the message, after the receiver and the sender.
         candidates = [(s, values) for s, values in candidates if (values[:2], values[3:]) == (wanted[:2], wanted[3:])]
         return [s for s, values in sorted(candidates, key=lambda pair: pair[1] != wanted)]
 
@@ -176,6 +193,7 @@ class _PumpSearch:
         int_size = open_sizes(self._model).get(Size(INT_SIZE))
         if int_size is None:
             return True
+
         used = self._usage(before)
         now = self._usage(state)
         rates = [number - used.get(key, 0) for key, number in now.items() if not key[0].keyword]
@@ -217,7 +235,9 @@ def _causes_growth(
     before: dict[tuple[Size, str], int], after: dict[tuple[Size, str], int], size: Size, path: str
 ) -> bool:
     """Return whether a step enlarges this collection; for numbers, any growth counts, since they get copied."""
-    return after.get((size, path), 0) > before.get((size, path), 0) if size.keyword else size in _grown(before, after)
+    if size.keyword:
+        return after.get((size, path), 0) > before.get((size, path), 0)
+    return size in _grown(before, after)
 
 
 def _is_open(typ: Type) -> bool:
@@ -246,7 +266,10 @@ def parts_of(typ: Type, value: Plain, path: str = "") -> list[tuple[Type, Plain,
 
 def _size_usage(typ: Any, value: Plain, path: str) -> Iterator[tuple[Size, str, int]]:
     if _is_open(typ) and isinstance(typ, types.IntType):
-        yield (Size(NEGATIVE_INT_SIZE), path, -value) if value < 0 else (Size(INT_SIZE), path, value + 1)
+        if value < 0:
+            yield Size(NEGATIVE_INT_SIZE), path, -value
+        else:
+            yield Size(INT_SIZE), path, value + 1
     elif _is_open(typ):
         yield typ.bound, path, len(value)
     for part in parts_of(typ, value, path):
@@ -320,7 +343,8 @@ class OperandTracer:
         if event == "line" and frame.f_code.co_name.isidentifier():
             for line, operand in self._operands[file].get(frame.f_lineno, ()):
                 with suppress(Exception):  # Comprehension variables are unbound here.
-                    if type(value := eval(operand, frame.f_globals | dict(frame.f_locals))) is int:
+                    value = eval(operand, frame.f_globals | dict(frame.f_locals))
+                    if type(value) is int:
                         self._iterations[-1][frame.f_code.co_name, line, operand].append(value)
         return self._trace
 

@@ -21,16 +21,18 @@ def confirm_violation(builder: VerdictBuilder, prop: Property, trace: Trace) -> 
         if isinstance(prop.function, EveryStep):
             trace = prop.function.counterexample(trace)
             reason = prop.function.describe_violation(trace, builder.finds_shortest)
-            pos = trace[-1].position if len(trace) else None
-            return builder.build(prop, Outcome.VIOLATED, reason, trace=trace, position=pos)
+            position = trace[-1].position if len(trace) else None
+            return builder.build(prop, Outcome.VIOLATED, reason, trace=trace, position=position)
         holds = holds_at_end(prop, trace)
     except ModelFault as error:
         return builder.model_error(prop, error, trace, "the property cannot be evaluated: ")
+
     if holds:
         raise ReplayError(f"the {builder.engine} reports a violation of {prop.name} where the interpreter sees none")
-    pos = trace.steps[-1].position if trace.steps else None
+
+    position = trace.steps[-1].position if trace.steps else None
     reason = describe_violation(prop, trace, builder.finds_shortest)
-    return builder.build(prop, Outcome.VIOLATED, reason, trace=trace, position=pos)
+    return builder.build(prop, Outcome.VIOLATED, reason, trace=trace, position=position)
 
 
 def holds_at_end(prop: Property, trace: Trace) -> bool:
@@ -54,10 +56,16 @@ def _confirm_scope(interpreter: Interpreter, prop: Property, state: State) -> No
 
 def describe_violation(prop: Property, trace: Trace, is_shortest: bool) -> str:
     """Describe the last state of a counterexample, with the property's own describer if it has one."""
-    remark = f" (a shortest {'witness' if prop.is_witness else 'counterexample'})" if is_shortest else ""
-    when = f"After {plural(len(trace), 'step')}{remark}" if len(trace) else "Initially"
+    when = "Initially"
+    if len(trace):
+        when = f"After {plural(len(trace), 'step')}"
+        if is_shortest:
+            kind = "witness" if prop.is_witness else "counterexample"
+            when += f" (a shortest {kind})"
+
     if prop.told_by is None:
         return f"{when}, the property is {'true' if prop.is_witness else 'false'}."
+
     absolute = with_absolute_counters(trace)
     absolute.model.load(absolute.states[-1])
     return f"{when}: {prop.told_by(absolute.model)}."

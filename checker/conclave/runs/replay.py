@@ -26,6 +26,7 @@ def replay(model: Model, initial: State, steps: Sequence[Step], loop_start: int 
     interpreter = Interpreter(model)
     if not model.is_initial(initial):
         raise ReplayError(f"the run starts in a state that is not initial: {initial}")
+
     rules = {rule.name: rule for rule in model.rules}
     steps = [step for step in steps if step.rule not in (rule.name for rule in HORIZONS)]
     trace_steps: list[TraceStep] = []
@@ -40,8 +41,10 @@ def replay(model: Model, initial: State, steps: Sequence[Step], loop_start: int 
                 raise ReplayError(f"step {number} of the run, {step}, is a model error, but the run goes on")
             break
         state = outcome.state
+
     if loop_start is not None:
         loop_entry = initial if loop_start == 0 else trace_steps[loop_start - 1].state
+        # Absolute counters grow each time round, so such a loop closes only in the normal form.
         if state != loop_entry and not has_absolute_counters(model):
             raise ReplayError("the loop of the run does not close")
     return Trace(model, initial, tuple(trace_steps), loop_start)
@@ -52,9 +55,10 @@ def replay_in(model: Model, trace: Trace) -> Trace:
     rules = {rule.name: rule for rule in model.rules}
     steps = []
     for old in trace:
-        given = {old.name: old.value for old in old.step.arguments}
+        given = {argument.name: argument.value for argument in old.step.arguments}
         args = rule_signature(model, rules[old.step.rule])  # A larger actor model may have more choices.
         steps.append(Step(old.step.rule, tuple(Argument(name, typ, given.get(name, typ.first)) for name, typ in args)))
+
     values = zip(model.variables.values(), trace.initial, strict=True)
     initial = tuple(value if value in typ else typ.first for typ, value in values)  # and more timers
     return replace(replay(model, initial, steps, trace.loop_start), remark=trace.remark)
@@ -76,8 +80,19 @@ def trace_step(model: Model, rule: Rule, number: int, before: State, outcome: St
     if rule.network is not None:
         target, source, content = (argument.value for argument in outcome.step.arguments[:3])
         received = Message(rule.network, source, target, content)
+
     get_output = getattr(type(model), "__conclave_output__", None)  # avoids the slow Model.__getattr__
     output = () if get_output is None else get_output(model, rule, outcome.step, before, number)
     return TraceStep(
-        number, outcome.step, rule, before, outcome.state, received, outcome.sent, changes, actor, outcome.fault, output
+        number=number,
+        step=outcome.step,
+        rule=rule,
+        before=before,
+        state=outcome.state,
+        received=received,
+        sent=outcome.sent,
+        changes=changes,
+        actor=actor,
+        fault=outcome.fault,
+        output=output,
     )

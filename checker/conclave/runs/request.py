@@ -47,6 +47,7 @@ class Option(Generic[T]):
             except ValueError:
                 number = "a whole number" if self.parse is int else "a number"
                 raise UsageError(f"{self.flag} takes {number}, not {value!r}") from None
+        # Unlike ``<``, this refuses nan.
         if self.least is not None and value is not None and not value >= self.least:  # type: ignore[operator]
             raise UsageError(f"{self.flag} takes a number of at least {self.least:g}, not {value}")
         return value

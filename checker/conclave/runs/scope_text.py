@@ -67,12 +67,15 @@ def describe_faults(model: Model) -> str:
     for party in model.declared_parties.values():
         for name in ("crashes", "restarts"):
             phrase = _describe_budget(party_argument(party, name, model), name)
-            phrases.append(phrase and f"{phrase} of {party.title}")
+            if phrase:
+                phrases.append(f"{phrase} of {party.title}")
     phrases = [phrase for phrase in phrases if phrase]
+
     if model.parameters.get("order") is Order.ANY:
         phrases.append("reordering links")
     if model.parameters.get("links") is Topology.ANY:
         phrases.append("any links permanently broken")
+
     custom = [
         rule.name
         for rule in model.rules
@@ -80,8 +83,12 @@ def describe_faults(model: Model) -> str:
     ]
     if custom:
         phrases.append(f"the model's own faults ({', '.join(custom)})")
+
+    text = ", ".join(phrases) or NO_FAULTS
     lost = [override.name for override in suppressed_steps(type(model)) if not override.is_intentional]
-    return ", ".join(phrases or [NO_FAULTS]) + (f", without the environment's {' and '.join(lost)}" if lost else "")
+    if lost:
+        text += f", without the environment's {' and '.join(lost)}"
+    return text
 
 
 def _effective_faults(model: Model) -> list[str]:
@@ -89,6 +96,7 @@ def _effective_faults(model: Model) -> list[str]:
     cls = type(model)
     rules = {rule.name: rule for rule in model.rules if rule.function is not None}
     lost = {override.name: override for override in suppressed_steps(cls)}
+
     names = []
     for name in filter(model.parameters.__contains__, _FAULTS):
         steps = [step for step in {*rules, *lost} if budget_parameter(step, model.declared_parameters) == name]
@@ -112,7 +120,9 @@ def _describe_budget(budget: int, name: str) -> str:
     singular, many = _FAULTS[name]
     if budget == UNLIMITED:
         return f"any number of {many}"
-    return f"at most {budget} {singular if budget == 1 else many}" if budget else ""
+    if not budget:
+        return ""
+    return f"at most {budget} {singular if budget == 1 else many}"
 
 
 def _has_budget(model: Model, rule: Rule) -> bool:
@@ -130,9 +140,13 @@ def belongs_to_environment(rule: Rule) -> bool:
 def describe_scope(model: Model, extent: Extent | None = None) -> str:
     """Return text such as "all interleavings, n=4, at most 1 crash, 1 204 331 states, exhaustive"."""
     extent = extent or Extent(Method.NONE)
-    is_random = extent.method is Method.RANDOM_RUNS
     is_every_n = extent.method is Method.EVERY_N
-    parts = [f"random runs of up to {plural(extent.steps or 0, 'step')}" if is_random else "all interleavings"]
+    if extent.method is Method.RANDOM_RUNS:
+        parts = [f"random runs of up to {plural(extent.steps or 0, 'step')}"]
+    else:
+        parts = ["all interleavings"]
+
+    # ``describe_faults`` speaks for these parameters, so they are not listed as name=value.
     suppressed = {
         budget_parameter(override.name, model.declared_parameters) for override in suppressed_steps(type(model))
     }
@@ -141,6 +155,7 @@ def describe_scope(model: Model, extent: Extent | None = None) -> str:
         value = model.parameters[name]
         if name not in covered and (name == "n" or parameter.show(value) != parameter.show(parameter.default)):
             parts.append("every n" if is_every_n and name == "n" else f"{name}={parameter.show(value)}")
+
     faults = describe_faults(model)
     if faults != NO_FAULTS or any(name in model.declared_parameters for name in _FAULTS):
         parts.append(faults)

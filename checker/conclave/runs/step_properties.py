@@ -47,6 +47,7 @@ class EveryStep:
 
     def allows(self, model: Model, before: State, after: State) -> bool:
         """Evaluate the property on one transition; raise ``ModelFault`` if that fails."""
+        # A model holds one state at a time, and the property needs two.
         successor = object.__new__(type(model))
         vars(successor).update(vars(model))
         successor.load(after)
@@ -57,8 +58,10 @@ class EveryStep:
         model = trace.model
         if not self.may_start(model, trace.initial):
             return replace(trace, steps=())
+
         for k, state in enumerate(trace.states):
-            if (step := self._forbidden_step(model, state)) is not None:
+            step = self._forbidden_step(model, state)
+            if step is not None:
                 return replay(model, trace.initial, [*(entry.step for entry in trace[:k]), step])
         raise ReplayError(f"a step is said to violate {self.method.__name__}; the interpreter finds none")
 
@@ -100,6 +103,7 @@ class Refinement(EveryStep):
         if "within" in reachable_names(cls, cls.rule_names):
             problem = f"{self.name} has a bound, beyond which its steps are not known"
             raise ModelMistake(problem, f"take within(...) out of {self.name}: only this model is explored", pos)
+
         parameters = {name: model.parameters[name] for name in cls.declared_parameters.keys() & model.parameters.keys()}
         parameters |= {name: evaluate(value, model.parameters, model) for name, value in abstraction.parameters.items()}
         sizes = {name: value for name, value in size_overrides(model).items() if Size(name).is_in_state}
@@ -107,6 +111,7 @@ class Refinement(EveryStep):
         sizes |= {
             name.removeprefix(stem): value for name, value in size_overrides(model).items() if name.startswith(stem)
         }
+
         try:
             abstract = cls(**parameters, **{SIZES: sizes})
         except UsageError as problem:
@@ -140,6 +145,7 @@ class Refinement(EveryStep):
         for name in mapped.keys() - variables.keys():
             problem = f"{self.name} has no variable {name}{did_you_mean(str(name), variables)}"
             raise ModelMistake(problem, f"its variables: {', '.join(variables)}", pos)
+
         sources = {}
         for name, typ in variables.items():
             if name not in mapped and typ.size > 1 and name not in model.variables:
@@ -163,6 +169,7 @@ class Refinement(EveryStep):
             raise as_model_error(error) from None
         if not isinstance(mapped, Mapping):
             raise self.not_a_dict_mistake()
+
         concrete = dict(zip(model.variables, state, strict=True))
         values = dict(mapped)
         sources = self.implicit_sources(model, mapped)
@@ -179,9 +186,12 @@ class Refinement(EveryStep):
     def allows(self, model: Model, before: State, after: State) -> bool:
         start = self.image(model, before)
         end = self.image(model, after)
-        outcomes = [] if start == end else self._interpreter.outcomes(start)
-        if start == end or any(outcome.state == end for outcome in outcomes):
+        if start == end:  # a stutter
             return True
+        outcomes = self._interpreter.outcomes(start)
+        if any(outcome.state == end for outcome in outcomes):
+            return True
+
         with self._abstract_errors():
             for outcome in outcomes:
                 if isinstance(outcome.fault, Overflow) and outcome.fault.size.is_open:

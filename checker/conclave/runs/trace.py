@@ -113,9 +113,7 @@ class Trace:
         return self.steps[-1].fault if self.steps else None
 
     def view(self, state: State, question: str, *arguments: Any) -> Any:
-        """Call a method of the model in ``state``, as in ``view(s, "is_leader", 2)``; None if there is no such
-        method.
-        """
+        """Call a method of the model in ``state``, as in ``view(s, "is_leader", 2)``; None if it has none."""
         method = getattr(type(self.model), question, None)
         if method is None:
             return None
@@ -144,27 +142,25 @@ def changes_between(model: Model, before: State, after: State) -> tuple[Change, 
     changes: list[Change] = []
     for (name, typ), old, new in zip(model.variables.items(), before, after, strict=True):
         if old != new and name not in model.networks:
-            changes.extend(_differences(typ, old, new, name, name, ()))
+            changes.extend(_differences(typ, old, new, path=name, variable=name, keys=()))
     return tuple(changes)
 
 
 def _differences(typ: Type, old: Plain, new: Plain, path: str, variable: str, keys: tuple[Plain, ...]) -> list[Change]:
     if old == new:
         return []
+
+    changes = []
     if isinstance(typ, MapType):
-        return [
-            change
-            for key, x, y in zip(typ.keys, old, new, strict=True)
-            for change in _differences(
-                typ.element_type, x, y, f"{path}[{typ.domain.show(key)}]", variable, (*keys, key)
-            )
-        ]
+        for key, x, y in zip(typ.keys, old, new, strict=True):
+            place = f"{path}[{typ.domain.show(key)}]"
+            changes += _differences(typ.element_type, x, y, path=place, variable=variable, keys=(*keys, key))
+        return changes
     if isinstance(typ, RecordType) and not isinstance(typ, UnionType):
-        return [
-            change
-            for (field, part), x, y in zip(typ.fields, old, new, strict=True)
-            for change in _differences(part, x, y, f"{path}.{field}", variable, keys)
-        ]
+        for (field, part), x, y in zip(typ.fields, old, new, strict=True):
+            changes += _differences(part, x, y, path=f"{path}.{field}", variable=variable, keys=keys)
+        return changes
+
     if isinstance(typ, NumberedType) and typ.changes is not None:
         return [Change(f"{path}.{name}", variable, x, y, keys) for name, x, y in typ.changes(old, new)]
     return [Change(path, variable, typ.show(old), typ.show(new), keys)]

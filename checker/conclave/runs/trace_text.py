@@ -67,7 +67,10 @@ def node_name(model: Model, node: Plain) -> str:
     if isinstance(node, Enum) or any(isinstance(typ, PartyType) and is_party_of(typ, node) for _, typ in types):
         return short_node_name(model, node)
     nouns = [noun for noun, typ in types if is_party_of(typ, node)]
-    kind = "node" if "node" in nouns or not nouns else " / ".join(dict.fromkeys(nouns))
+    if "node" in nouns or not nouns:
+        kind = "node"
+    else:
+        kind = " / ".join(dict.fromkeys(nouns))
     return printable(f"{kind} {short_node_name(model, node)}")
 
 
@@ -82,7 +85,9 @@ def short_node_name(model: Model, node: Plain) -> str:
         for _, enum in types
         if isinstance(enum, EnumType) and enum != typ and typ.show(node) in enum.element_type.__members__
     ]
-    return printable(f"{noun} {typ.show(node)}" if namesakes else typ.show(node))
+    if namesakes:
+        return printable(f"{noun} {typ.show(node)}")
+    return printable(typ.show(node))
 
 
 def format_content(model: Model, message: Message) -> str:
@@ -94,12 +99,14 @@ def format_value(typ: Type, value: Plain) -> str:
     """Format a value. A record has no brackets, no names for enum fields, and no fields that are None or constant."""
     if not isinstance(typ, RecordType) or isinstance(typ, ClassType | UnionType):
         return typ.show(value)
+
     parts = []
     for (name, part), field_value in zip(typ.fields, value, strict=True):
         if (field_value is None and isinstance(part, OptionalType)) or part.size == 1:
             continue
         inner = part.element_type if isinstance(part, OptionalType) else part
-        parts.append(part.show(field_value) if isinstance(inner, EnumType) else f"{name}={part.show(field_value)}")
+        shown = part.show(field_value)
+        parts.append(shown if isinstance(inner, EnumType) else f"{name}={shown}")
     return ", ".join(parts) or "(nothing)"
 
 
@@ -113,6 +120,8 @@ def format_step(model: Model, step: TraceStep) -> str:
     content = format_content(model, step.received)
     if step.rule.action is not RuleAction.METHOD:
         return printable(f"{step.step.rule}: {content} from {source} to {target}")
+
+    # The sender and the message, which follow the receiver among the arguments, are shown after the call.
     shown = [str(arguments[0]), *(str(a) for a in arguments[3:])]
     return printable(f"{step.step.rule}({', '.join(shown)})") + f" takes {content} from {source}"
 
@@ -120,7 +129,10 @@ def format_step(model: Model, step: TraceStep) -> str:
 def budget_names(model: Model) -> frozenset[str]:
     """Return the variables that reports omit: they count remaining faults, or the time between a program's steps."""
     faults = ["crashes", "restarts", "wrong_suspicions", "hangs", "pauses", "drift", "party_crashes", "party_restarts"]
-    faults += ["partitions", "broken_links", "cut_links", *(["cuts"] if isinstance(model, Coordination) else [])]
+    faults += ["partitions", "broken_links", "cut_links"]
+    if isinstance(model, Coordination):
+        faults.append("cuts")
+
     shared = {f"{fault}_left" for fault in faults}
     per_link = {f"{name}_{fault}_left" for name in model.networks for fault in ("losses", "duplicates")}
     return frozenset((shared | per_link | subject_of(model).hidden_variables) & model.variables.keys())
@@ -133,7 +145,9 @@ def format_step_kind(step: TraceStep) -> str:
 def format_send(model: Model, message: Message) -> str:
     """Format as ``sends 3 to 2``, with a note if the target is down or unreachable."""
     text = f"sends {format_content(model, message)} to {short_node_name(model, message.target)}"
-    return f"{text} (lost: the receiver is down or unreachable)" if message.vanished else text
+    if message.vanished:
+        return f"{text} (lost: the receiver is down or unreachable)"
+    return text
 
 
 def format_variable(typ: Type, value: Plain) -> str:
@@ -141,7 +155,7 @@ def format_variable(typ: Type, value: Plain) -> str:
     if isinstance(typ, MapType) and len(value) > 1:
         parts = [format_variable(typ.element_type, part) for part in value]
         if len(set(parts)) == 1:
-            return f"all {parts[0]}" if not parts[0].startswith("all ") else parts[0]
+            return parts[0] if parts[0].startswith("all ") else f"all {parts[0]}"
         parts = [f"({part})" if ": " in part else part for part in parts]
         return ", ".join(f"{typ.domain.show(key)}: {part}" for key, part in zip(typ.keys, parts, strict=True))
     if isinstance(typ, MapType) and value:
@@ -173,6 +187,7 @@ def initial_lines(trace: Trace) -> list[tuple[str, str]]:
         relevant = set(model.variables)
     unchanged = model.variables.keys() - hidden - relevant - environment_names(model)
     relevant |= needed_values(trace, unchanged)
+
     lines = []
     for (name, typ), value in zip(model.variables.items(), trace.initial, strict=True):
         initial = model.initial_values[name]
@@ -203,9 +218,10 @@ def join_with_and(names: Iterable[object]) -> str:
 
 
 def describe_irrelevant_steps(trace: Trace) -> str:
-    is_single = len(trace.aside) == 1
-    steps = f"step{'' if is_single else 's'} {join_with_and(sorted(trace.aside))}"
-    return f"{steps} {'has' if is_single else 'have'} no part in this"
+    numbers = join_with_and(sorted(trace.aside))
+    if len(trace.aside) == 1:
+        return f"step {numbers} has no part in this"
+    return f"steps {numbers} have no part in this"
 
 
 def describe_loop(trace: Trace) -> str:
@@ -216,10 +232,12 @@ def describe_loop(trace: Trace) -> str:
         if not Interpreter(trace.model).enabled_steps(trace.states[-1]):
             return "the run ends here: no step is enabled"
         return "the run may end here: all enabled steps are optional"
+
     first = trace.loop_start + 1
     last = len(trace)
-    steps = f"step {first} repeats" if first == last else f"steps {first} to {last} repeat"
-    return f"end of the loop: {steps} forever"
+    if first == last:
+        return f"end of the loop: step {first} repeats forever"
+    return f"end of the loop: steps {first} to {last} repeat forever"
 
 
 def needed_values(trace: Trace, names: Collection[str]) -> set[str]:
@@ -227,7 +245,9 @@ def needed_values(trace: Trace, names: Collection[str]) -> set[str]:
     interpreter = Interpreter(trace.model)
     needed = set()
     for index, (name, typ) in enumerate(trace.model.variables.items()):
-        values = list(islice(_alternatives(typ, trace.initial[index]), _MAX_ALTERNATIVES)) if name in names else []
+        if name not in names:
+            continue
+        values = list(islice(_alternatives(typ, trace.initial[index]), _MAX_ALTERNATIVES))
         if any(_affects_step(interpreter, step, index, value) for step in trace.steps[:_MAX_STEPS] for value in values):
             needed.add(name)
     return needed
@@ -247,5 +267,6 @@ def _affects_step(interpreter: Interpreter, step: TraceStep, index: int, value: 
     outcome = interpreter.perform(before, step.step)
     if outcome is None or outcome.state is None or step.state is None:
         return outcome is None or (outcome.state is None) != (step.state is None)
+    # The variable itself differs by construction, so it is left out of the comparison.
     after = (*outcome.state[:index], step.state[index], *outcome.state[index + 1 :])
     return after != step.state or outcome.sent != step.sent

@@ -96,8 +96,10 @@ class Verdict:
     """The open size that would need more capacity than there can be, if that is the cause."""
 
     def __post_init__(self) -> None:
-        cause = (self.cause or Cause.INCONCLUSIVE) if self.outcome is Outcome.UNKNOWN else None
-        object.__setattr__(self, "cause", cause)
+        cause = None
+        if self.outcome is Outcome.UNKNOWN:
+            cause = self.cause or Cause.INCONCLUSIVE
+        object.__setattr__(self, "cause", cause)  # the class is frozen
 
     @builtins.property
     def has_witness(self) -> bool:
@@ -156,14 +158,19 @@ class VerdictBuilder:
     def build(self, prop: Property | TemporalProperty, outcome: Outcome, reason: str = "", **evidence: Any) -> Verdict:
         """Return the verdict for ``prop``. ``evidence`` sets further fields of it."""
         if isinstance(prop, Property) and prop.is_witness:
-            evidence |= {"cause": Cause.HORIZON} if outcome is Outcome.HOLDS else {}
+            if outcome is Outcome.HOLDS:  # if that turns into unknown, the horizon is the cause
+                evidence["cause"] = Cause.HORIZON
             outcome, reason = self._invert_for_witness(outcome, reason)
+
+        scope = self.scope
+        if self.horizon:
+            scope += f", up to the horizon: {self.horizon}"
         return Verdict(
-            prop.name,
-            outcome,
-            f"{self.scope}, up to the horizon: {self.horizon}" if self.horizon else self.scope,
-            self.engine,
-            prop.doc,
+            property=prop.name,
+            outcome=outcome,
+            scope=scope,
+            engine=self.engine,
+            doc=prop.doc,
             reason=reason,
             is_shortest=self.finds_shortest,
             horizon=self.horizon,
@@ -177,7 +184,9 @@ class VerdictBuilder:
             return Outcome.UNKNOWN, "not reached before the horizon; widen the bound of the model"
         if outcome is Outcome.HOLDS:
             return Outcome.VIOLATED, "no run reaches such a state"
-        return Outcome.HOLDS if outcome is Outcome.VIOLATED else outcome, reason.replace("no violation", "no witness")
+        if outcome is Outcome.VIOLATED:
+            outcome = Outcome.HOLDS
+        return outcome, reason.replace("no violation", "no witness")
 
     def model_error(
         self, prop: Property | TemporalProperty, error: ModelFault, trace: Trace, prefix: str = ""
@@ -315,12 +324,14 @@ class Run:
         names: dict[str, list[str]] = {}
         for name, reason in self.left_out.items():
             names.setdefault(reason, []).append(name)
-        return [
-            *self.notes,
-            *([coverage_note(self.unreached)] if self.unreached else []),
-            *([f"sizes that suffice: {', '.join(self.sizes)}"] if self.sizes else []),
-            *(f"not checked ({reason}): {', '.join(group)}" for reason, group in names.items()),
-        ]
+
+        remarks = list(self.notes)
+        if self.unreached:
+            remarks.append(coverage_note(self.unreached))
+        if self.sizes:
+            remarks.append(f"sizes that suffice: {', '.join(self.sizes)}")
+        remarks += [f"not checked ({reason}): {', '.join(group)}" for reason, group in names.items()]
+        return remarks
 
     def verdict(self, name: str) -> Verdict:
         """Return the verdict for a property; raise ``KeyError`` if there is none."""

@@ -79,7 +79,8 @@ class WidenedModel:
             if key not in cache:
                 outcome = self.interpreter.perform(state, step)
                 cache[key] = None if outcome is None or outcome.state == state else outcome.state
-            if (successor := cache[key]) is not None:
+            successor = cache[key]
+            if successor is not None:
                 return step, successor
         return None
 
@@ -97,8 +98,11 @@ def _arguments_of_within(function: FunctionType) -> Iterator[list[str]]:
     aliases = {
         name for name in function.__code__.co_names if name == "within" or function.__globals__.get(name) is within
     }
-    names: list[str] | None = None
-    for previous, op in pairwise(dis.get_instructions(function)) if aliases else ():
+    if not aliases:
+        return
+
+    names: list[str] | None = None  # None outside of a call of ``within``
+    for previous, op in pairwise(dis.get_instructions(function)):
         if op.opcode in dis.hasname and names is not None:
             names.append(op.argval)
         elif op.opcode in dis.hasname and op.argval in aliases:
@@ -110,7 +114,9 @@ def _arguments_of_within(function: FunctionType) -> Iterator[list[str]]:
 
 
 def _with_raised_parameters(model: Model, parameters: set[str]) -> Model:
-    for delta in BOUND_INCREMENTS if parameters else ():
+    if not parameters:
+        return model
+    for delta in BOUND_INCREMENTS:
         try:
             return type(model)(**{**model.parameters, **{name: model.parameters[name] + delta for name in parameters}})
         except ConclaveError:

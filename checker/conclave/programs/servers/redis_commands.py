@@ -183,7 +183,8 @@ def _type(value: Any) -> bytes:
         return b"list"
     if isinstance(value, bytes):
         return b"string"
-    return value.model_type()
+    name: bytes = value.model_type()
+    return name
 
 
 def _reply(client: _Client, command: Command, value: Any) -> bytes:
