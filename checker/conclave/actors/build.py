@@ -40,7 +40,6 @@ def models_of(classes: tuple[type[Actor], ...]) -> list[type[Model]]:
 def model_class(cls: type[Actor]) -> type[Model]:
     """Create the model class that checks an actor class. Raise ``ModelMistake`` for an invalid declaration."""
     body: Any = {"__module__": cls.__module__, "__doc__": cls.__doc__ or "", "__qualname__": cls.__qualname__}
-
     declared = declarations(cls)
     properties = list(_properties(cls, [item for item in declared.values() if isinstance(item, Parties)]))
     attrs: Any = {name: _without_position(d) if isinstance(d, Parties) else d for name, d in declared.items()}

@@ -81,19 +81,7 @@ class ActorCheck:
             if verdict.trace is not None:
                 confirm(verdict.trace)
 
-        behavior = model._tables.behavior
-        for kind, has_answered in behavior.bound_has_result.items():
-            if not has_answered:
-                raise always_none_error(kind.is_within)
-        for warning in handler_warnings(behavior):
-            warn(model, warning)
-
-        if engine == EXPLORER and result.figures is not None and result.figures.complete:
-            has_faults = describe_faults(model) != NO_FAULTS or model.delays != 0
-            result = replace(result, unreached=unreached_lines(behavior, has_faults))
-        for message in model._tables.numbering.messages:
-            behavior.portability.check("send", [0, message.value])
-        result = replace(result, notes=(*result.notes, *behavior.portability_notes()))
+        result = _with_findings(model, result, engine)
         return _reword_reasons(self._audit(request, result))
 
     def _check_eventual_agreement(self, request: Request, result: Run) -> Run:
@@ -161,6 +149,24 @@ def tabulate_all_steps(subject: Subject, properties: Sequence[str], call: Engine
     for number in range(len(tables.numbering.states)):
         tables.views.row(number)
     return result.model
+
+
+def _with_findings(model: ActorSystem, result: Run, engine: str) -> Run:
+    """Report what the steps have shown of the code: idle handlers, unreached lines, and values that cannot be sent."""
+    behavior = model._tables.behavior
+    for kind, has_answered in behavior.bound_has_result.items():
+        if not has_answered:
+            raise always_none_error(kind.is_within)
+    for warning in handler_warnings(behavior):
+        warn(model, warning)
+
+    if engine == EXPLORER and result.figures is not None and result.figures.complete:
+        has_faults = describe_faults(model) != NO_FAULTS or model.delays != 0
+        result = replace(result, unreached=unreached_lines(behavior, has_faults))
+
+    for message in model._tables.numbering.messages:
+        behavior.portability.check("send", [0, message.value])
+    return replace(result, notes=(*result.notes, *behavior.portability_notes()))
 
 
 def _reject_unsupported(request: Request, engine: str) -> None:

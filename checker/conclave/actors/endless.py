@@ -78,7 +78,6 @@ def _with_random_runs(request: Request, result: Run, search: _Search) -> tuple[R
     """Return the result with the shrunk counterexamples of random runs, and a note on these runs."""
     searched: Any = request.model
     model = rebind(searched, searched._tables.behavior.anew())  # a later search keeps its short histories
-
     unknown = {v.property for v in result.verdicts if v.outcome is Outcome.UNKNOWN}
     tried = []
 

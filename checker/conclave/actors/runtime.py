@@ -122,7 +122,7 @@ class Runtime(ABC):
         if isinstance(message, Request):
             self.send(sender, Reply(message.number, actor.on_request(sender, message.body)))
         elif isinstance(message, Reply):
-            # Any other reply belongs to a request that has timed out or is answered already.
+            # A reply that does not match belongs to a request that has timed out or is answered already.
             if self.waiting == Wait(WaitKind.request, sender) and message.number == self.request_number:
                 self.end_request(is_answered=True)
                 self._resume(message.body)

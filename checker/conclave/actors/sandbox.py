@@ -58,11 +58,12 @@ _EXEMPT_MODULES = ("importlib", "_frozen_importlib", "linecache", "warnings", "l
 _HARMLESS_OWNERS = {list, dict, set, frozenset, str, bytes, tuple, int}
 
 STEP_TIMEOUT_SECONDS = 5.0
-"""Limit on a step's processor time. The limit on wall-clock time is twelve times as long."""
+"""Limit on a step's processor time."""
 _WALL_CLOCK_FACTOR = 12
+"""The limit on wall-clock time is this many times as long."""
 _SAMPLES_PER_TIMEOUT = 20
 _BLOCKED_SAMPLES = 6
-"""The watchdog samples a step twenty times within that limit. If this many samples in a row are idle, it is blocked."""
+"""If this many of the watchdog's samples in a row are idle, a step is blocked."""
 
 
 class StepAborted(BaseException):
@@ -309,5 +310,5 @@ def _install(out: Any, error: Any, breakpoint: Any, log: Any, is_enabled: Any, c
     sys.stderr = error
     sys.breakpointhook = breakpoint
     logging.basicConfig = configure
-    logging.Logger._log = log
+    logging.Logger._log = log  # type: ignore[method-assign]
     logging.Logger.isEnabledFor = is_enabled  # type: ignore[method-assign]

@@ -74,7 +74,8 @@ class Tables(Constants):
         first = TICKS + shape.timers
         self.posts = tuple(tuple(accumulate(row, initial=first)) for row in shape.bursts)
         """For each source and target, the first field that holds a message."""
-        ticks = [(shape.ticks + 1).bit_length() * (timer in shape.timed) for timer in range(shape.timers)]
+        tick_bits = (shape.ticks + 1).bit_length()
+        ticks = [tick_bits if timer in shape.timed else 0 for timer in range(shape.timers)]
         messages = [(shape.messages - 1).bit_length()] * (max(row[-1] for row in self.posts) - first)
         self.steps = Table(self._step, [1, 1, state_bits, *ticks, *messages], "the actor raises an exception")
 
@@ -88,6 +89,7 @@ class Tables(Constants):
         watched = [[tuple(j for j in actors if (i, t, j) in shape.watched) for t in timers] for i in actors]
         self.watched = tuple(map(tuple, watched))
 
+        # The bits of RUNNING, LEADER, TERM and RIGHTFUL, then of each timer and of each awaited message.
         widths = [1, size.bit_length(), 31, 1, *[2] * shape.timers, *[1] * len(self._awaited)]
         self.views = Table(self._view, widths, is_total=True)
         self.pairs = Table(self._pair, [1] * shape.timers, "awaits_actor raises an exception")

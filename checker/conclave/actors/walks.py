@@ -35,7 +35,6 @@ class ActorWalk:
         self._ticks: dict[tuple[int, Hashable], int] = {}
         self._down: set[int] = set()
         self._speeds = [random.choice((1, 1, 6, 40)) for _ in initial]  # messages pile up before a slow actor
-
         self.longest = 0
         """The most messages that any link has held."""
 
@@ -120,7 +119,7 @@ class ActorWalk:
                 message = self._random.choice(link) if is_reordered else link[0]
                 arrivals.append((target, ActorEvent(EventKind.MESSAGE, message, source)))
 
-        # Time passes while a message is on its way only at the cost of a delay.
+        # Time passes while a message is in transit only at the cost of a delay.
         may_tick = not urgent and any(self._ticks.values()) and (not arrivals or self._try_fault("delays", 0.2))
         events = urgent + arrivals + untimed
         if may_tick and (not events or self._random.random() < 0.7):

@@ -83,7 +83,7 @@ class ProgramSystem(ActorSystem):
         """Drop what is on its way from ``i`` to ``j``. Both learn that their connections are broken."""
         self.disconnect(j, i)
         for source, target in ((i, j), (j, i)):
-            # The link is opened for a moment, or it would swallow the reset.
+            # The link is opened for a moment, or it would discard the reset.
             is_broken = self.broken[source][target]
             is_cut = self.cut_for_good[source][target]
             self.broken[source][target] = False

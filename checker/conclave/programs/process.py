@@ -10,7 +10,7 @@ from traceback import walk_tb
 from types import CoroutineType, FrameType, ModuleType
 from typing import Any, NamedTuple, NoReturn
 
-from conclave.actors.process import ActorMove, CheckedProcess, EventKind, MachineView
+from conclave.actors.process import ActorEvent, ActorMove, CheckedProcess, EventKind, MachineView
 from conclave.actors.rewriting import HIDDEN
 from conclave.actors.sandbox import Retuned, StepAborted, without_collector
 from conclave.actors.snapshot import Snapshot
@@ -206,11 +206,7 @@ class ProgramProcess(VirtualProcess):
         event = move.event
         machine = self.machine
         version = self.world.version
-        if self.world.is_absolute:
-            machine.now = event.now * self.world.tick
-        else:
-            machine.now += event.now * self.world.tick
-        machine.is_early = event.kind is EventKind.MESSAGE and any(t.deadline == machine.now for t in machine.threads)
+        self._advance_clock(event)
 
         if event.kind is not EventKind.CRASH:
             with self.entered(is_looking=False), suppress(StepAborted):
@@ -236,6 +232,14 @@ class ProgramProcess(VirtualProcess):
         self._set_alarm([t.deadline - machine.now for t in self.machine.threads if t.deadline is not None])
         # The sort is stable: each link keeps its order, and the order between links makes no difference.
         self.sent.sort(key=lambda item: item[0])
+
+    def _advance_clock(self, event: ActorEvent) -> None:
+        machine = self.machine
+        if self.world.is_absolute:
+            machine.now = event.now * self.world.tick
+        else:
+            machine.now += event.now * self.world.tick
+        machine.is_early = event.kind is EventKind.MESSAGE and any(t.deadline == machine.now for t in machine.threads)
 
     def remains(self) -> Remains:
         return self.files.frozen(), tuple(sorted(self._rounds.items()))
@@ -439,7 +443,6 @@ class ProgramProcess(VirtualProcess):
         """Return this process's copy of an invariant, whose globals are the libraries that the processes use."""
         own = inspect.getattr_static(type(self.actor), function.__name__, function)
         own = getattr(own, "__func__", own)
-
         if not sees_all:
             return own
 

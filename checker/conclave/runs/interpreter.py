@@ -82,7 +82,6 @@ class Interpreter:
         obstacle = self.obstacle(state, step)
         if isinstance(obstacle, Disabled):
             return None
-
         if obstacle is not None:
             return StepOutcome(step, None, as_model_error(obstacle))
         return StepOutcome(step, normal_form(model), None, tuple(model._sent))

@@ -60,19 +60,7 @@ def select_properties(model: Model, names: Sequence[str] = ()) -> PropertySelect
         states += _disambiguate(model, lemmas_of(model))
 
     valid = [NO_MODEL_ERROR.name, *(prop.name for prop in states), *(prop.name for prop in temporal)]
-    unclaimed = unclaimed_properties(type(model))
-    left_out = {}
-    if not names:
-        left_out = dict.fromkeys(unclaimed, "not claimed by the model")
-        optional = subject_of(model).left_out_by_default()
-        left_out |= {name: reason for name, reason in optional.items() if name in valid and name not in left_out}
-
-    selected = [_resolve_name(model, valid, name) for name in names] or [name for name in valid if name not in left_out]
-    skipped = {
-        name: reason for name, reason in inapplicable_properties(type(model)).items() if name in (*selected, *left_out)
-    }
-    selected = [name for name in selected if name not in skipped]
-    left_out = left_out | skipped
+    selected, left_out = _select_names(model, valid, names)
 
     formulas = []
     for prop, formula in map_all(lambda p: (p, p.formula(model)), [p for p in temporal if p.name in selected]):
@@ -86,6 +74,23 @@ def select_properties(model: Model, names: Sequence[str] = ()) -> PropertySelect
         errors=NO_MODEL_ERROR.name in selected,
         left_out=left_out,
     )
+
+
+def _select_names(model: Model, valid: Sequence[str], names: Sequence[str]) -> tuple[list[str], dict[str, str]]:
+    """Return the names of the properties to check, and the reason for each that is left out."""
+    unclaimed = unclaimed_properties(type(model))  # this validates ``claims``, even if properties are named
+    left_out: dict[str, str] = {}
+    if names:
+        selected = [_resolve_name(model, valid, name) for name in names]
+    else:
+        left_out = dict.fromkeys(unclaimed, "not claimed by the model")
+        optional = subject_of(model).left_out_by_default()
+        left_out |= {name: reason for name, reason in optional.items() if name in valid and name not in left_out}
+        selected = [name for name in valid if name not in left_out]
+
+    inapplicable = inapplicable_properties(type(model))
+    skipped = {name: reason for name, reason in inapplicable.items() if name in (*selected, *left_out)}
+    return [name for name in selected if name not in skipped], left_out | skipped
 
 
 def state_properties(model: Model) -> list[Property]:

@@ -47,7 +47,7 @@ _OPAQUE = ("conclave.", "importlib.", "_frozen_importlib")
 _IMMUTABLE_TYPE = 1 << 8
 """``Py_TPFLAGS_IMMUTABLETYPE``."""
 _MARSHAL_VERSION = 2
-"""The last one that writes no back references, with which equal tokens could give different bytes."""
+"""Later versions write back references, with which equal tokens could give different bytes."""
 _codes: dict[tuple[CodeType, str], int] = {}
 _known_codes: dict[int, tuple[int, CodeType]] = {}
 

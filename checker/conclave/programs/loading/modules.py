@@ -227,7 +227,6 @@ class Modules:
         return module
 
     def execute(self, module: ModuleType) -> None:
-
         key = str(module.__file__), self._is_sharing
         if key not in self._codes:
             with using(None):

@@ -110,7 +110,7 @@ class Network:
         self.machine.world.use("tcp")
         process = self.machine.process
         peers = self._owners("tcp", host, port)
-        if not peers or (not self._listener(port) if peers[0] == process.me else process.suspects(peers[0])):
+        if not peers or self._refuses(peers[0], port):
             raise os_error(errno.ECONNREFUSED)
 
         number = lowest_free((k for peer, k, is_client in self.connections if is_client and peer == peers[0]), 0)
@@ -119,6 +119,12 @@ class Network:
         endpoint.address = endpoint.address or _client_address(process.me, number)
         self.connections[endpoint.link] = endpoint
         process.post(peers[0], Segment(number, True, opens=port))
+
+    def _refuses(self, peer: int, port: int) -> bool:
+        process = self.machine.process
+        if peer == process.me:
+            return self._listener(port) is None
+        return bool(process.suspects(peer))  # of another process, only the model knows
 
     def _listener(self, port: int) -> Endpoint | None:
         endpoint = self.bound.get(("tcp", port))
@@ -176,7 +182,6 @@ class Network:
 
     def reset(self, peer: int) -> None:
         """Break the connections with a peer. A reader sees the end of the data or an error, as systems differ."""
-
         links = [link for link in self.connections if link[0] == peer]
         is_open = any(self.connections[link] for link in links)
         is_error = is_open and self.machine.process.choose([Phrase("an end of file"), Phrase("a reset")], False)

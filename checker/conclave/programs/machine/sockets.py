@@ -132,7 +132,6 @@ class Socket:
     def _await_input(self, flags: int = 0) -> Endpoint:
         endpoint = self._endpoint
         timeout = 0 if flags & _socket.MSG_DONTWAIT else self._timeout
-
         if endpoint.protocol == "tcp" and not (endpoint.is_listening or endpoint.remote or endpoint.twin):
             raise os_error(errno.ENOTCONN)
 
@@ -213,7 +212,8 @@ class Socket:
 def _pair(family: int = -1, kind: int = -1, proto: int = 0) -> tuple[Socket, Socket]:
     one = Socket()
     other = Socket()
-    one._endpoint.twin, other._endpoint.twin = other._endpoint, one._endpoint
+    one._endpoint.twin = other._endpoint
+    other._endpoint.twin = one._endpoint
     return one, other
 
 
