@@ -13,6 +13,7 @@ async def call_blocking(function: Callable[..., T], *arguments: Any) -> T:
     call = greenlet(function)
     try:
         value = call.switch(*arguments)
+        # Until the function ends, each value is an awaitable from ``block_on``, whose result goes back there.
         while not call.dead:
             try:
                 value = await value
@@ -21,7 +22,7 @@ async def call_blocking(function: Callable[..., T], *arguments: Any) -> T:
             else:
                 value = call.switch(value)
     finally:
-        if not call.dead:
+        if not call.dead:  # ``run`` is being closed, as in a crash
             call.throw()
     result: T = value
     return result

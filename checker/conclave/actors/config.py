@@ -101,7 +101,10 @@ def _handler_mistakes(cls: type[Actor]) -> Iterator[ModelMistake]:
         method = getattr(cls, name)
         if not inspect.isfunction(method):
             continue
-        header = f"{'async ' if name == 'run' else ''}def {name}({', '.join(['self', *arguments])})"
+
+        keyword = "async def" if name == "run" else "def"
+        header = f"{keyword} {name}({', '.join(['self', *arguments])})"
+        # A generated method, such as the ``__init__`` of a dataclass, has no line in any file.
         position = class_position(cls) if method.__code__.co_filename.startswith("<") else position_of(method)
         is_async = inspect.iscoroutinefunction(inspect.unwrap(method))
         if is_async != (name == "run") or inspect.isgeneratorfunction(method):

@@ -42,6 +42,7 @@ def search_or_simulate(request: Request, search: _Search) -> Run:
     if growth and _is_open(result):  # a narrow path to a violation escapes random runs
         deadline = request.deadline if request.deadline.seconds else Deadline(_RESUMED_SECONDS)
         result = search(replace(request, deadline=deadline), EXPLORER)
+
     if growth:
         stop: Any = {"cause": Cause.UNBOUNDED, "reason": growth}
         verdicts = (replace(v, **stop) if v.cause in _CUT_SHORT else v for v in result.verdicts)
@@ -83,9 +84,12 @@ def _with_random_runs(request: Request, result: Run, search: _Search) -> tuple[R
 
     for runs, steps in _BATCHES:
         remaining = request.deadline.remaining
-        deadline = Deadline(_BATCH_SECONDS if remaining is None else min(_BATCH_SECONDS, remaining / 2))
-        batch = replace(request, deadline=deadline, options={"runs": runs, "steps": steps})
+        seconds = _BATCH_SECONDS
+        if remaining is not None:  # half of the time stays for what follows
+            seconds = min(seconds, remaining / 2)
+        batch = replace(request, deadline=Deadline(seconds), options={"runs": runs, "steps": steps})
         random = _simulate(replace(batch, on_partial_result=None), model, search)
+
         found = {v.property: v for v in random.verdicts if v.trace is not None and v.property in unknown}
         verdicts = tuple(found.get(v.property, v) for v in result.verdicts)
         model = cast(Any, random.model)
@@ -93,6 +97,7 @@ def _with_random_runs(request: Request, result: Run, search: _Search) -> tuple[R
         tried += [f"{note.partition(',')[0]} of up to {plural(steps, 'step')}" for note in random.notes[:1]]
         if not _is_open(result):
             break
+
     note = f"the states do not end, so Conclave went on with {' and '.join(tried)} (for more: --engine simulate)"
     return result, (note,) if tried else ()
 

@@ -123,12 +123,15 @@ class CheckedProcess(Runtime):
         else:
             is_waiting = self.waiting is not None and self.waiting.kind is WaitKind.request
             self._crash(_unwatched(deepcopy, self.disk), self.request_number + is_waiting)
+
+        # The step has run to its end. The crash restores the disk as it was at the cut, and drops later messages.
         if self._at_cut is not None:
             self._crash(*self._at_cut)
 
     def _crash(self, disk: dict[Any, Any], request_number: int) -> None:
         sent = self.sent[: self._move.cut]
         self.close()
+
         self.actor = None
         self.waiting = None
         self.mailbox = []

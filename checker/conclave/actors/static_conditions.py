@@ -107,7 +107,9 @@ class ConstantEvaluator:
                 return [j for j in range(self._config.n) if j != me]
             case ast.Attribute(ast.Name("self"), name):
                 if self._assigned[f".{name}"]:
-                    return UNKNOWN if hasattr(self._cls, name) else self._derived(f".{name}", me, depth)
+                    if hasattr(self._cls, name):  # the class's value holds until the assignment
+                        return UNKNOWN
+                    return self._derived(f".{name}", me, depth)
                 if name == "n" or (name in self._config.values and hasattr(self._cls, name)):
                     return self._config.values[name]
                 value = UNKNOWN if name in ("leader", "term") else getattr(self._cls, name, UNKNOWN)

@@ -37,5 +37,6 @@ def deep_stack() -> Iterator[None]:
     try:
         yield
     finally:
+        # A limit that was raised permanently meanwhile stays.
         if sys.getrecursionlimit() == _TEMPORARY_LIMIT:
             sys.setrecursionlimit(old_limit)

@@ -53,5 +53,6 @@ def iterate_in_thread(items: Iterator[T]) -> Iterator[T]:
 
     The thread is then abandoned, and runs until it checks the deadlines itself or the process exits.
     """
+    # An item comes in a list, so that an empty one can stand for the end.
     while fetched := await_result(start_in_thread(lambda: [*islice(items, 1)])):
         yield from fetched

@@ -50,6 +50,7 @@ class ProgramWalk(ActorWalk):
             self._ticks[after.me, _STOPWATCH] = after.machine.span
 
     def _go_down(self, me: int) -> None:
+        # A crash drops the timers of a process, and the stopwatch is only kept among them.
         stopwatch = self._ticks[me, _STOPWATCH]
         super()._go_down(me)
         self._ticks[me, _STOPWATCH] = stopwatch

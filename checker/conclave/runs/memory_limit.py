@@ -37,7 +37,9 @@ def default_memory() -> int:
 def fit_address_space(limit: int, factor: int = _ENGINE_FACTOR) -> int:
     """Reduce a memory limit to what fits if each of its bytes takes ``factor`` bytes of address space."""
     headroom = free_address_space()
-    return limit if headroom is None else max(1, min(limit, headroom // factor))
+    if headroom is None:
+        return limit
+    return max(1, min(limit, headroom // factor))
 
 
 def memory_remedy() -> str:

@@ -57,6 +57,8 @@ class RateMeter:
         if transitions < self._samples[-1][1]:  # The search was rolled back to a checkpoint.
             self._samples = deque([(self._samples[-1][0], transitions)])
         self._samples.append((now, transitions))
+
+        # The oldest sample goes only if the rest still span the window.
         while len(self._samples) > 2 and now - self._samples[1][0] >= RATE_WINDOW_SECONDS:
             self._samples.popleft()
         then, before = self._samples[0]

@@ -31,6 +31,8 @@ def _random_initial_value(values: InitialValues, random: Random) -> Plain:
         return random.choice(values.listed)
     if values.kind is InitialKind.ANYTHING:
         return _random_value(values.type, random)
+
+    # The third kind gives each key a different value.
     assert isinstance(values.type, MapType)
     return tuple(random.sample(_all_values(values.type.element_type), len(values.type.keys)))
 

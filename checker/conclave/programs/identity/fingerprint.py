@@ -101,7 +101,9 @@ def _class(cls: type) -> Parts:
 
 
 def _module(module: ModuleType) -> Parts:
-    return ("module", [vars(module)]) if is_guest(vars(module)) else (id(module), ())
+    if is_guest(vars(module)):
+        return "module", [vars(module)]
+    return id(module), ()
 
 
 def reader_of(cls: type) -> Callable[[Any], Parts]:
@@ -328,7 +330,9 @@ class Fingerprint:
                 alive.append(tuple(targets))
         if alive:
             self.tokens.append((place, len(alive), None))
-            self._walk(sorted(alive, key=self._trial) if is_set and len(alive) > 1 else alive)
+            if is_set and len(alive) > 1:  # the order of a set may depend on addresses
+                alive = sorted(alive, key=self._trial)
+            self._walk(alive)
 
     def _trial(self, entry: Any) -> bytes:
         """Return the tokens that an entry would add, by which equal sets are sorted alike."""

@@ -119,7 +119,10 @@ class Instant(_Reading):
         if not math.isfinite(seconds):
             return seconds
         value, is_blurred = self.known(current())
-        shift = round(seconds * 1e9) if abs(seconds) < 1e-5 else round(seconds * 1000) * NANOSECONDS
+        if abs(seconds) < 1e-5:  # rounding to milliseconds would erase it
+            shift = round(seconds * 1e9)
+        else:
+            shift = round(seconds * 1000) * NANOSECONDS
         return Instant(self.epoch, value + shift, self.read, is_blurred)
 
     __radd__ = __add__
@@ -236,7 +239,9 @@ def _read(epoch: int) -> Any:
 
 
 def _calendar(seconds: Any = None) -> time.struct_time:
-    return time.gmtime(float(_read(WALL) if seconds is None else seconds))
+    if seconds is None:
+        seconds = _read(WALL)
+    return time.gmtime(float(seconds))
 
 
 def _sleep(seconds: Any) -> None:
