@@ -29,6 +29,7 @@ def lemma(function: Any = None, *more: Any, proves: str | Sequence[str] = ()) ->
     """
     if function is not None and (more or proves or not hasattr(function, "__code__")):
         raise mistake_here("@lemma is put on a method", 'write @lemma, or @lemma(proves="termination")')
+
     names = (proves,) if isinstance(proves, str) else proves
     if not isinstance(names, tuple | list) or not all(isinstance(name, str) for name in names):
         raise mistake_here(f"proves={proves!r} names no property", 'write @lemma(proves="termination")')

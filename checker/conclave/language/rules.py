@@ -68,11 +68,17 @@ def _parameter_domains(parameters: dict[str, Any]) -> dict[str, Domain[Any]]:
     return {name: finite_domain(spec, f"the parameter {name} of a rule") for name, spec in parameters.items()}
 
 
-_FAIRNESS_BY_NAME: dict[str | None, tuple[Fairness, FairnessGroup]] = {None: (Fairness.NONE, FairnessGroup.STEP)} | {
-    f"{kind.value} per {per.value}" if per.value else kind.value: (kind, per)
-    for kind in (Fairness.WEAK, Fairness.STRONG)
-    for per in FairnessGroup
-}
+def _fairness_names() -> dict[str | None, tuple[Fairness, FairnessGroup]]:
+    """Return the meaning of each value of ``fair=``."""
+    names: dict[str | None, tuple[Fairness, FairnessGroup]] = {None: (Fairness.NONE, FairnessGroup.STEP)}
+    for kind in (Fairness.WEAK, Fairness.STRONG):
+        for per in FairnessGroup:
+            name = f"{kind.value} per {per.value}" if per.value else kind.value
+            names[name] = (kind, per)
+    return names
+
+
+_FAIRNESS_BY_NAME = _fairness_names()
 
 DEFAULT_FAIRNESS = "__fair__"
 """Class attribute that holds the default fairness set by ``class Mine(Model, fair=...)``."""
@@ -126,6 +132,7 @@ def rule(
     """
     if bare and (len(bare) > 1 or parameters or not hasattr(bare[0], "__code__")):
         raise mistake_here("@rule takes its parameters by name", "write @rule(i=Node)")
+
     if by is not FIRST_NODE and by is not None and by not in list(parameters):
         choices = " or ".join(f'by="{name}"' for name in parameters)
         raise mistake_here(f"by={by!r} names no parameter of the rule", f"write {choices or 'nothing'}, or by=None")

@@ -43,6 +43,7 @@ class Table:
         self.is_total = is_total
         self.rows: dict[int, Sequence[int] | BaseException] = {}
 
+        # Fields start at bit 1, since the lowest bit of a column says whether the row is valid.
         self.field_offsets: list[tuple[Column, int]] = []
         """For each field, its column and its bit offset in that column."""
         column = Column(self)

@@ -114,7 +114,9 @@ class Type:
             if isinstance(leaf, ScalarLeaf):
                 scalars.append(leaf)
             else:
-                scalars += [ScalarLeaf(0, leaf.capacity), *[ScalarLeaf(0, (1 << leaf.bits) - 1)] * leaf.capacity]
+                length = ScalarLeaf(0, leaf.capacity)
+                slot = ScalarLeaf(0, (1 << leaf.bits) - 1)
+                scalars += [length, *[slot] * leaf.capacity]
         return tuple(scalars)
 
     @cached_property
@@ -125,18 +127,30 @@ class Type:
         """Regroup the fields of the packed form into leaves. ``build`` makes a queue from its length and slots."""
         if not self.holds_queue:
             return numbers
+
         rest = iter(numbers)
-        return [
-            build(leaf, next(rest), list(islice(rest, leaf.capacity))) if isinstance(leaf, FifoLeaf) else next(rest)
-            for leaf in self.leaves
-        ]
+        leaves = []
+        for leaf in self.leaves:
+            if isinstance(leaf, FifoLeaf):
+                length = next(rest)
+                slots = list(islice(rest, leaf.capacity))
+                leaves.append(build(leaf, length, slots))
+            else:
+                leaves.append(next(rest))
+        return leaves
 
     def flatten(self, leaves: Sequence[Any], expand: Callable[[FifoLeaf, Any], Sequence[Any]]) -> Sequence[Any]:
         """The inverse of ``unflatten``. ``expand`` returns a queue's length and slots, with 0 in empty slots."""
         if not self.holds_queue:
             return leaves
-        pairs = zip(self.leaves, leaves, strict=True)
-        return [part for leaf, x in pairs for part in (expand(leaf, x) if isinstance(leaf, FifoLeaf) else [x])]
+
+        numbers: list[Any] = []
+        for leaf, value in zip(self.leaves, leaves, strict=True):
+            if isinstance(leaf, FifoLeaf):
+                numbers += expand(leaf, value)
+            else:
+                numbers.append(value)
+        return numbers
 
     @cached_property
     def bits(self) -> int:

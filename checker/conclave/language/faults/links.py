@@ -4,9 +4,10 @@ from typing import Any
 
 from conclave.base.errors import UsageError
 from conclave.language.classes.referenced_names import is_mentioned
-from conclave.language.data.initial_values import initial_values
+from conclave.language.data.domains import Domain
+from conclave.language.data.initial_values import InitialValues, initial_values
 from conclave.language.model import Model
-from conclave.language.network import FIFO, Network
+from conclave.language.network import FIFO, Links, Network
 from conclave.language.params import Param
 
 
@@ -45,16 +46,18 @@ class UnreliableLinks(Model):
                 continue
             if not depends_on_parameter(self, name, harmless):
                 owner = type(self).__name__
-                remedy = f"its network is not told: write Network(..., {name}={_mix_in_name(type(self))}.{name})"
                 problem = f"{name}={parameter.show(self.parameters[name])} has no effect on {owner}"
-                raise NoEffect(name, f"{problem}: {remedy if self.networks else 'it has no network'}")
+                reason = "it has no network"
+                if self.networks:
+                    reason = f"its network is not told: write Network(..., {name}={_mix_in_name(type(self))}.{name})"
+                raise NoEffect(name, f"{problem}: {reason}")
 
 
 def depends_on_parameter(model: Model, name: str, alternative: Any) -> bool:
     """Return whether a declaration or a method of the model distinguishes the parameter from ``alternative``."""
-    return is_mentioned(type(model), name) or _resolved_declarations(model) != _resolved_declarations(
-        model, **{name: alternative}
-    )
+    if is_mentioned(type(model), name):
+        return True
+    return _resolved_declarations(model) != _resolved_declarations(model, **{name: alternative})
 
 
 def _mix_in_name(cls: type) -> str:
@@ -62,19 +65,23 @@ def _mix_in_name(cls: type) -> str:
     return next((base.__name__ for base in cls.__mro__ if base.__name__ == "Election"), UnreliableLinks.__name__)
 
 
-def _resolved_declarations(model: Model, **overrides: Any) -> list[Any]:
+def _resolved_declarations(model: Model, **overrides: Any) -> list[object]:
     """Resolve the model's variables and networks with some parameters overridden."""
     parameters = {**model.parameters, **overrides}
     original = model.parameters
+
+    # Declarations may be functions of the model, so the model itself must show the overrides.
     model.__dict__["parameters"] = parameters
     try:
-        return [
-            declaration.links(parameters, model)
-            if isinstance(declaration, Network)
-            else initial_values(declaration.resolve(parameters, model), getattr(declaration, "initial", None), model)
-            for declaration in model.declared_variables.values()
-        ]
+        return [_resolved(declaration, model) for declaration in model.declared_variables.values()]
     except Exception:  # The overrides are invalid, so the result must equal no other.
         return [object()]
     finally:
         model.__dict__["parameters"] = original
+
+
+def _resolved(declaration: Domain[Any], model: Model) -> Links | InitialValues:
+    if isinstance(declaration, Network):
+        return declaration.links(model.parameters, model)
+    typ = declaration.resolve(model.parameters, model)
+    return initial_values(typ, getattr(declaration, "initial", None), model)
