@@ -30,17 +30,30 @@ def outcome_badge(
     verdict: Verdict | Outcome, href: str | None = None, expected: bool = False, title: str | None = None
 ) -> Markup:
     """Return a badge for the outcome. An ``expected`` outcome is never styled as an alarm."""
-    outcome, is_vacuous = (verdict.outcome, bool(verdict.vacuous)) if isinstance(verdict, Verdict) else (verdict, False)
-    style = f"mark {outcome.value.replace(' ', '-')}{' expected' * expected}{' vacuous' * is_vacuous}"
-    text = outcome.marked + ", but vacuously" * is_vacuous
+    outcome = verdict.outcome if isinstance(verdict, Verdict) else verdict
+    style = _mark_style(outcome)
+    text = outcome.marked
+    if expected:
+        style += " expected"
+    if isinstance(verdict, Verdict) and verdict.vacuous:
+        style += " vacuous"
+        text += ", but vacuously"
     return element("a" if href else "span", text, class_=style, href=href, title=title)
+
+
+def _mark_style(outcome: Outcome) -> str:
+    return f"mark {outcome.value.replace(' ', '-')}"
 
 
 def property_chip(verdict: Verdict, section_id: str) -> Markup:
     """Return a link to the evidence, labeled with the property and the symbol of its outcome."""
-    style = f"mark {verdict.outcome.value.replace(' ', '-')}{' vacuous' if verdict.vacuous else ''}"
-    text = f"{verdict.outcome.sign} {verdict.property}{' (vacuously)' if verdict.vacuous else ''}"
-    title = verdict.outcome.value + (f", but vacuously: {verdict.vacuous}" if verdict.vacuous else "")
+    style = _mark_style(verdict.outcome)
+    text = f"{verdict.outcome.sign} {verdict.property}"
+    title = verdict.outcome.value
+    if verdict.vacuous:
+        style += " vacuous"
+        text += " (vacuously)"
+        title += f", but vacuously: {verdict.vacuous}"
     return element("a", text, class_=style, href=f"#{section_id}", title=title, data_evidence=section_id)
 
 
@@ -63,6 +76,7 @@ def evidence_body(
         trace_view = element("p", "The run is the same as for ", same_run, ".")
     elif verdict.trace is not None:
         trace_view = trace_player(verdict.trace, f"{section_id}-data", trace_caption(verdict), explorer)
+
     return join(
         [
             paragraph(doc_summary(verdict.doc), "muted"),
@@ -99,20 +113,30 @@ def trace_player(trace: Trace, data_id: str, caption: str, explorer: EmbeddedExp
     idle = routine or idle_steps(flow) | trace.aside
     can_fold = len(idle) >= _MIN_FOLDED_STEPS
     is_folded = can_fold and bool(trace.aside or routine) and len(trace) > _AUTO_FOLD_STEPS
+
+    # Every variant is drawn in advance; the page only chooses which one to show.
+    variants = [(frozenset[int](), "whole")]
+    if can_fold:
+        variants.append((idle, "short"))
     pictures = []
-    for folded, name in [(frozenset[int](), "whole"), (idle, "short")][: 1 + can_fold]:
+    for folded, name in variants:
         for width, device in ((DESKTOP_WIDTH, "desk"), (PHONE_WIDTH, "phone")):
-            drawing = draw_sequence(flow, caption, caption.startswith("✗"), folded, width)
+            drawing = draw_sequence(flow, caption, is_violation=caption.startswith("✗"), folded=folded, max_width=width)
             is_hidden = is_folded != (name == "short")
             pictures.append(element("div", drawing.head, drawing.body, class_=f"{name} {device}", hidden=is_hidden))
     diagram = element("div", *pictures, class_="diagram", tabindex=0)
+
     checkbox = _fold_checkbox(len(idle), is_folded, bool(routine)) if can_fold else ""
     pale = paragraph(f"Pale: {describe_irrelevant_steps(trace)}." if trace.aside else "", "muted")
     figure = element("div", diagram, checkbox, _legend(flow), pale, paragraph(trace.remark, "muted"))
     player = element("div", figure, element("div", class_="panel"), class_="player", data_source=data_id)
+
     text = element("pre", trace_text(trace), class_="words")
     printable = element("details", element("summary", "The run in words"), text, class_="for-print")
-    data = trace_data(flow) | ({} if explorer is None else {"explorer": explorer.data(trace)})
+
+    data = trace_data(flow)
+    if explorer is not None:
+        data = data | {"explorer": explorer.data(trace)}
     return element("div", player, printable, embedded_json(data_id, data))
 
 
@@ -128,6 +152,7 @@ def _legend(flow: MessageFlow) -> Markup:
     lane = partial(element, "line", x1=14, x2=14, y1=0, y2=16)
     shaft = element("path", class_="shaft", d="M0,8 H20")
     cross = element("path", class_="cross", d="M16,4 l8,8 m0,-8 l-8,8")
+
     symbols = (
         (flow.leading, "leads", band(class_="band")),
         (any(map(flow.rivalries, flow.leading)), "two lead at once", band(class_="band rivals")),
@@ -136,6 +161,7 @@ def _legend(flow: MessageFlow) -> Markup:
         (fates & {"lost", "dropped", "vanished"}, "message lost", element("g", shaft, cross, class_="lost")),
         ("underway" in fates, "still on its way", element("g", shaft, class_="underway")),
     )
+
     picture = partial(element, "svg", class_="sequence", width=28, height=16, viewBox="0 0 28 16", aria_hidden="true")
     entries = [element("span", picture(shape), " ", text) for is_used, text, shape in symbols if is_used]
     keys = element("span", element("kbd", "←"), " ", element("kbd", "→"), " or a click: step by step", class_="keys")
@@ -149,14 +175,15 @@ def probability_section(result: Chances) -> Markup:
     return element("section", element("table", element("tbody", *rows), class_="verdicts"), plot, class_="wide")
 
 
-def distribution_svg(distribution: Distribution) -> Markup:
-    """Plot the fraction of runs that have ended by each round, under the worst-case and best-case schedulers."""
+def _bars(distribution: Distribution) -> list[Markup]:
+    """Return a pair of bars for each sampled round, and the labels under some of them."""
     worst = distribution.worst
     best = distribution.best
-    stride = -(-len(worst) // MAX_BARS)
+    stride = -(-len(worst) // MAX_BARS)  # rounded up
     samples = [(k, worst[k], best[k]) for k in range(stride, len(worst), stride)]
     if (distribution.quantile or 0) >= len(worst):
         samples = list(distribution.marks)
+
     width = WIDTH / max(len(samples), 1)
     bars: list[Markup] = []
     for i, (k, lower, upper) in enumerate(samples):
@@ -167,16 +194,28 @@ def distribution_svg(distribution: Distribution) -> Markup:
         title = element("title", f"at most {in_units(k, distribution.what)}: {text}")
         pale = _bar(left, width, float(upper), "var(--accent-soft)")
         bars.append(element("g", title, pale, _bar(left, width, float(lower))))
-        if i % max(len(samples) // (10 if samples[-1][0] < 10**4 else 4), 1) == 0:
+
+        label_count = 10 if samples[-1][0] < 10**4 else 4  # long numbers need more room
+        if i % max(len(samples) // label_count, 1) == 0:
             bars.append(_text(left + width / 2, HEIGHT + 24, format_rounded(k), "middle"))
+
+    return bars
+
+
+def distribution_svg(distribution: Distribution) -> Markup:
+    """Plot the fraction of runs that have ended by each round, under the worst-case and best-case schedulers."""
+    bars = _bars(distribution)
     grid = [
         element("path", d=f"M{MARGIN} {10 + HEIGHT * (1 - p):.0f}h{WIDTH}", stroke="var(--line)", stroke_width=0.5)
         for p in (0, 0.5, 1)
     ]
     axis_labels = [_text(MARGIN - 4, 14 + HEIGHT * (1 - p), f"{p:.0%}", "end") for p in (0, 0.5, 1)]
-    is_same = all(f"{float(a):.3f}" == f"{float(b):.3f}" for a, b in zip(worst, best, strict=True))
+
+    pairs = zip(distribution.worst, distribution.best, strict=True)
+    is_same = all(f"{float(a):.3f}" == f"{float(b):.3f}" for a, b in pairs)
     note = "" if is_same else PALE_BARS_NOTE
     caption = _text(MARGIN + WIDTH / 2, HEIGHT + 40, f"over after so many {distribution.what}{note}", "middle")
+
     view_box = f"0 0 {MARGIN + WIDTH + 8} {HEIGHT + 46}"
     label = f"which part of all runs is over after so many {distribution.what}"
     style = "max-width: 40em; font: 11px sans-serif"

@@ -3,7 +3,6 @@
 import linecache
 from collections.abc import Sequence
 from itertools import groupby
-from typing import Any
 
 from conclave.base.errors import Position
 from conclave.base.numerals import format_count, plural
@@ -23,6 +22,11 @@ from conclave.runs.verdict import Outcome, RuleStatistics, Run, Statistics, Verd
 _SCRIPTS = ("player.js", "report.js")
 _MAX_EMBEDDED_MODELS = 10
 """Each embedded explorer adds about 50 KB."""
+
+_CONTEXT_BEFORE = 3
+_CONTEXT_AFTER = 1
+"""How many lines an excerpt shows around a line that was not reached."""
+
 _TITLE = "What is claimed, and what was found"
 
 
@@ -30,11 +34,12 @@ def run_report(run: Run) -> str:
     section_ids = evidence_ids(run)
     explorer = embedded_explorer(run)
     rows = map(_verdict_row, run.verdicts, section_ids)
+    chips = map(property_chip, run.verdicts, section_ids)
     body = element(
         "main",
         element("h1", run.title),
         paragraph(doc_summary(type(run.model).__doc__ or ""), "muted"),  # an inherited one describes another class
-        element("nav", *(property_chip(*pair) for pair in zip(run.verdicts, section_ids, strict=True)), class_="chips"),
+        element("nav", *chips, class_="chips"),
         warning_boxes(run.warnings),
         EMPTY if run.chances is None else probability_section(run.chances),
         _evidence_sections(run, section_ids, explorer),
@@ -62,7 +67,7 @@ def evidence_ids(run: Run, prefix: str = "") -> list[str]:
 def _evidence_sections(run: Run, section_ids: list[str], explorer: EmbeddedExplorer | None) -> Markup:
     """Return the sections. The first with a trace is shown first, or else the first that fails."""
     ranks = [(v.trace is None, v.outcome is Outcome.HOLDS, k) for k, v in enumerate(run.verdicts)]
-    first = min(ranks)[2] if ranks else 0
+    _, _, first = min(ranks, default=(False, False, 0))
     sections = []
     for k, (verdict, section_id) in enumerate(zip(run.verdicts, section_ids, strict=True)):
         heading = element("h2", verdict.property, " ", outcome_badge(verdict))
@@ -97,17 +102,29 @@ def _unreached_source(unreached: Sequence[UnreachedLines]) -> Markup:
     excerpts = []
     for file, ranges in groupby(unreached, key=lambda lines: lines.file):
         marked = {number for lines in ranges for number in range(lines.first, lines.last + 1)}
-        shown = sorted({nearby for number in marked for nearby in range(max(1, number - 3), number + 2)})
-        for _, consecutive in groupby(enumerate(shown), key=lambda pair: pair[1] - pair[0]):
-            numbers = [number for _, number in consecutive]
-            rows = []
-            for number in numbers:
-                code = linecache.getline(file, number).rstrip()
-                style = "code-line unreached" if number in marked else "code-line"
-                rows.append(element("span", element("span", str(number), class_="number"), code, class_=style))
-            location = paragraph(format_position(Position(file, min(marked.intersection(numbers)), 1)), "muted")
-            excerpts.append(element("div", location, element("pre", *rows), class_="source"))
-    return join([element("h3", "Lines that no reachable step ran"), *excerpts]) if excerpts else EMPTY
+        shown: set[int] = set()
+        for number in marked:
+            shown.update(range(max(1, number - _CONTEXT_BEFORE), number + _CONTEXT_AFTER + 1))
+
+        # Consecutive numbers have the same distance from their index.
+        for _, consecutive in groupby(enumerate(sorted(shown)), key=lambda pair: pair[1] - pair[0]):
+            excerpts.append(_excerpt(file, [number for _, number in consecutive], marked))
+
+    if not excerpts:
+        return EMPTY
+    return join([element("h3", "Lines that no reachable step ran"), *excerpts])
+
+
+def _excerpt(file: str, numbers: list[int], marked: set[int]) -> Markup:
+    rows = []
+    for number in numbers:
+        code = linecache.getline(file, number).rstrip()
+        style = "code-line unreached" if number in marked else "code-line"
+        rows.append(element("span", element("span", str(number), class_="number"), code, class_=style))
+
+    first_marked = Position(file, min(marked.intersection(numbers)), 1)
+    location = paragraph(format_position(first_marked), "muted")
+    return element("div", location, element("pre", *rows), class_="source")
 
 
 def _cost_section(run: Run) -> Markup:
@@ -118,9 +135,11 @@ def _cost_section(run: Run) -> Markup:
         element("tr", element("th", c.what), element("td", describe_cost(c)), element("td", f"until {c.until}"))
         for c in run.costs
     ]
+
     longest = next((bound.trace for label, bound in attained_bounds(run.costs) if label == "maximum of messages"), None)
-    svg = "" if longest is None else Markup(sequence_svg(longest))
-    picture = element("details", element("summary", "A run with the most messages"), svg) if svg else ""
+    picture = EMPTY
+    if longest is not None:
+        picture = element("details", element("summary", "A run with the most messages"), Markup(sequence_svg(longest)))
     return join([element("h3", "How many messages and steps"), element("table", *rows), picture])
 
 
@@ -128,13 +147,17 @@ def statistics_section(run: Run, is_open: bool = False) -> Markup:
     """Return the state space and per-rule statistics, collapsed unless ``is_open``."""
     if run.figures is None and not run.rules:
         return EMPTY
-    title = "What the rules did"
+
     stats = run.figures
-    if stats is not None:
+    if stats is None:
+        title = "What the rules did"
+        totals = EMPTY
+    else:
         complete = "explored completely" if stats.complete else "explored in part"
         title = f"{plural(stats.states, 'state')}, {plural(stats.transitions, 'step')}, {complete}"
+        totals = _statistics_paragraph(stats)
+
     table = _rules_table(run.rules) if run.rules else ""
-    totals = EMPTY if stats is None else _statistics_paragraph(stats)
     return element("details", element("summary", title), totals, table, class_="for-print", open=is_open)
 
 
@@ -171,6 +194,7 @@ def suite_report(rows: Sequence[SuiteRow]) -> str:
     """Return the page, with unexpected results highlighted and explained."""
     properties = property_names(rows)
     ids = [evidence_ids(row.run, f"{k + 1}-") if row.run is not None else [] for k, row in enumerate(rows)]
+
     explorers = _explorers(rows)
     body = element(
         "main",
@@ -210,14 +234,18 @@ def _matrix_row(row: SuiteRow, properties: list[str], ids: list[str]) -> Markup:
     name = element("th", row.name, element("div", row.environment, class_="muted small"), notes, scope="row")
     if row.run is None:
         return element("tr", name, element("td", f"! {row.mistake}", colspan=len(properties), class_="difference"))
+
     cells = {v.property: (v, id_) for v, id_ in zip(row.verdicts, ids, strict=True)}
     unchecked = element("td", element("span", "–", title="not asked of this model"), class_="muted")
     return element("tr", name, *(_cell(row, *cells[prop]) if prop in cells else unchecked for prop in properties))
 
 
 def _cell(row: SuiteRow, verdict: Verdict, section_id: str) -> Markup:
+    steps = EMPTY
+    if verdict.trace is not None:
+        steps = element("div", _describe_length(verdict.trace), class_="muted small")
+
     differences = row.differences_of(verdict.property)
-    steps = element("div", _describe_length(verdict.trace), class_="muted small") if verdict.trace is not None else ""
     notes = join(element("div", f"≠ {text}", class_="difference") for text in differences)
     hint = row.because.get(verdict.property) or verdict.reason or verdict.vacuous or verdict.scope
     badge = outcome_badge(verdict, href=f"#{section_id}", expected=not differences, title=hint)
@@ -227,7 +255,8 @@ def _cell(row: SuiteRow, verdict: Verdict, section_id: str) -> Markup:
 def _describe_length(trace: Trace) -> str:
     if not len(trace):
         return "from the start"
-    return ("a loop, " if trace.loop_start is not None else "in ") + plural(len(trace), "step")
+    steps = plural(len(trace), "step")
+    return f"in {steps}" if trace.loop_start is None else f"a loop, {steps}"
 
 
 def _matrix_legend(rows: Sequence[SuiteRow]) -> Markup:
@@ -238,6 +267,7 @@ def _matrix_legend(rows: Sequence[SuiteRow]) -> Markup:
         Outcome.UNKNOWN: "not decided",
         Outcome.MODEL_ERROR: "the model itself goes wrong",
     }
+
     parts = [element("span", outcome_badge(o, expected=True), " ", text) for o, text in meaning.items() if o in seen]
     if any(not row.as_expected for row in rows):
         parts.append(element("span", element("span", "≠", class_="difference"), " differs from what is expected"))
@@ -252,7 +282,7 @@ def _sections(rows: Sequence[SuiteRow], ids: list[list[str]], explorers: list[Em
     parts: list[Markup] = []
     first = _first_shown(rows)
     for k, row in enumerate(rows):
-        drawn: dict[Any, Markup] = {}
+        drawn: dict[tuple[object, ...], Markup] = {}  # for each trace, a link to the section that draws it
         bundle = f"bundle-{k + 1}"
         bodies: list[Markup] = []
         for verdict, section_id in zip(row.verdicts, ids[k], strict=True):
@@ -261,11 +291,14 @@ def _sections(rows: Sequence[SuiteRow], ids: list[list[str]], explorers: list[Em
                 key = (verdict.trace.initial, *verdict.trace.names, verdict.trace.loop_start)
                 same_run = drawn.get(key, EMPTY)
                 drawn.setdefault(key, element("a", verdict.property, href=f"#{section_id}"))
+
             badge = outcome_badge(verdict, expected=not row.differences_of(verdict.property))
             heading = element("h2", f"{row.title}: {verdict.property} ", badge)
             loading = {"data_first": (k, verdict.property) == first, "data_bundle": bundle}
             parts.append(element("section", heading, class_="evidence", id=section_id, **loading))
-            body = evidence_body(verdict, section_id, explorers[k], _expectation_details(row, verdict), same_run)
+
+            details = _expectation_details(row, verdict)
+            body = evidence_body(verdict, section_id, explorers[k], extra=details, same_run=same_run)
             bodies.append(element("div", body, data_of=section_id))
         parts.append(element("div", compressed_markup(join(bodies)), id=bundle, hidden=True))
     return join(parts)
@@ -277,9 +310,15 @@ def _expectation_details(row: SuiteRow, verdict: Verdict) -> Markup:
     notes = join(element("p", f"≠ {text}", class_="difference") for text in differences)
     if not differences and expected is not Outcome.HOLDS:
         because = row.because.get(verdict.property, "")
-        notes = paragraph(f"Expected: {expected.marked}{f', {because}' if because else ''}", "muted")
-    statistics = statistics_section(row.run) if row.run is not None and verdict.trace is None else Markup("")
-    return join([element("p", row.environment, class_="muted mono") if row.environment else "", notes, statistics])
+        reason = f", {because}" if because else ""
+        notes = paragraph(f"Expected: {expected.marked}{reason}", "muted")
+
+    statistics = EMPTY
+    if row.run is not None and verdict.trace is None:
+        statistics = statistics_section(row.run)
+
+    environment = element("p", row.environment, class_="muted mono") if row.environment else ""
+    return join([environment, notes, statistics])
 
 
 def _first_shown(rows: Sequence[SuiteRow]) -> tuple[int, str] | None:
@@ -289,4 +328,7 @@ def _first_shown(rows: Sequence[SuiteRow]) -> tuple[int, str] | None:
         for k, row in enumerate(rows)
         for verdict in row.verdicts
     ]
-    return min(ranks)[2:] if ranks else None
+    if not ranks:
+        return None
+    _, _, row_index, property_name = min(ranks)
+    return row_index, property_name

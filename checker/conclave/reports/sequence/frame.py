@@ -48,15 +48,17 @@ class StepBox:
 
     @property
     def height(self) -> float:
-        return BOX_HEIGHT + BOX_LINE_HEIGHT * self.text.count("\n") if self.text or self.width > DOT_SIZE else DOT_SIZE
+        if not self.text and self.width <= DOT_SIZE:
+            return DOT_SIZE
+        return BOX_HEIGHT + BOX_LINE_HEIGHT * self.text.count("\n")
 
     @property
     def area(self) -> Rect:
         x = self.center.x
         y = self.center.y
-        width = self.width / 2
-        height = self.height / 2
-        return Rect(x - width, y - height, x + width, y + height)
+        half_width = self.width / 2
+        half_height = self.height / 2
+        return Rect(x - half_width, y - half_height, x + half_width, y + half_height)
 
 
 @dataclass
@@ -97,7 +99,9 @@ class SequenceLayout:
     def extent(self, first: int, last: int) -> tuple[float, float]:
         """Return the y range of a span of states, from the step that starts it to the step that ends it."""
         is_last = last >= len(self.flow.trace.states) - 1
-        return (0.0 if first == 0 else self.row_y(first), self.bottom if is_last else self.row_y(last + 1))
+        top = 0.0 if first == 0 else self.row_y(first)
+        bottom = self.bottom if is_last else self.row_y(last + 1)
+        return top, bottom
 
     @property
     def bottom(self) -> float:
@@ -121,6 +125,7 @@ def step_box(layout: SequenceLayout, step: TraceStep, center: Point) -> StepBox:
     text = _wrapped_box_text(step, int(min((layout.spacing - 8 - icon_width) / BOX_CHAR_WIDTH, 19)))
     chars = max(map(len, text.split("\n")))
     width = min(max(chars * BOX_CHAR_WIDTH + 18 + icon_width, min(78.0, layout.spacing - 12)), layout.spacing - 2)
+
     if step.received is not None and step.fault is None:
         distance = abs(flow.lane(step.received.target) - flow.lane(step.received.source)) * layout.spacing
         label_width = len(format_content(flow.trace.model, step.received)) * CHAR_WIDTH
@@ -132,6 +137,8 @@ def step_box(layout: SequenceLayout, step: TraceStep, center: Point) -> StepBox:
 def _wrapped_box_text(step: TraceStep, max_chars: int) -> str:
     """Return the step's text on one or two lines, truncating it only if it cannot be wrapped."""
     text = box_text(step, 2 * max_chars)
+
+    # The spaces let a name break after an underscore, and are removed again below.
     lines = textwrap.wrap(text.replace("_", "_ "), max_chars, break_long_words=False)
     if len(text) <= max_chars or len(lines) != 2 or max(map(len, lines)) > max_chars:
         return box_text(step, max_chars)
@@ -157,6 +164,7 @@ def box_text(step: TraceStep, max_chars: int) -> str:
     args = ", ".join(a.type.show(a.value) for k, a in enumerate(step.step.arguments) if k not in implied and a.is_shown)
     if not args:
         return truncate(printable(step.step.rule), max_chars)
+
     rule = truncate(printable(step.step.rule), max(max_chars - len(args) - 1, 6))
     return truncate(f"{rule} {printable(args)}", max_chars)
 
@@ -165,6 +173,8 @@ def completed_lines(layout: SequenceLayout) -> list[ArrowLine]:
     """Return an unlabeled line for each message that was received or lost."""
     lines: list[ArrowLine] = []
     completed = [arrow for arrow in layout.flow.arrows if arrow.outcome is not MessageOutcome.UNDERWAY]
+
+    # Originals come first, because the line of a duplicate begins on the line of its original.
     for arrow in sorted(completed, key=lambda arrow: arrow.duplicated_at or 0):
         start = _start(layout, arrow) if arrow.duplicated_at is None else duplication_point(layout, arrow, lines)
         lines.append(ArrowLine((arrow,), _path(layout, arrow, start)))
@@ -180,6 +190,7 @@ def duplication_point(layout: SequenceLayout, copy: Arrow, lines: Iterable[Arrow
             for a, b in pairwise(line.path):
                 if a.y <= y <= b.y and a.y < b.y:
                     return Point(a.x + (b.x - a.x) * (y - a.y) / (b.y - a.y), y)
+
     source, target = (layout.lane_x(layout.flow.lane(end)) for end in (copy.message.source, copy.message.target))
     return Point((source + target) / 2 if source != target else source + 30, y)
 
@@ -196,9 +207,11 @@ def _start(layout: SequenceLayout, arrow: Arrow) -> Point:
     x = layout.lane_x(layout.flow.lane(arrow.message.source))
     if arrow.sent == 0:
         return Point(x, INITIAL_ROW_HEIGHT / 2)
+
     box = layout.boxes.get(arrow.sent)
     if box is None or box.center.x != x:
-        return Point(x, layout.row_y(arrow.sent) + (0 if arrow.sent in layout.folded else BOX_HEIGHT / 2))
+        drop = 0 if arrow.sent in layout.folded else BOX_HEIGHT / 2
+        return Point(x, layout.row_y(arrow.sent) + drop)
     return Point(x + arrow_direction(layout, arrow) * max(box.width / 2 - 10, 0), box.center.y + box.height / 2)
 
 
@@ -210,10 +223,12 @@ def _path(layout: SequenceLayout, arrow: Arrow, start: Point) -> tuple[Point, ..
     y = layout.row_y(arrow.end)
     box = layout.boxes.get(arrow.end)
     half_width = DOT_SIZE / 2 if box is None else box.width / 2
+
     if arrow.message.source == arrow.message.target:
         bulge = max(start.x, x + half_width) + 24
         tip = () if arrow.outcome is MessageOutcome.LOST else (Point(x + half_width, y),)
         return (start, Point(bulge, start.y + 8), Point(bulge, y), *tip)
+
     if arrow.outcome is MessageOutcome.VANISHED:
         end = Point(x - sign * 9, start.y + abs(x - start.x) * _VANISHED_SLOPE)
     elif arrow.outcome is MessageOutcome.DROPPED:
@@ -221,7 +236,8 @@ def _path(layout: SequenceLayout, arrow: Arrow, start: Point) -> tuple[Point, ..
     elif arrow.outcome is MessageOutcome.LOST:
         end = Point(x - sign * layout.spacing / 2, y)
     else:
-        end = Point(x - sign * half_width, y - (6 if box is not None and box.height >= BOX_HEIGHT else 0))
+        has_full_box = box is not None and box.height >= BOX_HEIGHT
+        end = Point(x - sign * half_width, y - 6 if has_full_box else y)
     obstacles = [obstacle.area for number, obstacle in layout.boxes.items() if number not in (arrow.sent, arrow.end)]
     return route_around(start, end, obstacles)
 
@@ -232,6 +248,7 @@ def arrow_tooltip(flow: MessageFlow, arrow: Arrow) -> str:
     names = f"{node_name(model, message.source)} to {node_name(model, message.target)}"
     origin = f"sent in step {arrow.sent}" if arrow.sent else "on its way from the beginning"
     duplication = f", duplicated in step {arrow.duplicated_at}" if arrow.duplicated_at is not None else ""
+
     is_down = flow.is_down(flow.lane(message.target), arrow.sent)
     outcome = {
         MessageOutcome.RECEIVED: f"received in step {arrow.end}",
@@ -260,11 +277,14 @@ def _detour(start: Point, end: Point, boxes: Sequence[Rect], budget: int) -> tup
         return (start, end)
     if budget == 0:
         return None
+
     box = min(hit, key=lambda area: abs((area.left + area.right) / 2 - start.x))
     corners = _detour_corners(start, end, box.padded(_MARGIN))
     first = _detour(start, corners[0], boxes, budget - 1)
     last = _detour(corners[-1], end, boxes, budget - 1)
-    return None if first is None or last is None else (*first, *corners[1:-1], *last)
+    if first is None or last is None:
+        return None
+    return (*first, *corners[1:-1], *last)
 
 
 def _detour_corners(start: Point, end: Point, box: Rect) -> list[Point]:
@@ -272,6 +292,8 @@ def _detour_corners(start: Point, end: Point, box: Rect) -> list[Point]:
     dx = end.x - start.x
     dy = end.y - start.y
     corners = [Point(x, y) for x in (box.left, box.right) for y in (box.top, box.bottom)]
+
+    # The sign of the cross product says on which side of the line a corner is, and its size how far.
     offsets = {corner: dx * (corner.y - start.y) - dy * (corner.x - start.x) for corner in corners}
     sides = [[c for c in corners if offsets[c] > 0], [c for c in corners if offsets[c] <= 0]]
     side = min(filter(None, sides), key=lambda points: max(abs(offsets[corner]) for corner in points))

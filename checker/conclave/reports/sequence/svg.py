@@ -29,7 +29,14 @@ _HEADER_HEIGHT = 34.0
 _CORNER_RADIUS = 9.0
 _STAR = "M0,-6 L1.8,-1.9 6,-1.9 2.6,0.9 3.8,5.2 0,2.6 -3.8,5.2 -2.6,0.9 -6,-1.9 -1.8,-1.9 Z"
 """The SVG path of the leader icon."""
+_CROSS = "M-4,-4 L4,4 M4,-4 L-4,4"
+"""The SVG path of the icon for a crash or a model error."""
+
 _CAPTION_LINE_HEIGHT = 18.0
+_CAPTION_CHAR_WIDTH = 8.2
+_NAME_CHAR_WIDTH = 7.6
+_MIN_LENGTH = 1e-6
+"""Replaces the length of a segment whose ends coincide, so that it can be divided by."""
 
 
 @dataclass(frozen=True)
@@ -56,8 +63,9 @@ def draw_sequence(
     max_width: the width to fit, as long as the lanes stay legible.
     """
     layout = layout_sequence(flow, folded, max_width)
-    caption_lines = textwrap.wrap(caption, int(layout.visible_width / 8.2))
+    caption_lines = textwrap.wrap(caption, int(layout.visible_width / _CAPTION_CHAR_WIDTH))
     height = layout.height + _CAPTION_LINE_HEIGHT * len(caption_lines) + 4
+
     rows = (
         element("g", element("rect", x=0.0, y=top, width=layout.width, height=end - top), class_="row", data_step=k)
         for k, (top, end) in enumerate(pairwise(layout.tops))
@@ -99,7 +107,7 @@ def _svg_attributes(width: float, height: float, name: str) -> dict[str, object]
 
 def _lane_names(layout: SequenceLayout) -> Iterator[Markup]:
     for k, full in enumerate(layout.flow.lane_names):
-        shown = truncate(full, int((layout.spacing - 10) / 7.6))
+        shown = truncate(full, int((layout.spacing - 10) / _NAME_CHAR_WIDTH))
         yield element("text", shown, element("title", full), class_="lane-name", x=layout.lane_x(k), y=22.0)
     if layout.partitions:
         yield element("text", "cut off", class_="cut-words", x=layout.partition_x, y=22.0)
@@ -121,6 +129,7 @@ def _draw_arrow(layout: SequenceLayout, line: ArrowLine) -> Markup:
     parts = [element("title", "\n".join(arrow_tooltip(layout.flow, member) for member in line.arrows))]
     path = _rounded_path(line.path)
     parts += [element("path", class_="hit", d=path), element("path", class_="shaft", d=path)]
+
     if arrow.outcome is MessageOutcome.UNDERWAY:
         parts.append(element("circle", class_="open", cx=end.x, cy=end.y, r=2.5))
     elif arrow.outcome is MessageOutcome.RECEIVED:
@@ -128,6 +137,7 @@ def _draw_arrow(layout: SequenceLayout, line: ArrowLine) -> Markup:
     else:
         cross = f"M{end.x - 5:g},{end.y - 5:g} l10,10 m0,-10 l-10,10"
         parts.append(element("path", class_="cross", d=cross))
+
     arrows = " ".join(str(layout.flow.arrows.index(member)) for member in line.arrows)
     return element("g", *parts, **_arrow_attributes(layout, arrow), data_arrows=arrows)
 
@@ -161,14 +171,16 @@ def _corner_offset(start: Point, end: Point) -> Point:
     """Return the point one corner radius from ``start`` toward ``end``, at most halfway."""
     dx = end.x - start.x
     dy = end.y - start.y
-    fraction = min(_CORNER_RADIUS / max((dx * dx + dy * dy) ** 0.5, 1e-6), 0.5)
+    fraction = min(_CORNER_RADIUS / max((dx * dx + dy * dy) ** 0.5, _MIN_LENGTH), 0.5)
     return Point(start.x + dx * fraction, start.y + dy * fraction)
 
 
 def _arrowhead(before: Point, tip: Point) -> str:
     dx = tip.x - before.x
     dy = tip.y - before.y
-    length = max((dx * dx + dy * dy) ** 0.5, 1e-6)
+    length = max((dx * dx + dy * dy) ** 0.5, _MIN_LENGTH)
+
+    # (ux, uy) is the arrow's direction, and (bx, by) is the middle of the base of the triangle.
     ux = dx / length
     uy = dy / length
     bx = tip.x - 9 * ux
@@ -184,17 +196,19 @@ def _draw_box(layout: SequenceLayout, box: StepBox) -> Markup:
     width = box.width
     height = box.height
     icon = step_icon(flow, step)
+
     radius = 5 if box.text else height / 2
     rect = element("rect", x=x - width / 2, y=y - height / 2, width=width, height=height, rx=radius)
     parts = [element("title", format_step(flow.trace.model, step)), rect]
+
     lines = box.text.split("\n") if box.text else []
     for k, line in enumerate(lines):
         baseline = y + 4 + (k - (len(lines) - 1) / 2) * (BOX_LINE_HEIGHT + 1)
         parts.append(element("text", line, x=x + (7.0 if icon else 0.0), y=baseline))
     if icon:
         icon_x = x - max(map(len, lines)) * BOX_CHAR_WIDTH / 2 - 2 if lines else x
-        parts.append(element("path", class_=icon, d=_STAR if icon == "star" else "M-4,-4 L4,4 M4,-4 L-4,4",
-                             transform=f"translate({icon_x:.1f} {y:g})"))  # fmt: skip
+        shape = _STAR if icon == "star" else _CROSS
+        parts.append(element("path", class_=icon, d=shape, transform=f"translate({icon_x:.1f} {y:g})"))
     kind = "error" if step.fault is not None else step.rule.kind.value
     aside = "aside" if step.number in flow.trace.aside else ""
     return element("g", *parts, class_=" ".join(filter(None, ["box", kind, icon, aside])), data_step=step.number)
@@ -202,7 +216,10 @@ def _draw_box(layout: SequenceLayout, box: StepBox) -> Markup:
 
 def _draw_folded_steps(layout: SequenceLayout) -> Iterator[Markup]:
     for step in layout.flow.trace:
-        if step.number in layout.folded and (lane := layout.flow.lane_of(step)) is not None:
+        if step.number not in layout.folded:
+            continue
+        lane = layout.flow.lane_of(step)
+        if lane is not None:
             x = layout.lane_x(lane)
             y = layout.row_y(step.number)
             title = element("title", format_step(layout.flow.trace.model, step))
@@ -227,6 +244,7 @@ def _draw_lanes(layout: SequenceLayout) -> Iterator[Markup]:
         yield line("lane", k, 0.0, layout.bottom)
         for span in (span for span in flow.down if span.lane == k):
             yield from (line(style, k, *layout.extent(span.first, span.last)) for style in ("lane-cut", "lane-down"))
+
     for span in flow.leading:
         x = layout.lane_x(span.lane) - BAND_WIDTH / 2
         name = flow.lane_names[span.lane]
@@ -235,6 +253,7 @@ def _draw_lanes(layout: SequenceLayout) -> Iterator[Markup]:
             style, remark = ("band rivals", ", and so does another") if k else ("band", "")
             title = element("title", f"{name} leads{remark}")
             yield element("rect", title, class_=style, x=x, y=top, rx=4, width=BAND_WIDTH, height=bottom - top)
+
     for span in flow.paused:
         yield line("lane-paused", span.lane, *layout.extent(span.first, span.last))
 
@@ -243,11 +262,13 @@ def _draw_loop(layout: SequenceLayout) -> list[Markup]:
     trace = layout.flow.trace
     if trace.loop_start is None or trace.loop_start == len(trace):
         return []
+
     top = layout.tops[trace.loop_start + 1] + 4
     bottom = layout.tops[-1] - 4
     shade = element("rect", class_="loop-shade", x=2.0, y=top, width=layout.width - 4, height=bottom - top, rx=6)
     bracket = element("path", class_="loop", d=f"M24,{bottom:g} H12 V{top:g} H22")
     tip = element("path", class_="loop-tip", d=f"M28,{top:g} l-9,-4.5 v9 Z")
+
     label = "again and again" if bottom - top > 120 else "again"
     middle = (top + bottom) / 2
     text = element("text", label, class_="loop-words", transform=f"translate(9 {middle:g}) rotate(-90)")
@@ -261,6 +282,7 @@ def _draw_label(label: Label, css_class: str) -> Markup:
     width = area.right - area.left
     height = area.bottom - area.top
     plate = element("rect", class_="plate", x=area.left, y=area.top, width=width, height=height)
+
     lines = [
         element("text", line, class_=css_class, x=round(at.x), y=round(at.y + k * LINE_HEIGHT), text_anchor=anchor)
         for k, line in enumerate(label.lines)
@@ -282,7 +304,7 @@ def _draw_global_steps(layout: SequenceLayout) -> Iterator[Markup]:
 def _draw_partitions(layout: SequenceLayout) -> Iterator[Markup]:
     for span, lines in layout.partitions.items():
         x = layout.partition_x + 3
-        (top, bottom) = layout.extent(span.first, span.last)
+        top, bottom = layout.extent(span.first, span.last)
         line = element("line", class_="cut", x1=x, x2=x, y1=top + 3, y2=bottom - 3)
         label = _draw_label(Label("\n".join(lines), Point(x + 8, top + 14), "start"), "cut-words")
         yield element("g", element("title", f"cut off: {span.label}"), line, label)
@@ -291,6 +313,7 @@ def _draw_partitions(layout: SequenceLayout) -> Iterator[Markup]:
 def _draw_footer(layout: SequenceLayout, caption: list[str], is_violation: bool) -> Markup:
     y = layout.bottom
     parts = [element("line", class_="end bad" if is_violation else "end", x1=0.0, x2=layout.width, y1=y, y2=y)]
+
     for k, status in enumerate(final_statuses(layout.flow)):
         x = layout.lane_x(k)
         if status.leads:
@@ -301,6 +324,7 @@ def _draw_footer(layout: SequenceLayout, caption: list[str], is_violation: bool)
             text = truncate(status.text, int((layout.spacing - 6) / CHAR_WIDTH))
             style = "foot-words wrong" if status.is_wrong else "foot-words"
             parts.append(element("text", text, class_=style, x=x, y=y + 22))
+
     for k, text in enumerate(caption):
         style = "ending bad" if is_violation else "ending"
         baseline = y + FOOTER_HEIGHT + 12 + k * _CAPTION_LINE_HEIGHT

@@ -27,6 +27,8 @@ from conclave.runs.trace_text import describe_loop, format_content, format_step,
 
 _MIN_LANE_WIDTH = 7
 _MAX_LANE_WIDTH = 30
+_PARTITION_HEADING = "cut off"
+_ICONS = {"star": "★ ", "down": "✗ ", "": ""}
 
 
 def diagram_text(trace: Trace, width: int = 80, folded: frozenset[int] = frozenset()) -> str:
@@ -35,10 +37,15 @@ def diagram_text(trace: Trace, width: int = 80, folded: frozenset[int] = frozens
     gutter = len(str(len(trace))) + 4
     partitions = wrap_partition_labels(partition_spans(trace), _MAX_LANE_WIDTH)
     side_width = max((cell_len(line) + 3 for lines in partitions.values() for line in lines), default=0)
-    lane_width = min((width - gutter - max(side_width, 7 * bool(partitions))) // len(flow.lanes), _MAX_LANE_WIDTH)
+    if partitions:
+        side_width = max(side_width, len(_PARTITION_HEADING))
+    lane_width = min((width - gutter - side_width) // len(flow.lanes), _MAX_LANE_WIDTH)
+
+    # The header can break a name between its words, but not within one.
     names = flow.lane_names
     if lane_width < max(_MIN_LANE_WIDTH, *(cell_len(word) for name in names for word in name.split())):
         return trace_text(trace, width, folded)
+
     diagram = _TextDiagram(flow, gutter, lane_width, partitions)
     return "\n".join([*("".join(line).rstrip() for line in diagram.lines(folded)), *diagram.epilogue()])
 
@@ -64,6 +71,7 @@ class _TextDiagram:
         trace = self.flow.trace
         yield from self._header()
         yield self._blank_line(0)
+
         for step in trace:
             if step.number not in folded:
                 yield from self._step_lines(step)
@@ -71,6 +79,7 @@ class _TextDiagram:
                 line = self._with_gutter(self._blank_line(step.number), step)
                 self._put(line, self.gutter - 3, f"⋮ {stretch}")
                 yield line
+
         yield self._blank_line(len(trace.states) - 1)
         footer = [" "] * self.width
         for k, text in enumerate(status.text for status in final_statuses(self.flow)):
@@ -83,6 +92,7 @@ class _TextDiagram:
             yield describe_loop(trace)
         if trace.fault is not None:
             yield printable(f"model error: {trace.fault}")
+
         in_transit = [arrow for arrow in self.flow.arrows if arrow.outcome is MessageOutcome.UNDERWAY]
         if in_transit:
             yield "still in transit:"
@@ -90,6 +100,7 @@ class _TextDiagram:
             message = arrow.message
             ends = f"{short_node_name(self.model, message.source)} → {short_node_name(self.model, message.target)}"
             yield f"  {ends}: {format_content(self.model, message)} (sent in step {arrow.sent})"
+
         yield from textwrap.wrap(trace.remark, self.width)
 
     def _x(self, lane: int) -> int:
@@ -106,6 +117,7 @@ class _TextDiagram:
                 line[self._x(k)] = "┊"
             else:
                 line[self._x(k)] = "│"
+
         for span, labels in self.pending_labels.items():
             if span.first <= number <= span.last:
                 line += f"╎ {next(labels, '')}"
@@ -117,13 +129,16 @@ class _TextDiagram:
             char_width = cell_len(char)
             if column < 0 or column + char_width > len(line) or char_width == 0:
                 continue
+
+            # A wide character leaves empty strings behind it, so that an index stays a column.
             line[column : column + char_width] = [char, *[""] * (char_width - 1)]
             column += char_width
 
     def _put_across(self, line: list[str], text: str) -> None:
         """Draw a rule across all lanes, with the text between the first two lanes if it fits."""
         for x in range(self.gutter, self.width - 1):
-            line[x] = "┄" if line[x] == " " else line[x]
+            if line[x] == " ":
+                line[x] = "┄"
         between = self._x(0) + self.lane_width // 2 if len(self.flow.lanes) > 1 else self._x(0)
         self._put(line, max(between - cell_len(text) // 2, self.gutter + 1), text)
 
@@ -146,7 +161,9 @@ class _TextDiagram:
             line = [" "] * self.width
             for k, text in enumerate(row):
                 self._put_centered(line, k, text)
-            yield line + ["cut off"] * (bool(self.pending_labels) and row is rows[-1])
+            if self.pending_labels and row is rows[-1]:
+                line.append(_PARTITION_HEADING)
+            yield line
 
     def _step_lines(self, step: TraceStep) -> Iterator[list[str]]:
         arrows = self.flow.arrows
@@ -156,6 +173,7 @@ class _TextDiagram:
             if arrow.end == step.number and arrow.outcome is MessageOutcome.DROPPED:
                 yield from self._lost_message(arrow, step, step.number - 1)
         line = self._blank_line(number)
+
         lane = self.flow.lane_of(step)
         ending_outcomes = (MessageOutcome.RECEIVED, MessageOutcome.LOST)
         ended = [arrow for arrow in arrows if arrow.end == step.number and arrow.outcome in ending_outcomes]
@@ -166,6 +184,7 @@ class _TextDiagram:
             self._put_across(line, self._step_label(step, ended))
         elif not ended:
             self._put(line, self.gutter, _truncate(format_step(self.model, step), self.width - self.gutter))
+
         overflow = [(a, self._put_arrow(line, a, step, box)) for a in ended]
         yield self._with_gutter(line, step, is_first=True)
         for arrow, text in overflow:
@@ -191,7 +210,7 @@ class _TextDiagram:
 
     def _step_label(self, step: TraceStep, ended: list[Arrow]) -> str:
         """Return the step's label, or just an icon if the message label needs the space."""
-        icon = "! " if step.fault is not None else {"star": "★ ", "down": "✗ ", "": ""}[step_icon(self.flow, step)]
+        icon = "! " if step.fault is not None else _ICONS[step_icon(self.flow, step)]
         text = f" {icon}{box_text(step, self.width)} "
         is_crowded = any(self._label_space(arrow, text) < cell_len(self._message_label(arrow, step)) for arrow in ended)
         return f" {icon or '● '}" if is_crowded else text
@@ -211,12 +230,14 @@ class _TextDiagram:
         target = self.flow.lane(arrow.message.target)
         text = self._message_label(arrow, step)
         is_lost = arrow.outcome is not MessageOutcome.RECEIVED
+
         if source == target:
             end = box[1] if box else self._x(target) + 2
             icon = "✗" if is_lost else "↺"
             fits = cell_len(text) + 3 < self.lane_width // 2
             self._put(line, end, f"{icon} {text}" if fits else icon)
             return "" if fits else text
+
         rightward = target > source
         start = self._x(source) + (1 if rightward else -1)
         if box is None:
@@ -229,14 +250,8 @@ class _TextDiagram:
         tip = edge - gap if rightward else edge + gap
         low = min(start, tip)
         high = max(start, tip)
-        for x in range(low, high + 1):
-            is_lane = any(self._x(k) == x for k in range(len(self.flow.lanes)))
-            if is_lane:
-                line[x] = "┼"
-            elif is_lost:
-                line[x] = "╌"
-            else:
-                line[x] = "─"
+
+        self._put_shaft(line, range(low, high + 1), is_lost)
         line[self._x(source)] = "├" if rightward else "┤"
         if is_lost:
             line[tip] = "✗"
@@ -244,6 +259,7 @@ class _TextDiagram:
             line[tip] = "▶"
         else:
             line[tip] = "◀"
+
         label = f" {text} "
         if cell_len(label) > high - low:
             return text
@@ -251,10 +267,21 @@ class _TextDiagram:
         self._put(line, low + dashes if rightward else high + 1 - dashes - cell_len(label), label)
         return ""
 
+    def _put_shaft(self, line: list[str], columns: range, is_lost: bool) -> None:
+        for x in columns:
+            crosses_lane = any(self._x(k) == x for k in range(len(self.flow.lanes)))
+            if crosses_lane:
+                line[x] = "┼"
+            elif is_lost:
+                line[x] = "╌"
+            else:
+                line[x] = "─"
+
     def _with_gutter(self, line: list[str], step: TraceStep, is_first: bool = False) -> list[str]:
         if is_first:
             number = f"({step.number})" if step.number in self.flow.trace.aside else f"{step.number} "
             self._put(line, self.gutter - 1 - len(number), number)
+
         loop = self.flow.trace.loop_start
         if loop is not None and step.number > loop:
             if step.number == loop + 1 and is_first:

@@ -18,6 +18,10 @@ from conclave.transitions.system import Instance, Predicate, TransitionSystem
 
 _INT32_LIMIT = 1 << 31
 _SAFE_INT_LIMIT = 1 << 53
+_WORD_BITS = 32
+_MAX_INLINED_DEPTH = 40
+"""A deeper expression gets a name, which bounds the nesting that the browser has to parse."""
+
 _TEMPLATES = {
     Op.NOT: "!{}",
     Op.LT: "({}<{})",
@@ -57,6 +61,8 @@ class JavaScriptPrinter:
         if error:
             body.emit(f"if({body.translate(error)[0]})return 2")
         body.require(guard)
+
+        # The successor begins as a copy, so only the cells that change are written.
         values = body.translate(list(instance.updates.values()))
         body.emit("o.set(s)")
         for number, value in zip(instance.updates, values, strict=True):
@@ -124,18 +130,21 @@ class _FunctionBody:
         """Emit the bindings that the expressions need, and return their JavaScript."""
         order = list(postorder(roots, self.named))
         uses = Counter(arg for expr in order for arg in expr.args) + Counter(roots)
+
         inlined: dict[Expr, tuple[str, int]] = {}
         for expr in order:
             args = [(self.named[arg], 0) if arg in self.named else inlined[arg] for arg in expr.args]
             text = self._translate_node(expr, [text for text, _ in args])
             depth = 1 + max((depth for _, depth in args), default=0)
-            if not expr.is_const and (uses[expr] > 1 or depth > 40):
+
+            if not expr.is_const and (uses[expr] > 1 or depth > _MAX_INLINED_DEPTH):
                 name = f"v{len(self.named)}"
                 self.emit(f"const {name}={text}")
                 self.named[expr] = self.text_of[expr] = name
             else:
                 self.text_of[expr] = text
                 inlined[expr] = text, depth
+
         return [self.named.get(root) or inlined[root][0] for root in roots]
 
     def _translate_node(self, expr: Expr, args: list[str]) -> str:
@@ -143,27 +152,36 @@ class _FunctionBody:
         data = expr.data
         if expr.kind is Sort.INT and max(-expr.low, expr.high) >= _SAFE_INT_LIMIT:
             raise UsageError("numbers of this model are too large for a page: messages hold more than 53 bits")
+
+        # JavaScript's bitwise operators truncate to 32 bits, so wider values need arithmetic or a helper.
         integers = [term for term in (expr, *expr.args) if term.kind is Sort.INT]
         fits_int32 = all(max(-term.low, term.high) < _INT32_LIMIT for term in integers)
+
         if op is Op.CONST:
             return str(data) if data >= 0 else f"({data})"
         if op is Op.CELL or op is Op.FIFO_CELL:
             return f"s[{self.printer.slots[data if op is Op.CELL else data[0]]}]"
+
         if op is Op.AND or op is Op.OR:
             return f"({('&&' if op is Op.AND else '||').join(args)})"
         if op in (Op.EQ, Op.LT, Op.LE) and (comparison := self._length_comparison(expr)):
             return comparison
         if op is Op.EQ:
-            return f"({args[0]}=={args[1]})" if expr.args[0].kind is Sort.INT else f"(!{args[0]}==!{args[1]})"
+            if expr.args[0].kind is Sort.INT:
+                return f"({args[0]}=={args[1]})"
+            return f"(!{args[0]}==!{args[1]})"  # negating both sides turns numbers into Booleans
         if op in _WIDE_HELPERS and not fits_int32:
             return f"{_WIDE_HELPERS[op]}({','.join(args)})"
         if op in _TEMPLATES:
             return _TEMPLATES[op].format(*args)
+
+        # Python rounds quotients down and JavaScript toward zero; they agree if no operand is negative.
         is_natural = all(term.low >= 0 for term in expr.args if term.kind is Sort.INT)
         if op is Op.FLOORDIV:
             return ("({}/{}|0)" if fits_int32 and is_natural else "Math.floor({}/{})").format(*args)
         if op is Op.MOD:
             return ("({}%{})" if is_natural else "modulo({},{})").format(*args)
+
         if op is Op.PICK:
             return self._pick(expr, args)
         if op is Op.ENTRY:
@@ -184,10 +202,17 @@ class _FunctionBody:
         left, right = expr.args
         if not ((left.op is Op.LENGTH and right.is_const) or (right.op is Op.LENGTH and left.is_const)):
             return ""
-        length, bound = (left, right.data) if left.op is Op.LENGTH else (right, left.data)
+
+        if left.op is Op.LENGTH:
+            length = left
+            bound = right.data
+        else:
+            length = right
+            bound = left.data
         bits, packed = queue_encoding(*Terms.shape(length.args[0]))
         if not packed or bound < 0:
             return ""
+
         queue = self.text_of[length.args[0]]
         if expr.op is Op.EQ:
             return f"({queue}==1)" if bound == 0 else f"(31-Math.clz32({queue})=={bits * bound})"
@@ -200,12 +225,15 @@ class _FunctionBody:
         items = expr.args[1:]
         if all(item.is_const for item in items):
             return f"{self.printer.table([item.data for item in items])}[{index}]"
+
+        # Cells at equal distances are indexed directly, which avoids a chain of tests.
         if all(item.op is Op.CELL for item in items):
             slots = [self.printer.slots[item.data] for item in items]
             stride = slots[1] - slots[0]
             if all(b - a == stride for a, b in pairwise(slots)):
                 scaled = index if stride == 1 else f"{stride}*{index}"
                 return f"s[{slots[0]}+{scaled}]" if slots[0] else f"s[{scaled}]"
+
         chain = args[-1]
         for k in range(len(items) - 2, -1, -1):
             chain = f"({index}=={k}?{args[k + 1]}:{chain})"
@@ -217,17 +245,23 @@ class _FunctionBody:
         for arg, text, width in zip(expr.args, args, expr.data, strict=True):
             if not (arg.low >= 0 and arg.high < 1 << width):
                 text = f"({text}&{(1 << width) - 1})" if width < 31 else f"modulo({text},{1 << width})"
-            parts.append(text if not offset else f"({text}<<{offset})" if fits_int32 else f"{text}*{1 << offset}")
+            if not offset:
+                parts.append(text)
+            elif fits_int32:
+                parts.append(f"({text}<<{offset})")
+            else:
+                parts.append(f"{text}*{1 << offset}")
             offset += width
         return f"({('|' if fits_int32 else '+').join(parts)})"
 
     def _queue(self, expr: Expr, args: list[str]) -> str:
         op = expr.op
         if op is Op.FIFO_EMPTY:
-            return "1"
+            return "1"  # only the leading bit
         bits, packed = queue_encoding(*Terms.shape(expr if expr.kind is Sort.FIFO else expr.args[0]))
         if not packed:
             return f"Q.{op.name.lower()}({','.join(args)})"
+
         if op is Op.PREPEND:
             return f"({args[0]}<<{bits}|{args[1]})"
         if op is Op.POP:
@@ -236,6 +270,7 @@ class _FunctionBody:
             return f"((31-Math.clz32({args[0]}))/{bits}|0)" if bits > 1 else f"(31-Math.clz32({args[0]}))"
         if op is Op.PUSH:
             return f"push({args[0]},{args[1]},{bits})"
+
         index = expr.args[1]
         if index.is_const and 0 <= index.data * bits < 31:
             shifted = f"{args[0]}>>{index.data * bits}" if index.data else args[0]
@@ -243,47 +278,49 @@ class _FunctionBody:
         return f"item({args[0]},{args[1]},{bits})"
 
 
-def packing_functions(system: TransitionSystem) -> str:
-    """Return functions that pack a state into 32-bit words (first-fit decreasing) and unpack it."""
+def _cell_sizes(system: TransitionSystem) -> list[tuple[int, int, int]]:
+    """Return the width in bits, the lowest value and the slot of each non-constant cell."""
     sizes = []
     for k, number in enumerate(system.variable_cells):
         leaf = system.cells[number].leaf
         if isinstance(leaf, FifoLeaf):
             bits, packed = queue_encoding(leaf.bits, leaf.capacity)
-            sizes.append((bits * leaf.capacity + 1 if packed else 32, 0, k))
+            sizes.append((bits * leaf.capacity + 1 if packed else _WORD_BITS, 0, k))
         else:
             sizes.append((leaf.bits, leaf.low, k))
-    free: list[int] = []
+    return sizes
+
+
+def _added(number: int) -> str:
+    """Return the text that adds a number to the expression before it."""
+    return f"{number:+}" if number else ""
+
+
+def packing_functions(system: TransitionSystem) -> str:
+    """Return functions that pack a state into 32-bit words (first-fit decreasing) and unpack it."""
+    free: list[int] = []  # the unused bits of each word
     word_terms: list[list[str]] = []
     unpack_lines = []
-    for bits, low, k in sorted(sizes, reverse=True):
-        if low > 0:
-            subtract_low = f"-{low}"
-        elif low:
-            subtract_low = f"+{-low}"
-        else:
-            subtract_low = ""
-        if low > 0:
-            add_low = f"+{low}"
-        elif low:
-            add_low = str(low)
-        else:
-            add_low = ""
-        if bits > 32:
+    for bits, low, k in sorted(_cell_sizes(system), reverse=True):
+        if bits > _WORD_BITS:  # too wide for shifts, so it takes two whole words
             word_terms += [[f"o[{k}]%4294967296"], [f"Math.floor(o[{k}]/4294967296)"]]
             unpack_lines.append(f"s[{k}]=(w[a+{len(free)}]>>>0)+w[a+{len(free) + 1}]*4294967296")
             free += [0, 0]
             continue
+
         index = next((j for j, bits_left in enumerate(free) if bits_left >= bits), len(free))
         if index == len(free):
-            free.append(32)
+            free.append(_WORD_BITS)
             word_terms.append([])
-        offset = 32 - free[index]
+        offset = _WORD_BITS - free[index]
         free[index] -= bits
-        word_terms[index].append(f"(o[{k}]{subtract_low})<<{offset}" if offset else f"(o[{k}]{subtract_low})")
+
+        stored = f"(o[{k}]{_added(-low)})"
+        word_terms[index].append(f"{stored}<<{offset}" if offset else stored)
+
         word = f"w[a+{index}]>>>{offset}" if offset else f"w[a+{index}]"
         unsigned = f"{word}&{(1 << bits) - 1}" if bits < 32 else f"{word}>>>0"  # JavaScript's & yields a signed number
-        unpack_lines.append(f"s[{k}]=({unsigned}){add_low}")
+        unpack_lines.append(f"s[{k}]=({unsigned}){_added(low)}")
     writes = ";".join(f"w[a+{j}]={'|'.join(parts)}" for j, parts in enumerate(word_terms))
     reads = ";".join(unpack_lines)
     return f"const WORDS={len(free)};\nconst pack=(o,w,a)=>{{{writes}}};\nconst unpackState=(w,a,s)=>{{{reads}}};\n"

@@ -59,6 +59,9 @@ CLOCK_OFFSETS = (0.5, 1, 2, 5, 10, 20, 50)
 MAX_SHIFTED_EVENTS = 500
 """Offsets in seconds to try for the clock of one node, and the largest log for which they are tried."""
 
+SKEWED_STEP_BUDGET = STEP_BUDGET // 10
+"""The budget for one guess of the clock offsets. All guesses together have ``STEP_BUDGET``."""
+
 MAX_SHOWN_LINES = 5
 MAX_LINE_LENGTH = 100
 
@@ -117,10 +120,12 @@ class Explanation:
     def leads(self) -> list[LeaderPeriod]:
         if self.logs.evidence is None:
             return leader_periods(list(facts_from_trace(self.trace, self.events, self.names)))
+
         facts = [*self.logs.facts, *leaders_named_by_followers(self.logs.evidence, self.logs.facts)]
         periods = leader_periods([*implied_leaders(self.logs.evidence, facts), *facts])
         if not self.logs.missing:
             return periods
+
         # A member without a log may have led in a term that is left out.
         return [
             lead if lead.term <= prev + 1 or lead.why == HEARSAY or lead.is_implied else replace(lead, gap=None, why="")
@@ -132,6 +137,15 @@ class Explanation:
         return failed_elections(self.logs.evidence) if self.logs.evidence else []
 
 
+@dataclass(frozen=True)
+class _Attempt:
+    """One search from one initial state, and the furthest point that it reached."""
+
+    search: TraceSearch
+    point: SearchPoint
+    initial: State
+
+
 def parameters_for(model: type[Model], logs: Logs, chosen: Mapping[str, Any]) -> dict[str, Any]:
     """Choose model parameters: ``n`` from the logs, and unlimited faults unless the logs or ``chosen`` set them."""
     unknown = [name for name in logs.parameters if name not in model.declared_parameters]
@@ -141,6 +155,7 @@ def parameters_for(model: type[Model], logs: Logs, chosen: Mapping[str, Any]) ->
             f"these are logs of another system: {file} is one of {logs.format}, and {model.__name__} has no parameter "
             f"{unknown[0]}. Leave out the logs of other programs, or name another model"
         )
+
     faults = {name: UNLIMITED for name, param in model.declared_parameters.items() if param.unlimited}
     faults |= {name: 0 for name in RARE_FAULTS if name in faults}
     nodes = {"n": len(logs.nodes)} if "n" in model.declared_parameters else {}
@@ -153,43 +168,36 @@ def explain(model: Model, logs: Logs, missing: int = 0) -> Explanation:
     """Search for a run that matches the logs, with as few missing steps as possible and at most ``missing``."""
     id_type = node_type(model)
     if id_type is None or id_type.size != len(logs.nodes):
-        actual = "no nodes" if id_type is None else f"{plural(id_type.size, 'node')}"
+        actual = "no nodes" if id_type is None else plural(id_type.size, "node")
         raise UsageError(f"there are logs of {plural(len(logs.nodes), 'node')}, and the model has {actual}")
+
     matcher = StepMatcher(_with_wide_counters(model, logs), NodeNames(id_type, _map_names(logs, list(id_type))))
-    events = list(logs.nodes.values())
-    for log in events:
+    for log in logs.nodes.values():
         for event in log:
             check_event(matcher.model, matcher.names, event)
+
     is_shipped = type(model).__module__ == f"conclave.models.{logs.model}"
     violations: list[Breach] = []
-    if is_shipped and (evidence := logs.evidence) is not None:
+    evidence = logs.evidence
+    if is_shipped and evidence is not None:
         if reset := find_cluster_reset(evidence):
+            # Terms begin again after a reset, so the rules would blame a correct system.
             logs = replace(logs, hint=STORAGE_RESET.format(place=reset.location))
         elif evidence.is_one_cluster:
             quorum = model.parameters["quorum"] if logs.model == "raft" else 0
-            violations = find_breaches(evidence, not logs.unread and not missing, quorum)
+            violations = find_breaches(evidence, is_complete=not logs.unread and not missing, quorum=quorum)
+
     is_decided = bool(violations or logs.missing or logs.hint or logs.is_size_unknown)
     budget = QUICK_STEP_BUDGET if is_decided else STEP_BUDGET
-    best: tuple[TraceSearch, SearchPoint, State] | None = None
-    is_complete = True
-    is_long = sum(map(len, events)) > LONG_LOG_EVENTS
-    orders = [Interleaving.BY_TIME] if logs.complete else list(Interleaving)[0 if is_long else 1 :]
-    starts = islice(model.initial_states(), 1) if logs.complete else _initial_states(matcher, model, events)
-    for allowed, order, initial in product(range(missing + 1), orders, starts):
-        order_budget = QUICK_STEP_BUDGET if order is Interleaving.GREEDY else budget
-        search = TraceSearch(matcher, logs, order_budget, order, allowed)
-        point = search.explain(initial)
-        is_complete = is_complete and (search.is_complete or order is not orders[-1])
-        if best is None or point.explained > best[1].explained:
-            best = search, point, initial
-        if search.is_end(point):
-            break
-    may_be_clocks = logs.complete and not is_decided and (logs.needs_order or not is_shipped)
-    if best is not None and may_be_clocks and not best[0].is_end(best[1]):
-        best = next(_search_with_clock_skew(matcher, logs, best[2], missing), best)
+    best, is_complete = _search_in_each_order(matcher, model, logs, missing, budget)
     if best is None:
         raise UsageError("no initial state of the model fits what the first lines say")
-    explanation = _build_explanation(matcher, *best, logs, is_complete)
+
+    may_be_clocks = logs.complete and not is_decided and (logs.needs_order or not is_shipped)
+    if may_be_clocks and not best.search.is_end(best.point):
+        best = next(_search_with_clock_skew(matcher, logs, best.initial, missing), best)
+
+    explanation = _build_explanation(matcher, best, logs, is_complete)
     if violations:
         return replace(explanation, breaches=tuple(violations), doubts=())
     if is_shipped and explanation.stuck and not explanation.doubts:
@@ -200,14 +208,49 @@ def explain(model: Model, logs: Logs, missing: int = 0) -> Explanation:
     return explanation
 
 
+def _search_in_each_order(
+    matcher: StepMatcher, model: Model, logs: Logs, missing: int, budget: int
+) -> tuple[_Attempt | None, bool]:
+    """Return the attempt that explains the most events, if any, and whether the search was exhaustive."""
+    events = list(logs.nodes.values())
+    starts: Iterator[State]
+    if logs.complete:
+        orders = [Interleaving.BY_TIME]
+        starts = islice(model.initial_states(), 1)
+    else:
+        orders = list(Interleaving)
+        if sum(map(len, events)) <= LONG_LOG_EVENTS:
+            del orders[0]  # the cheapest order pays only for long logs
+        starts = _initial_states(matcher, model, events)
+
+    best: _Attempt | None = None
+    is_complete = True
+    # The number of missing steps varies slowest, so the first full explanation has the fewest.
+    for allowed, order, initial in product(range(missing + 1), orders, starts):
+        order_budget = QUICK_STEP_BUDGET if order is Interleaving.GREEDY else budget
+        search = TraceSearch(matcher, logs, order_budget, order, allowed)
+        point = search.explain(initial)
+
+        if order is orders[-1]:  # the others are shortcuts, which may give up
+            is_complete = is_complete and search.is_complete
+        if best is None or point.explained > best.point.explained:
+            best = _Attempt(search, point, initial)
+        if search.is_end(point):
+            break
+
+    return best, is_complete
+
+
 def _residual_doubts(explanation: Explanation) -> Iterator[str]:
     """Yield the reasons why a run that explains all lines still does not show that the logs are right."""
     logs = explanation.logs
     no_election = (SEEN, HEARD) if logs.evidence is None else (SEEN, HEARD, "crash", "restart")
     if all(event.step in no_election for log in logs.nodes.values() for event in log):
         yield NO_STEP
-    for winner, act in disputed(logs.evidence) if logs.evidence else ():
-        yield DISPUTED.format(place=act.line.location, leader=act.other, winner=winner)
+
+    if logs.evidence:
+        for winner, act in disputed(logs.evidence):
+            yield DISPUTED.format(place=act.line.location, leader=act.other, winner=winner)
 
 
 def _with_wide_counters(model: Model, logs: Logs) -> Model:
@@ -220,23 +263,22 @@ def _with_wide_counters(model: Model, logs: Logs) -> Model:
         return absolute_model(model)
 
 
-def _search_with_clock_skew(
-    matcher: StepMatcher, logs: Logs, initial: State, missing: int
-) -> Iterator[tuple[TraceSearch, SearchPoint, State]]:
+def _search_with_clock_skew(matcher: StepMatcher, logs: Logs, initial: State, missing: int) -> Iterator[_Attempt]:
     """Yield complete explanations under other event orders, in case the clocks of the nodes are skewed."""
     offsets_to_try = CLOCK_OFFSETS if sum(map(len, logs.nodes.values())) <= MAX_SHIFTED_EVENTS else ()
     shifts = [{k: dt * sign} for dt in offsets_to_try for k in range(len(logs.nodes)) for sign in (1, -1)]
     alignments = [{k: times.get(name, 0) for k, name in enumerate(logs.nodes)} for times in (logs.begins, logs.ends)]
+
     limit = matcher.tried + STEP_BUDGET
     for offsets in [*alignments, {}, *shifts]:
         if matcher.tried > limit:
             return
         order = Interleaving.BY_TIME if offsets else Interleaving.ALL
-        search = TraceSearch(matcher, logs, STEP_BUDGET // 10, order, missing)
+        search = TraceSearch(matcher, logs, SKEWED_STEP_BUDGET, order, missing)
         search.clock_offsets = offsets
         point = search.explain(initial)
         if search.is_end(point):
-            yield search, point, initial
+            yield _Attempt(search, point, initial)
 
 
 def _map_names(logs: Logs, nodes: list[Any]) -> dict[Any, Any]:
@@ -251,8 +293,11 @@ def _initial_states(matcher: StepMatcher, model: Model, logs: list[list[Event]])
     Variables that an event sets through ``given`` may start with any value.
     """
     firsts = [log[0] for log in logs if log]
+
+    # The first step may already have incremented a counter, so each number is also tried less one.
     numbers = {n - less for event in firsts for n in _numbers([event.had, event.has, event.message]) for less in (0, 1)}
     lowest = sorted({0, *(n for n in numbers if n >= 0)}) if model.counting else [0]
+
     given = {name for log in logs for event in log for name in event.given}
     seen = set()
     for initial in islice(model.initial_states(), MAX_INITIAL_STATES):
@@ -260,6 +305,7 @@ def _initial_states(matcher: StepMatcher, model: Model, logs: list[list[Event]])
         if kept in seen:
             continue
         seen.add(kept)
+
         for offset in lowest:
             state = _shift_counters(matcher.model, initial, offset)
             if not any(matcher.differences(matcher.apply_given(state, event), event, event.had) for event in firsts):
@@ -271,38 +317,46 @@ def _shift_counters(model: Model, state: State, offset: int) -> State:
     return tuple(map_counters(typ, value, lambda _, number: number + offset) for typ, value in variables)
 
 
-def _numbers(value: Any) -> Iterator[int]:
+def _numbers(value: object) -> Iterator[int]:
     if isinstance(value, int) and not isinstance(value, bool):
         yield value
-    elif isinstance(value, dict | list):
-        for item in value.values() if isinstance(value, dict) else value:
+    elif isinstance(value, dict):
+        yield from _numbers(list(value.values()))
+    elif isinstance(value, list):
+        for item in value:
             yield from _numbers(item)
 
 
-def _build_explanation(
-    matcher: StepMatcher, search: TraceSearch, point: SearchPoint, initial: State, logs: Logs, is_complete: bool
-) -> Explanation:
-    moves = [move for earlier in point.path for move in earlier.last_moves] if search.keeps_steps else []
+def _build_explanation(matcher: StepMatcher, attempt: _Attempt, logs: Logs, is_complete: bool) -> Explanation:
+    search = attempt.search
+    point = attempt.point
+
+    moves: list[MatchedStep] = []
+    if search.keeps_steps:
+        for earlier in point.path:
+            moves += earlier.last_moves
     if logs.complete:
         moves = search.sent.with_messages_in_transit(moves)
     steps = [
         trace_step(matcher.model, matcher.rules[move.outcome.step.rule], number, move.before, move.outcome)
         for number, move in enumerate(moves, start=1)
     ]
+
     search.restore_messages(point)
     stuck = [search.diagnose(point, *pending) for pending in search.pending(point)]
     stuck.sort(key=lambda blocked: blocked.obstacle.awaits_message)
+
     return Explanation(
-        Trace(matcher.model, initial, tuple(steps)),
-        tuple(None if move.event and move.event.is_inferred else move.event for move in moves),
-        matcher.names,
-        tuple(stuck),
-        is_complete,
-        tuple(_describe_gaps(matcher, moves)),
-        logs,
-        tuple(doubts(logs, stuck, is_complete)),
-        len(moves) if search.keeps_steps else point.explained,
-        matcher.tried,
+        trace=Trace(matcher.model, attempt.initial, tuple(steps)),
+        events=tuple(None if move.event and move.event.is_inferred else move.event for move in moves),
+        names=matcher.names,
+        stuck=tuple(stuck),
+        is_complete=is_complete,
+        missing=tuple(_describe_gaps(matcher, moves)),
+        logs=logs,
+        doubts=tuple(doubts(logs, stuck, is_complete)),
+        steps=len(moves) if search.keeps_steps else point.explained,
+        tried=matcher.tried,
     )
 
 
@@ -311,15 +365,18 @@ def _describe_gaps(matcher: StepMatcher, moves: list[MatchedStep]) -> Iterator[s
         if move.is_missing:
             name = matcher.names.name_of(matcher.actor(move.outcome.step))
             lines = [line for m in moves[:k] if m.event and str(m.event.node) == name for line in m.event.lines]
-            last = lines[-1] if lines else None
-            yield f"{last.file} after line {last.number}" if last else f"the log of {name} before its first line"
+            if lines:
+                yield f"{lines[-1].file} after line {lines[-1].number}"
+            else:
+                yield f"the log of {name} before its first line"
 
 
-def doubts(logs: Logs, stuck: Sequence[StuckEvent], is_complete: bool) -> Iterator[str]:
-    """Yield the reasons why the result is inconclusive. Logs contradict a model only if there are none."""
+def _describe_unread_lines(logs: Logs) -> Iterator[str]:
+    """Yield a doubt for each old version whose wording occurs, and one for the lines that are just unreadable."""
     by_version: dict[str, list[Line]] = {}
     for line in logs.unread:
         by_version.setdefault(logs.older.get(line, ""), []).append(line)
+
     for version, lines in by_version.items():
         named = "; ".join(f"{line.location}: {_abbreviate(line)}" for line in lines[:MAX_SHOWN_LINES])
         more = f"; and {len(lines) - MAX_SHOWN_LINES} more" if len(lines) > MAX_SHOWN_LINES else ""
@@ -328,6 +385,12 @@ def doubts(logs: Logs, stuck: Sequence[StuckEvent], is_complete: bool) -> Iterat
             yield f"{count} {'is' if len(lines) == 1 else 'are'} in the wording of {version}: {named}{more}"
         else:
             yield f"{count} cannot be read: {named}{more}. Such a line is {UNREAD}. Correct it, or remove it"
+
+
+def doubts(logs: Logs, stuck: Sequence[StuckEvent], is_complete: bool) -> Iterator[str]:
+    """Yield the reasons why the result is inconclusive. Logs contradict a model only if there are none."""
+    yield from _describe_unread_lines(logs)
+
     if logs.is_size_unknown:
         yield UNKNOWN_SIZE
     if logs.missing:
@@ -335,6 +398,7 @@ def doubts(logs: Logs, stuck: Sequence[StuckEvent], is_complete: bool) -> Iterat
     if logs.unidentified and stuck:
         pronoun = "its log" if len(logs.unidentified) == 1 else "their logs"
         yield f"no log has a line written by {join_with_and(logs.unidentified)}: add {pronoun}"
+
     if logs.hint:
         yield logs.hint
     if hidden := describe_coverage_gap(logs, stuck):
@@ -345,4 +409,7 @@ def doubts(logs: Logs, stuck: Sequence[StuckEvent], is_complete: bool) -> Iterat
 
 def _abbreviate(line: Line) -> str:
     text = " ".join(line.text.split())
-    return text if len(text) <= MAX_LINE_LENGTH else f"{text[: MAX_LINE_LENGTH // 2]} … {text[-MAX_LINE_LENGTH // 2 :]}"
+    if len(text) <= MAX_LINE_LENGTH:
+        return text
+    half = MAX_LINE_LENGTH // 2
+    return f"{text[:half]} … {text[-half:]}"

@@ -6,7 +6,7 @@ from math import inf
 from typing import Any
 
 from conclave.runs.trace import Trace
-from conclave.systems.logs.acts import ActKind, Evidence
+from conclave.systems.logs.acts import Act, ActKind, Evidence
 from conclave.systems.logs.event import RESTARTED, Event, Fact, FactKind, Line
 from conclave.systems.logs.value_matching import NodeNames
 
@@ -40,33 +40,51 @@ class LeaderPeriod:
     """The line in which an implied leader stops leading."""
 
 
-def leader_periods(facts: Sequence[Fact]) -> list[LeaderPeriod]:
-    ordered = sorted(facts, key=lambda fact: fact.line.time)
-    elections = [k for k, fact in enumerate(ordered) if fact.kind is FactKind.LEADS]
-    candidacies = {(fact.node, fact.term): fact for fact in ordered if fact.kind is FactKind.SEEKS}
+def _ends_of_leadership(ordered: Sequence[Fact]) -> dict[int, Fact | None]:
+    """Return for the index of each election the next fact that ends that node's leadership."""
     ends = {}
-    """For each election, the next fact that ends that node's leadership."""
     following: dict[Any, Fact] = {}
     for k in reversed(range(len(ordered))):
         if ordered[k].kind is FactKind.ENDS:
             following[ordered[k].node] = ordered[k]
         elif ordered[k].kind is FactKind.LEADS:
             ends[k] = following.get(ordered[k].node)
+    return ends
+
+
+def _implied_period(fact: Fact, stop: Fact | None) -> LeaderPeriod:
+    if stop and stop.why == RESTARTED:
+        stop = None  # a restart does not show when the node went down
+
+    why = f"{IMPLIED}; it {stop.why}" if stop and stop.why else IMPLIED
+    end = stop.line if stop else None
+    return LeaderPeriod(fact.node, fact.term, fact.line, seconds=None, gap=None, why=why, is_implied=True, end=end)
+
+
+def leader_periods(facts: Sequence[Fact]) -> list[LeaderPeriod]:
+    ordered = sorted(facts, key=lambda fact: fact.line.time)
+    elections = [k for k, fact in enumerate(ordered) if fact.kind is FactKind.LEADS]
+    candidacies = {(fact.node, fact.term): fact for fact in ordered if fact.kind is FactKind.SEEKS}
+    ends = _ends_of_leadership(ordered)
+
     periods = []
     for before, index, after in zip([None, *elections], elections, [*elections[1:], None], strict=False):
         fact = ordered[index]
         if fact.is_implied:
-            stop = ends[index] if (ends[index] or fact).why != RESTARTED else None
-            why = f"{IMPLIED}; it {stop.why}" if stop and stop.why else IMPLIED
-            stop_line = stop.line if stop else None
-            periods.append(LeaderPeriod(fact.node, fact.term, fact.line, None, None, why, True, stop_line))
+            periods.append(_implied_period(fact, ends[index]))
             continue
-        end = _end_time(ordered, index, after)
+
         candidacy = candidacies.get((fact.node, fact.term))
-        candidacy = candidacy if candidacy is not None and candidacy.line.time <= fact.line.time else None
-        gap, why = _gap_and_cause(ordered, before, index, candidacy, None if before is None else ends[before])
-        seconds = None if end is None or not fact.line.time else max(end - fact.line.time, 0)
-        periods.append(LeaderPeriod(fact.node, fact.term, fact.line, seconds, gap, fact.why or why))
+        if candidacy is not None and candidacy.line.time > fact.line.time:
+            candidacy = None  # it belongs to a later election
+        previous_end = None if before is None else ends[before]
+        gap, why = _gap_and_cause(ordered, before, index, candidacy=candidacy, previous_end=previous_end)
+
+        end = _end_time(ordered, index, after)
+        seconds = None
+        if end is not None and fact.line.time:
+            seconds = max(end - fact.line.time, 0)
+        periods.append(LeaderPeriod(fact.node, fact.term, fact.line, seconds=seconds, gap=gap, why=fact.why or why))
     return periods
 
 
@@ -79,14 +97,21 @@ def _end_time(ordered: Sequence[Fact], index: int, after: int | None) -> float |
     since: float | None = None
     for fact in ordered[index + 1 : after]:
         if fact.kind is FactKind.ENDS and fact.node == ordered[index].node:
-            return fact.line.time if since is None or fact.why != RESTARTED else since
+            has_crashed = fact.why == RESTARTED
+            return since if has_crashed and since is not None else fact.line.time
+
         if fact.kind is FactKind.SEEKS:
-            since = fact.line.time if since is None else since
+            if since is None:
+                since = fact.line.time
             seeking.add(fact.node)
         elif fact.kind is FactKind.GIVES_UP:
             seeking.discard(fact.node)
-            since = since if seeking else None
-    return since if since is not None or after is None else ordered[after].line.time
+            if not seeking:
+                since = None
+
+    if since is None and after is not None:
+        return ordered[after].line.time
+    return since
 
 
 def _gap_and_cause(
@@ -97,18 +122,25 @@ def _gap_and_cause(
     ``candidacy`` starts the winner's campaign; ``previous_end`` ends the previous leadership.
     """
     fact = ordered[index]
-    candidacies = [f for f in ordered[0 if before is None else before + 1 : index] if f.kind is FactKind.SEEKS]
+    start = 0 if before is None else before + 1
+    candidacies = [f for f in ordered[start:index] if f.kind is FactKind.SEEKS]
     fallback = candidacies[-1] if candidacies else None
     candidacy = candidacy or next((f for f in reversed(candidacies) if f.node == fact.node), fallback)
+
     if before is None:
         starts = [earlier for earlier in ordered[:index] if earlier.kind is FactKind.STARTS]
+        cause = candidacy.why if candidacy else ""
         if starts:
-            return fact.line.time - starts[0].line.time, (candidacy.why if candidacy else "") or "start"
-        return None, (candidacy.why or f"{candidacy.node} had no leader") if candidacy else ""
+            return fact.line.time - starts[0].line.time, cause or "start"
+        if candidacy:
+            return None, cause or f"{candidacy.node} had no leader"
+        return None, ""
+
     end = _end_time(ordered, before, index)
     gap = None if end is None else max(fact.line.time - end, 0)
     if candidacy is not None and candidacy.why:
         return gap, candidacy.why
+
     old = ordered[before]
     if previous_end is not None and previous_end.why == RESTARTED and previous_end.line.time > fact.line.time:
         return gap, f"{old.node} was down, until {previous_end.line.clock[:8]}"
@@ -139,13 +171,13 @@ def implied_leaders(evidence: Evidence, facts: Sequence[Fact]) -> list[Fact]:
         for node, act in evidence.all_acts
         if act.kind is ActKind.IMPLY and not (act.other == node and node in evidence.ambiguous)  # that name is a guess
     ]
+
     begins: dict[str, Fact] = {}
     ends: dict[str, Fact] = {}
     for leader, act in sorted(acts, key=lambda pair: pair[1].line.time):
-        if (known := first.get(leader)) is not None:
-            is_older = known.line.time <= act.line.time + (0 if act.why else CLOCK_SKEW_SECONDS)
-            if known.term <= act.term if known.term and act.term else is_older:
-                continue
+        known = first.get(leader)
+        if known is not None and _is_explained_by(act, known):
+            continue
         if leader not in begins:
             # A member may learn late that a leader is gone, so the time of the line would misplace that leader.
             later = [fact.line.time for fact in elected if leader in evidence.acts or fact.term >= (act.term or inf)]
@@ -153,17 +185,28 @@ def implied_leaders(evidence: Evidence, facts: Sequence[Fact]) -> list[Fact]:
             begins[leader] = Fact(FactKind.LEADS, leader, replace(act.line, time=time), is_implied=True)
         if act.why:
             ends.setdefault(leader, Fact(FactKind.ENDS, leader, act.line, why=act.why))
+
     return [*begins.values(), *ends.values()]
+
+
+def _is_explained_by(act: Act, election: Fact) -> bool:
+    """Return whether ``election`` precedes the act. Terms decide if both have one, since clocks may be skewed."""
+    if election.term and act.term:
+        return election.term <= act.term
+    skew = 0 if act.why else CLOCK_SKEW_SECONDS
+    return election.line.time <= act.line.time + skew
 
 
 def facts_from_trace(trace: Trace, events: Sequence[Event | None], names: NodeNames) -> Iterator[Fact]:
     """Derive leadership facts from a run of the model, for formats that yield none."""
     if not hasattr(type(trace.model), "is_leader"):
         return
+
     was_leader = dict.fromkeys(names.nodes.values(), False)
     for state, event in zip(trace.states[1:], events, strict=False):
         if event is None or not event.lines:
             continue
+
         node = names.nodes[event.node]
         is_leader = bool(trace.view(state, "is_leader", node))
         if is_leader != was_leader[node]:

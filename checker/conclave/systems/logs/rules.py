@@ -23,6 +23,9 @@ ZONE_SECONDS = 900.0
 ZONE_TOLERANCE = 120.0
 """Time zones differ by multiples of 15 minutes, so an overlap close to such a multiple proves nothing."""
 
+UNDATED_SECONDS = 1e8
+"""A jump back in time beyond this is no disorder: a line without a date counts as of 1972."""
+
 WITHOUT_QUORUM = "a leader without a quorum"
 NOT_CAST = "a vote that was not cast"
 NO_CANDIDATE = "a vote without a candidate"
@@ -45,9 +48,11 @@ def find_breaches(evidence: Evidence, is_complete: bool = True, quorum: int = 0)
     """
     rules = _RuleChecker(evidence, quorum)
     violations = [*rules.two_leaders(), *rules.two_votes(), *rules.older_logs(), *rules.decreasing_terms()]
-    if is_complete:
+    if is_complete:  # these rules argue from the absence of a line
         violations += [*rules.too_few_votes(), *rules.unelected(), *rules.unreceived_votes()]
         violations += [*rules.unconfirmed_acts(), *rules.dissent(), *rules.two_holders()]
+
+    # Several rules or lines may show one breach: keep one for each description, and then one for each line.
     by_text = {breach.text: breach for breach in reversed(violations)}
     by_line = {(breach.lines[-1].file, breach.lines[-1].number): breach for breach in by_text.values()}
     return sorted(by_line.values(), key=lambda breach: (breach.lines[-1].time, breach.lines[-1].number))
@@ -64,7 +69,10 @@ def find_cluster_reset(evidence: Evidence) -> Line | None:
                 resets.append(act.line)
                 break
             highest = max(highest, act.term or 0)
-    return min(resets, key=lambda line: line.time) if 2 * len(resets) > len(evidence.acts) else None
+
+    if 2 * len(resets) <= len(evidence.acts):
+        return None
+    return min(resets, key=lambda line: line.time)
 
 
 def disputed(evidence: Evidence) -> Iterator[tuple[str, Act]]:
@@ -82,6 +90,7 @@ class _RuleChecker:
         self.quorum = quorum
         self.term = evidence.term
         self.acts = evidence.all_acts
+
         identified = {node: acts for node, acts in evidence.acts.items() if node not in evidence.ambiguous}
         self.coverage = {node: _TermCoverage(acts) for node, acts in identified.items()}
         self.logged = {(node, act.kind, act.term) for node, act in self.acts if not act.is_pre_vote}
@@ -108,6 +117,7 @@ class _RuleChecker:
         named = [(act.term, node, act) for node, act in self.of_kind(ActKind.WIN) if not act.is_pre_vote]
         named.sort(key=lambda claim: claim[2].line.time)
         named += [(term, peer, act) for _, term, peer, act in self.binding_acts(ActKind.FOLLOW)]
+
         first: dict[int, tuple[str, Act]] = {}
         for term, leader, act in named:
             if term is None or (act.kind is ActKind.FOLLOW and leader in self.evidence.ambiguous):
@@ -156,6 +166,7 @@ class _RuleChecker:
             for act in acts:
                 if act.kind not in (ActKind.TERM, ActKind.START, ActKind.RESET):
                     continue
+
                 before = last if act.kind is ActKind.TERM else stored
                 is_lower = before and before.term is not None and act.term is not None and act.term < before.term
                 if before and is_lower and _in_order(before.line, act.line):
@@ -180,20 +191,30 @@ class _RuleChecker:
                 elif act.kind is ActKind.COUNT:
                     voters.add(act.other)
                 elif act.kind is ActKind.WIN:
-                    is_countable = candidacy is not None and candidacy.is_whole and candidacy.line.file == act.line.file
-                    is_countable = is_countable and candidacy is not None and candidacy.term == act.term
-                    votes = len(voters) if act.votes is None and is_countable else act.votes
-                    needed = self.quorum or max(act.needed, act.voters // 2 + 1)
-                    if votes is not None and votes < needed:
-                        if act.other:
-                            verb = f"elects {act.other}"
-                        elif act.is_pre_vote:
-                            verb = "wins a pre-vote"
-                        else:
-                            verb = "wins"
-                        quorum = f"{plural(needed, 'vote')} that {agreeing(needed, 'is', 'are')} needed"
-                        text = f"{node} {verb} with {votes} of the {quorum}"
-                        yield Breach(WITHOUT_QUORUM, text, (*([candidacy.line] if candidacy else []), act.line))
+                    yield from self._check_victory(node, act, candidacy, len(voters))
+
+    def _check_victory(self, node: str, win: Act, candidacy: Act | None, counted: int) -> Iterator[Breach]:
+        # Counting lines proves something only if the log shows the whole candidacy.
+        is_countable = (
+            candidacy is not None
+            and candidacy.is_whole
+            and candidacy.line.file == win.line.file
+            and candidacy.term == win.term
+        )
+        votes = counted if win.votes is None and is_countable else win.votes
+        needed = self.quorum or max(win.needed, win.voters // 2 + 1)
+        if votes is None or votes >= needed:
+            return
+
+        if win.other:
+            verb = f"elects {win.other}"
+        elif win.is_pre_vote:
+            verb = "wins a pre-vote"
+        else:
+            verb = "wins"
+        quorum = f"{plural(needed, 'vote')} that {agreeing(needed, 'is', 'are')} needed"
+        lines = (candidacy.line, win.line) if candidacy else (win.line,)
+        yield Breach(WITHOUT_QUORUM, f"{node} {verb} with {votes} of the {quorum}", lines)
 
     def unelected(self) -> Iterator[Breach]:
         """A member leads only after it has won."""
@@ -223,6 +244,7 @@ class _RuleChecker:
                 elif act.kind is ActKind.HEAR:
                     heard.add((act.other, act.ballot))
                     last[act.other] = act.line
+
                 is_new = act.kind is ActKind.COUNT and act.ballot and (act.other, act.ballot) not in heard
                 if is_new and start is not None and heard and start.line.file == act.line.file:
                     text = f"{node} counts a vote of {act.other} that it has not received"
@@ -245,8 +267,14 @@ class _RuleChecker:
                 if peer != node and (lines := self.proof_of_absence(peer, other_kind, term)):
                     description = f"{text.format(node=node, other=peer)} in {self.term} {term}"
                     yield Breach(rule, description, (*lines, act.line))
+
+        if self.evidence.voters:
+            yield from self._unconfirmed_victories()
+
+    def _unconfirmed_victories(self) -> Iterator[Breach]:
+        """A winner has a quorum among the voters that may have voted, by their own logs."""
         voters = self.evidence.voters
-        for node, act in self.of_kind(ActKind.WIN) if voters else ():
+        for node, act in self.of_kind(ActKind.WIN):
             if act.term is not None:
                 silent = {name: self.proof_of_absence(name, ActKind.VOTE, act.term) for name in voters if name != node}
                 silent = {name: lines for name, lines in silent.items() if lines}
@@ -256,10 +284,14 @@ class _RuleChecker:
 
     def dissent(self) -> Iterator[Breach]:
         """A failover begins only if a quorum sees the primary down."""
+        if not self.evidence.voters:
+            return
+
         against: dict[tuple[str, int | None], dict[str, Line]] = {}
         for node, term, peer, act in self.binding_acts(ActKind.DISSENT):
             against.setdefault((peer, term), {})[node] = act.line
-        for node, act in self.of_kind(ActKind.STAND) if self.evidence.voters else ():
+
+        for node, act in self.of_kind(ActKind.STAND):
             lines = against.get((node, act.term), {})
             if lines and len(self.evidence.voters) - len(lines) < act.needed:
                 text = (
@@ -273,27 +305,34 @@ class _RuleChecker:
         acts = {node: log for node, log in self.evidence.acts.items() if log and log[0].line.time}
         holds = sorted((h for node, log in acts.items() for h in _holds(node, log)), key=lambda h: h.first.time)
         hold_counts = Counter(hold.node for hold in holds)
+
         longest: _Hold | None = None
         for hold in holds:
             if longest is not None and hold.node not in (longest.node, longest.after):
+                # Logs that were collected together begin and end at about the same time, which estimates the offset.
                 shifts = [acts[longest.node][k].line.time - acts[hold.node][k].line.time for k in (0, -1)]
                 late = longest.last.time - hold.first.time
                 early = hold.last.time - longest.first.time
-                is_near_multiple = (late + ZONE_TOLERANCE) % ZONE_SECONDS < 2 * ZONE_TOLERANCE
-                is_zone = late > ZONE_SECONDS - ZONE_TOLERANCE and is_near_multiple
+
                 # No clock offset explains a hold inside the other member's only hold.
                 is_nested = hold.before == hold.after == longest.node and hold_counts[longest.node] == 1
                 skew = 0 if is_nested else CLOCK_SKEW_SECONDS
-                if late > skew + max(0, *shifts) and early > skew - min(0, *shifts) and not is_zone:
+                overlaps = late > skew + max(0, *shifts) and early > skew - min(0, *shifts)
+                if overlaps and not _may_be_time_zone(late):
                     text = f"{hold.node} holds the lock while {longest.node} keeps renewing it"
                     yield Breach("two leaders at one time", text, (longest.first, longest.last, hold.first))
             if longest is None or hold.last.time > longest.last.time:
                 longest = hold
 
 
+def _may_be_time_zone(seconds: float) -> bool:
+    is_near_multiple = (seconds + ZONE_TOLERANCE) % ZONE_SECONDS < 2 * ZONE_TOLERANCE
+    return seconds > ZONE_SECONDS - ZONE_TOLERANCE and is_near_multiple
+
+
 def _in_order(first: Line, second: Line) -> bool:
     """Return whether ``second`` was written after ``first``. Pasted or merged lines may be out of order."""
-    return second.time >= first.time or first.time - second.time > 1e8  # a line without a date counts as of 1972
+    return second.time >= first.time or first.time - second.time > UNDATED_SECONDS
 
 
 @dataclass
@@ -322,6 +361,7 @@ def _holds(node: str, acts: Sequence[Act]) -> list[_Hold]:
                 hold.after = act.other
             followed = act.other
             closed = len(holds)
+
         is_released = act.kind in (ActKind.DROP, ActKind.FOLLOW, ActKind.START)
         is_held = act.kind is ActKind.HOLD or (is_held and not is_released)
     return holds
@@ -341,12 +381,14 @@ class _TermCoverage:
         self.spans: list[_CoveredTerms] = []
         marks = [act for act in acts if act.kind in (ActKind.TERM, ActKind.START, ActKind.RESET, ActKind.FOLLOW)]
         marks = [act for act in marks if act.term is not None or (act.kind is not ActKind.FOLLOW and not act.is_whole)]
+
         entered: Line | None = None
         for old, new in pairwise(marks):
             is_interrupted = new.kind in (ActKind.START, ActKind.RESET) or old.line.file != new.line.file
             if is_interrupted or old.term is None or new.term is None or new.term < old.term:
                 entered = None
                 continue
+
             if new.term > old.term:
                 if entered is not None:
                     self.spans.append(_CoveredTerms(old.term, old.term, entered, new.line))
@@ -356,11 +398,13 @@ class _TermCoverage:
             if new.kind is ActKind.FOLLOW and entered is not None:  # the election of this term is over
                 self.spans.append(_CoveredTerms(new.term, new.term, entered, new.line))
                 entered = None
+
         self.spans.sort(key=lambda span: span.first)
 
     def enclosing_lines(self, term: int) -> tuple[Line, ...]:
         """Return the lines that enclose ``term``, or () if the log does not cover all of it."""
         index = bisect_right(self.spans, term, key=lambda span: span.first) - 1
-        if index < 0 or (span := self.spans[index]).last < term:
+        if index < 0 or self.spans[index].last < term:
             return ()
+        span = self.spans[index]
         return tuple(dict.fromkeys((span.opening, span.closing)))

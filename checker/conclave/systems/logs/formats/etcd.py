@@ -7,7 +7,7 @@ logs grow between elections; the lines about votes show how up to date they are.
 from __future__ import annotations
 
 import re
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from dataclasses import replace
 from typing import Any
 
@@ -72,6 +72,7 @@ def _find(line: Line) -> tuple[str, Fields] | None:
     match = _match(line)
     if match is None:
         return None
+
     name, fields = match
     if name == "members":  # the only line that writes members in decimal
         fields = {**fields, "voters": " ".join(f"{int(voter):x}" for voter in fields["voters"].split())}
@@ -88,6 +89,7 @@ def _find(line: Line) -> tuple[str, Fields] | None:
 
 
 UNKNOWN = 1 << 62
+"""Stands for a term or time that no line shows. It is later than any that a line does show."""
 SLACK_SECONDS = 1.0
 """Allowance for message delay and clock skew at the beginning of a log."""
 
@@ -117,6 +119,7 @@ class _EtcdParser(RaftParser):
         self.will_follow = False
         if self.first_term is None:
             self.first_term = term
+
         self.overwrite(role=role)
         if role == "CANDIDATE":
             self.overwrite(term=term)  # a pre-vote may have happened in the previous term
@@ -135,6 +138,7 @@ class _EtcdParser(RaftParser):
             if fields["term"] == "0":
                 self.before(voted_for=None)
                 self.first_term = 0
+
         if self.setup_line is not None:
             self.steps[-1].lines.insert(0, self.setup_line)
         self.add_fact(FactKind.STARTS, term, "" if fields["term"] == "0" else "again")
@@ -188,7 +192,8 @@ class _EtcdParser(RaftParser):
         sender = fields["sender"]
         self.receive(sender, kind, term, kind == "APP_RESP" and self.cluster.terms.get(sender, 0) >= term)
         self.before(term=_term(fields["old"]))
-        self.first_term = _term(fields["old"]) if self.first_term is None else self.first_term
+        if self.first_term is None:
+            self.first_term = _term(fields["old"])
         self.will_follow = True
         if self.step_down_reason != "handed over":
             self.step_down_reason = f"heard of a later term from {sender}"
@@ -200,13 +205,13 @@ class _EtcdParser(RaftParser):
         """Handle a vote request. A preceding line about its higher term belongs to the same step."""
         kind = KINDS[fields["kind"] or "MsgVote"]
         term = _term(fields["term"])
-        vote = fields["vote"]
-        vote = None if vote == "0" else vote
+        vote = None if fields["vote"] == "0" else fields["vote"]
         is_cast = fields["what"] in ("cast", "voted")
         if fields["what"] == "ignored" or (kind == "PRE_VOTE" and not is_cast):
             self.observe(term=term, voted_for=vote)
             return
         last = self.steps[-1] if self.steps else None
+
         message = {"kind": kind, "term": term} if kind == "VOTE" else {"kind": kind}
         if kind == "PRE_VOTE" or last is None or last.message != message or last.sender != fields["sender"]:
             last = self.receive(fields["sender"], kind, term + (kind == "PRE_VOTE"))
@@ -216,7 +221,10 @@ class _EtcdParser(RaftParser):
         else:
             self.extend()
             if vote is not None:
+                # No state has this value, so a vote that survives a new term leaves the step unexplained.
                 self.after(voted_for="nobody, for the term is new")
+
+        # The model compares Raft logs only by how up to date they are, so a rank stands for each.
         last.given["log"] = self.cluster.ranks[int(fields["logterm"]), int(fields["index"])]
         last.message = {**message, "log": self.cluster.ranks[int(fields["its_logterm"]), int(fields["its_index"])]}
         if is_cast:
@@ -238,6 +246,7 @@ class _EtcdParser(RaftParser):
     def on_vote(self, fields: Fields) -> None:
         if fields["sender"] == self.name or not self.role:  # its own vote is part of the timeout step
             return
+
         is_vote = fields["kind"] == "MsgVoteResp"
         term = _term(fields["term"])
         kind = "VOTE_RESP" if is_vote else "PRE_VOTE_RESP"
@@ -256,6 +265,7 @@ class _EtcdParser(RaftParser):
             self.starts_as = role
             self.setup_line = self.entry.line
             return
+
         if not self.role and not self.will_follow and (not self.steps or self.steps[-1].step != "early_timeout"):
             self.join(role, term)
         elif role == "FOLLOWER":
@@ -264,9 +274,11 @@ class _EtcdParser(RaftParser):
             self.extend()
             if role == "CANDIDATE" and self.steps[-1].step == "early_timeout":
                 self.steps[-1].overrides = {"prevote": False}
+
         if role.endswith("CANDIDATE") and self.role != "PRE_CANDIDATE":
             target_term = term + (role == "PRE_CANDIDATE")
             self.add_fact(FactKind.SEEKS, target_term, f"{self.handed_by} handed over" if self.handed_by else "")
+
         self.set_role(role, term)
         self.asked = set()
         self.role_is_logged = True
@@ -283,6 +295,7 @@ class _EtcdParser(RaftParser):
             given["voted_for"] = self.name
         if role.endswith("CANDIDATE"):
             given["votes"] = [self.name]
+
         self.observe().given.update(given)
         self.known.update(given)
 
@@ -317,12 +330,14 @@ class _EtcdParser(RaftParser):
             self.before(term=term)
         if last.sender is None and leader != self.name:
             last.sender = leader
+
         if not self.role and leader == self.name:
             self.join("LEADER", term)
             self.set_role("LEADER", term)
             self.add_fact(FactKind.LEADS, term)
         if not self.role:
             self.set_role("FOLLOWER", term)
+
         self.overwrite(leader=leader)
         self.after(term=term)
 
@@ -362,6 +377,7 @@ class _Cluster:
                 self.terms[name] = max(self.terms.get(name, 0), term)
                 if peer not in (None, name):
                     self.heard[peer, term] = min(self.heard.get((peer, term), entry.line.time), entry.line.time)
+
                 if entry.name == "request" and (entry.fields["what"], entry.fields["kind"]) == ("cast", "MsgPreVote"):
                     self.would_vote.add((name, entry.fields["sender"]))
                 if entry.name == "vote" and entry.fields["kind"] == "MsgVoteResp":
@@ -373,21 +389,28 @@ def _term(text: str) -> int:
     return max(int(text), 1)
 
 
+def _mark_unlogged_messages(parsers: Sequence[_EtcdParser], cluster: _Cluster, members: MemberLogs) -> None:
+    """Mark the received messages that the sender's log need not show, as when they predate that log."""
+    first = {parser.name: UNKNOWN if parser.first_term is None else parser.first_term for parser in parsers}
+    for event, term in (receipt for member in parsers for receipt in member.heard):
+        event.unlogged |= event.sender in members.missing or (event.sender in first and term <= first[event.sender])
+        if event.message["kind"] == "PRE_VOTE_RESP" and any(first.values()):  # its term is not that of its sender
+            begins = members.entries[event.sender][0].line.time if event.sender in first else UNKNOWN
+            event.unlogged |= (event.sender, event.node) in cluster.would_vote or event.time <= begins + SLACK_SECONDS
+        if event.unlogged and event.message["kind"] == "PRE_VOTE":
+            event.message["term"] = term + 1
+
+
 def _read(unfiltered: MemberLogs) -> Logs:
     steps = {name: [line for line in entries if line.name != "quorum"] for name, entries in unfiltered.entries.items()}
     members = replace(unfiltered, entries=steps)
     cluster = _Cluster(members)
     parsers = parse_members(members, lambda name: _EtcdParser(name, cluster))
-    first = {parser.name: UNKNOWN if parser.first_term is None else parser.first_term for parser in parsers}
-    for event, term in (receipt for member in parsers for receipt in member.heard):
-        event.unlogged |= event.sender in members.missing or (event.sender in first and term <= first[event.sender])
-        if event.message["kind"] == "PRE_VOTE_RESP" and any(first.values()):  # its term is not that of its sender
-            begins = unfiltered.entries[event.sender][0].line.time if event.sender in first else UNKNOWN
-            event.unlogged |= (event.sender, event.node) in cluster.would_vote or event.time <= begins + SLACK_SECONDS
-        if event.unlogged and event.message["kind"] == "PRE_VOTE":
-            event.message["term"] = term + 1
+    _mark_unlogged_messages(parsers, cluster, unfiltered)
+
     prevote = any("PreVote" in (f.get("kind") or "") or f.get("role") == "pre-candidate" for f in members.all_fields)
     parameters = {**RAFT, "logs": max(len(cluster.ranks), 1), "prevote": prevote}
+
     groups = clusters(members)
     acts = replace(evidence(unfiltered), is_one_cluster=len(groups) < 2)
     logs = build_logs(parsers, members.missing, parameters, acts)

@@ -13,9 +13,13 @@ NAMES_TRUE_LEADER = ("MsgVote", "MsgApp", "MsgHeartbeat", "MsgSnap")
 def evidence(members: MemberLogs) -> Evidence:
     """Return the acts of all members. A kind of line that no log contains may have been filtered out."""
     kinds = {line.name for line in members.all_entries}
-    shown_by = {ActKind.VOTE: {"ask", "request"}, ActKind.STAND: {"candidate"}, ActKind.WIN: {"candidate", "leader"}}
     roles = {fields.get("role") for fields in members.all_fields}
-    always = frozenset(kind for kind, names in shown_by.items() if names & (kinds if kind is ActKind.VOTE else roles))
+    is_shown = {
+        ActKind.VOTE: "ask" in kinds or "request" in kinds,
+        ActKind.STAND: "candidate" in roles,
+        ActKind.WIN: "candidate" in roles or "leader" in roles,
+    }
+    always = frozenset(kind for kind in is_shown if is_shown[kind])
     acts = {name: list(_acts(name, entries)) for name, entries in members.entries.items()}
     return Evidence(acts, always_logged=always)
 
@@ -30,13 +34,19 @@ def _acts(name: str, entries: Sequence[LogEntry]) -> Iterator[Act]:
         line = entry.line
         fields = entry.fields
         sender = entry.fields.get("sender")
+
         if entry.name == "members":
             asked &= set(fields["voters"].split())
         elif entry.name == "quorum":
             yield Act(ActKind.SIZE, line, needed=int(fields["needed"]))
-        elif entry.name in ("lose_quorum", "hand_over"):
-            yield Act(ActKind.IMPLY, line, why="lost its majority" if entry.name == "lose_quorum" else "handed over")
-        if not fields.get("term") or (entry.name == "role" and following is not None and following.name == "start"):
+        elif entry.name == "lose_quorum":
+            yield Act(ActKind.IMPLY, line, why="lost its majority")
+        elif entry.name == "hand_over":
+            yield Act(ActKind.IMPLY, line, why="handed over")
+
+        # A member logs a role while it initializes, which is no change of role.
+        is_setup = entry.name == "role" and following is not None and following.name == "start"
+        if not fields.get("term") or is_setup:
             continue
         term = int(fields["term"])
         is_pre_vote = "PreVote" in (fields.get("kind") or "")
@@ -45,20 +55,22 @@ def _acts(name: str, entries: Sequence[LogEntry]) -> Iterator[Act]:
             role = ""
             voted = None
             continue
+
         if entry.name == "higher":
             yield Act(ActKind.TERM, line, int(fields["old"]))
             no_leader = None if fields["kind"] in NAMES_TRUE_LEADER else (term, fields["sender"])
-            if fields["kind"] == "MsgVote":
-                verb = "stood"
-            elif fields["kind"] in NAMES_TRUE_LEADER:
-                verb = "led"
-            else:
-                verb = "was"
-            yield Act(ActKind.QUIT, line, other=sender, why=f"{sender} {verb} in term {term}")
-        if former := fields.get("former") or (fields["leader"] if entry.name == "no_leader" else None):
+            yield Act(
+                ActKind.QUIT, line, other=sender, why=f"{sender} {_what_sender_did(fields['kind'])} in term {term}"
+            )
+
+        former = fields.get("former")
+        if not former and entry.name == "no_leader":
+            former = fields["leader"]
+        if former:
             yield Act(ActKind.IMPLY, line, term, former, why="stepped down" if former == name else "")
         if entry.name == "role" and (role, fields["role"]) == ("pre-candidate", "candidate"):
             yield Act(ActKind.WIN, line, term, is_pre_vote=True, voters=len(asked) + 1)
+
         yield Act(ActKind.TERM, line, term)
         match entry.name:
             case "take_over":
@@ -95,13 +107,24 @@ def _acts(name: str, entries: Sequence[LogEntry]) -> Iterator[Act]:
                 yield Act(ActKind.FOLLOW, line, term, fields["leader"])
 
 
+def _what_sender_did(message_kind: str) -> str:
+    """Return the verb for what a message shows about its sender in the message's term."""
+    if message_kind == "MsgVote":
+        return "stood"
+    if message_kind in NAMES_TRUE_LEADER:
+        return "led"
+    return "was"
+
+
 def _vote_response(entry: LogEntry, term: int, is_pre_vote: bool) -> Act:
     """Return the act for a response to a vote request. The logged term is the voter's, not that of a pre-vote."""
     fields = entry.fields
-    ours, theirs = ((int(fields[f"{prefix}logterm"]), int(fields[f"{prefix}index"])) for prefix in ("", "its_"))
+    ours = int(fields["logterm"]), int(fields["index"])
+    theirs = int(fields["its_logterm"]), int(fields["its_index"])
     vote_term = None if is_pre_vote or fields["what"] == "ignored" else term
     if fields["what"] in ("cast", "voted"):
         return Act(ActKind.VOTE, entry.line, vote_term, fields["sender"], is_pre_vote, voter_log=ours, ballot=theirs)
+
     if fields["what"] == "ignored":
         why = "it hears from a leader"
     elif theirs < ours:
@@ -119,5 +142,7 @@ def clusters(members: MemberLogs) -> list[list[str]]:
     for name, entries in members.entries.items():
         keys = ("sender", "leader", "target", "voters")
         linked = {name, *(peer for entry in entries for key in keys for peer in (entry.fields.get(key) or "").split())}
-        groups = [*(g for g in groups if not g & linked), linked.union(*(g for g in groups if g & linked))]
+        separate = [group for group in groups if not group & linked]
+        overlapping = [group for group in groups if group & linked]
+        groups = [*separate, linked.union(*overlapping)]
     return [sorted(group & set(members.entries)) for group in groups if len(group) > 1]

@@ -66,6 +66,7 @@ class _HashicorpParser(RaftParser):
         for entry in reversed(entries):
             is_new = entry.name == "start" and entry.fields["index"] == "0"
             next_terms.append(inf if is_new else _term_before(entry, next_terms[-1]))
+
         for entry, term in zip(entries, reversed(next_terms), strict=False):
             self.entry = entry
             self.next_term = term
@@ -73,6 +74,7 @@ class _HashicorpParser(RaftParser):
                 self.observe()
             self.dispatch(entry)
             self.role_is_logged |= entry.name in ("start", "follow", "stand")
+
         self.vote(inf)
 
     def infer(self, sender: str, kind: str, term: int, line: Line) -> Event:
@@ -107,11 +109,13 @@ class _HashicorpParser(RaftParser):
     def follow_leader(self, leader: str) -> None:
         if leader == self.leader and self.role == "FOLLOWER":
             return
+
         term = self.cluster.term_of(leader, self.entry.line.time, self.term, self.next_term)
         may_race = self.candidacy_term == self.term and self.role != "LEADER"
         if term is None and may_race and any(win.term < self.term for win in self.cluster.wins.get(leader, ())[:1]):
             self.has_raced = True  # the previous leader's heartbeat arrived while it became a candidate
             return
+
         self.vote(term or self.term)
         event = self.infer(leader, "APP", term or self.term, self.entry.line)
         event.unlogged = term is None and not self.cluster.is_complete
@@ -137,6 +141,7 @@ class _HashicorpParser(RaftParser):
         if is_new:
             self.observe().given.update(term=1, voted_for=None)
             self.term = 1
+
         self.add_fact(FactKind.STARTS, 0, "" if is_new else "again")
         self.role = "FOLLOWER"
         self.leader = None
@@ -148,11 +153,13 @@ class _HashicorpParser(RaftParser):
             self.time_out(had={"role": "LEADER"}, has={"role": "FOLLOWER"})
         else:
             self.observe()
+
         self.end_lead(self.step_down_reason or "heard of a later term")
         self.role = "FOLLOWER"
         self.leader = None
         self.step_down_reason = ""
         self.timed_out = False
+
         if fields["leader"] not in ("", self.name):
             self.follow_leader(fields["leader"])
         self.add_fact(FactKind.GIVES_UP, self.term)
@@ -171,6 +178,7 @@ class _HashicorpParser(RaftParser):
         if self.last_leader not in ("", self.name):
             self.leader = None  # it may have won again since
             self.follow_leader(self.last_leader)
+
         if self.cluster.uses_pre_vote is not False and self.timed_out:
             self.reach(term - 1)
             self.observe().had["term"] = term - 1
@@ -198,10 +206,12 @@ class _HashicorpParser(RaftParser):
         """Infer the receipt of each vote except the member's own."""
         win = self.cluster.win_at.get(self.entry.line)
         if win is None:
-            self.role = self.role if self.role_is_logged else ""
+            if not self.role_is_logged:
+                self.role = ""
             self.join_as_leader()
             self.observe().had["role"] = "LEADER"
             return
+
         if (self.role, self.term) != ("CANDIDATE", win.term):
             self.become_candidate(win.term)
         for voter in self.cluster.voters_of[win]:
@@ -251,12 +261,15 @@ class _Cluster:
         self.wins = {name: list(_wins(name, log)) for name, log in by_member.items()}
         self.win_at = {win.line: win for wins in self.wins.values() for win in wins}
         self.won = {(win.name, win.term): win for win in self.win_at.values()}
+
+        # A winner stops counting at a majority, so a tally of q implies at least 2q - 1 members.
         quorum = min(max((win.tally for win in self.win_at.values()), default=1), MAX_QUORUM)
         self.names = [*by_member, *members.missing]
         self.unnamed = [f"{UNNAMED}{k + 1}" for k in range(len(self.names), 2 * quorum - 1)]
         """Members that no line names, but that the tallies imply."""
         self.names += self.unnamed
         self.size = len(self.names)
+
         is_new = all(log[0].name == "start" and log[0].fields["index"] == "0" for log in by_member.values())
         self.is_complete = is_new and self.size == len(by_member)
         """Whether every member has a log that begins when the cluster is created."""
@@ -267,6 +280,7 @@ class _Cluster:
             for name, log in by_member.items()
         }
         self.led = sorted((e.line.time, name) for name, log in by_member.items() for e in log if e.name == "lead")
+
         self.candidacies = {(name, term) for name, log in by_member.items() for term in self._self_vote_terms(log)}
         self.candidacies |= set(self.won)
         self.voters_of = {win: self._voters(win, members) for win in self.win_at.values()}
@@ -302,6 +316,7 @@ class _Cluster:
         end = bisect_right(wins, max_term, key=lambda win: win.term)
         if first >= end:
             return None
+
         index = bisect_right(wins, time + SLACK_SECONDS, first, end, key=lambda win: win.line.time)
         if index == first and not self.is_complete and min_term < wins[first].term - 1:
             return None  # it may have led before the logs begin
@@ -315,13 +330,17 @@ class _Cluster:
         """Return the number of voters at ``win``. Only leaders log configuration changes."""
         index = bisect_right(self.sizes, (win.line.time, inf))
         size = self.sizes[index - 1][1] if index else self.size
-        return min(2 * win.tally - 1 if size // 2 + 1 != win.tally > 1 else size, self.size)
+        if win.tally > 1 and win.tally != size // 2 + 1:
+            size = 2 * win.tally - 1  # the tally is a majority, so the logged size is out of date
+        return min(size, self.size)
 
 
 def _term_before(entry: LogEntry, default: float) -> float:
     """Return the member's term when it wrote the line, or ``default`` if the line does not show it."""
-    if entry.name in ("stand", "would_win", "has_voted") or (entry.name == "win" and "term" in entry.fields):
-        return int(entry.fields["term"]) - (entry.name != "has_voted")
+    if entry.name == "has_voted":
+        return int(entry.fields["term"])
+    if entry.name in ("stand", "would_win") or (entry.name == "win" and "term" in entry.fields):
+        return int(entry.fields["term"]) - 1
     return default
 
 
@@ -335,8 +354,10 @@ def _wins(name: str, entries: Sequence[LogEntry]) -> Iterator[_Win]:
             unreachable = set()
         elif e.name == "no_answer" and "connection refused" in data["error"] and int(data.get("term", term)) == term:
             unreachable.add(data["target"])
-        elif e.name == "win" and (term := int(data.get("term", term))):
-            yield _Win(name, term, e.line, int(data["tally"]), frozenset(unreachable))
+        elif e.name == "win":
+            term = int(data.get("term", term))
+            if term:
+                yield _Win(name, term, e.line, tally=int(data["tally"]), unreachable=frozenset(unreachable))
             term = 0
 
 
@@ -344,7 +365,9 @@ def _uses_pre_vote(entries: Sequence[LogEntry]) -> bool | None:
     """Return whether pre-votes are enabled, or None if unknown. Old versions have none."""
     if any("pre_vote" in entry.fields for entry in entries):
         return True
-    return False if any(entry.fields.keys() & {"last-leader", "is_old"} for entry in entries) else None
+    if any(entry.fields.keys() & {"last-leader", "is_old"} for entry in entries):
+        return False
+    return None
 
 
 def _read(by_address: MemberLogs) -> Logs:
@@ -353,6 +376,7 @@ def _read(by_address: MemberLogs) -> Logs:
     parsers = [_HashicorpParser(name, cluster) for name in cluster.names]
     for member in parsers:
         member.read(members.entries.get(member.name, ()))
+
     acts = evidence(members, cluster.uses_pre_vote is not False)
     return build_logs(parsers, (*members.missing, *cluster.unnamed), {**RAFT, "prevote": False}, acts)
 

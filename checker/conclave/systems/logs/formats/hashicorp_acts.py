@@ -31,18 +31,17 @@ def _acts(entries: Sequence[LogEntry], uses_pre_vote: bool, logs_candidacies: bo
     unreachable: set[str] = set()
     addresses: dict[str, str] = {entry.fields["id"]: entry.fields["target"] for entry in entries if entry.name == "ask"}
     denied: set[str] = set()
+
     for index, entry in enumerate(entries):
         line = entry.line
         fields = entry.fields
         term = int(fields["term"]) if fields.get("term") else None
         if entry.name in ("follow", "time_out", "refuse") and fields["leader"]:
-            next_terms = [later.fields["term"] for later in entries[index + 1 : index + 2] if later.name == "stand"]
-            yield Act(ActKind.IMPLY, line, int(next_terms[0]) if next_terms else None, fields["leader"])
-            if next_terms and entry.name == "time_out":
-                yield Act(ActKind.RECALL, line, int(next_terms[0]) - 1, fields["leader"])
+            yield from _named_leader(entries, index)
         if majority := fields.get("votesNeeded") or fields.get("needed"):
             refusals_needed = int(majority)
             yield Act(ActKind.SIZE, line, needed=int(majority))
+
         match entry.name:
             case "start":
                 yield Act(ActKind.RESET if fields["index"] == "0" else ActKind.START, line)
@@ -91,7 +90,8 @@ def _acts(entries: Sequence[LogEntry], uses_pre_vote: bool, logs_candidacies: bo
                 size = max(voters, len(unreachable) + 1)
                 yield Act(ActKind.MISS, line, other=fields["target"], voters=size, why=NO_RESPONSE)
             case "win":
-                yield from [Act(ActKind.LEAD, line)] if logs_candidacies and candidacy is None else []
+                if logs_candidacies and candidacy is None:
+                    yield Act(ActKind.LEAD, line)
                 size = len(unreachable | _replicas(entries, index)) + 1
                 yield Act(ActKind.TERM, line, term or candidacy)
                 yield Act(ActKind.WIN, line, term or candidacy, votes=int(fields["tally"]), voters=size, needed=needed)
@@ -103,6 +103,18 @@ def _acts(entries: Sequence[LogEntry], uses_pre_vote: bool, logs_candidacies: bo
             case "refuse" | "reject":
                 why = REFUSALS[fields["since"]]
                 yield Act(ActKind.REFUSE, line, None, fields["sender"], "pre_vote" in fields, why=why)
+
+
+def _named_leader(entries: Sequence[LogEntry], index: int) -> Iterator[Act]:
+    """Yield the acts of a line that names a leader. Only a candidacy in the next line shows a term for it."""
+    entry = entries[index]
+    next_term = None
+    if index + 1 < len(entries) and entries[index + 1].name == "stand":
+        next_term = int(entries[index + 1].fields["term"])
+
+    yield Act(ActKind.IMPLY, entry.line, next_term, entry.fields["leader"])
+    if next_term is not None and entry.name == "time_out":
+        yield Act(ActKind.RECALL, entry.line, next_term - 1, entry.fields["leader"])
 
 
 def _replicas(entries: Sequence[LogEntry], win_index: int) -> set[str]:

@@ -12,6 +12,7 @@ from conclave.systems.logs.format import LogEntry, MemberLogs
 MAX_REASON_LENGTH = 120
 
 MAX_VOTERS = 7
+"""MongoDB allows no more voting members in a replica set."""
 
 STEPS_DOWN = {"higher": "heard of a later term", "lose_quorum": "lost its majority", "hand_over": "handed over"}
 
@@ -27,11 +28,13 @@ def _acts(name: str, entries: Sequence[LogEntry], logs_votes: bool) -> Iterator[
     voters = 0
     candidacy_term = None
     asked: set[str] = set()
+
     for entry, following in zip(entries, [*(entry.name for entry in entries[1:]), ""], strict=False):
         line = entry.line
         fields = entry.fields
         term = entry.fields.get("term")
         sender = fields.get("sender") or fields.get("target")
+
         match entry.name:
             case "start" | "restart":
                 yield Act(ActKind.START, line)
@@ -46,6 +49,7 @@ def _acts(name: str, entries: Sequence[LogEntry], logs_votes: bool) -> Iterator[
                 yield Act(ActKind.TERM, line, None if is_stored or fields["old"] < 0 else fields["old"])
                 yield Act(ActKind.TERM, line, term)
             case "dry_run":
+                # A dry run asks for votes in the next term, without entering it.
                 yield Act(ActKind.STAND, line, fields["term"] + 1, is_pre_vote=True, is_whole=logs_votes, voters=voters)
                 asked = set()
             case "run" | "run_at_once":
@@ -54,7 +58,8 @@ def _acts(name: str, entries: Sequence[LogEntry], logs_votes: bool) -> Iterator[
                 asked = set()
                 candidacy_term = term
             case "own_vote":
-                yield from [] if candidacy_term == term else [Act(ActKind.STAND, line, term)]
+                if candidacy_term != term:
+                    yield Act(ActKind.STAND, line, term)
                 yield Act(ActKind.VOTE, line, term, name)
             case "answer":
                 asked.add(sender or "")

@@ -34,6 +34,7 @@ def _acts(entries: Sequence[LogEntry]) -> Iterator[Act]:
     for entry in entries:
         line = entry.line
         is_timely = last is not None and 0 <= line.time - last.line.time <= HANG_SECONDS
+
         match entry.name:
             case "start":
                 yield Act(ActKind.START, line)
@@ -62,4 +63,5 @@ def _acts(entries: Sequence[LogEntry]) -> Iterator[Act]:
                 yield Act(ActKind.FAIL, line, why="another member got the lock first")
             case name if name in REASONS:
                 yield Act(ActKind.FAIL, line, why=REASONS[name])
+
         last = entry

@@ -17,11 +17,21 @@ def evidence(members: MemberLogs) -> Evidence:
     nodes = {entry.fields["node"] for entry in entries if entry.name == "node"}
     with_logs = {*members.entries, *members.ids.values()}
     is_known = bool(sizes or nodes) and sizes <= {len(members.entries)} and nodes <= with_logs and not members.missing
-    declared = min((entry.line.time for entry in entries if entry.name == "declare"), default=0) if is_known else 0
+
+    declared: float = 0
+    if is_known:
+        declared = min((entry.line.time for entry in entries if entry.name == "declare"), default=0)
     acts = {name: list(_acts(name, log, declared)) for name, log in members.entries.items()}
-    always = frozenset({ActKind.WIN, *([ActKind.VOTE] if members.has("vote", "start") else [])})
+
+    # A kind of line that no log contains may have been filtered out, so its absence proves nothing.
+    always_logged = set()
+    if members.has("win", "start"):
+        always_logged.add(ActKind.WIN)
+        if members.has("vote", "start"):
+            always_logged.add(ActKind.VOTE)
+
     voters = tuple(acts) if is_known else ()
-    return Evidence(acts, members.ambiguous, always if members.has("win", "start") else frozenset(), voters)
+    return Evidence(acts, members.ambiguous, frozenset(always_logged), voters)
 
 
 def _acts(name: str, entries: Sequence[LogEntry], declared: float) -> Iterator[Act]:
@@ -32,12 +42,15 @@ def _acts(name: str, entries: Sequence[LogEntry], declared: float) -> Iterator[A
         line = entry.line
         fields = entry.fields
         sender = entry.fields.get("sender")
-        term, old = (int(fields[key]) if fields.get(key) else None for key in ("term", "old"))
+
+        term = int(fields["term"]) if fields.get("term") else None
+        old = int(fields["old"]) if fields.get("old") else None
         if old is not None:
             yield Act(ActKind.TERM, line, old)
         if term is not None and entry.name != "refuse":
             yield Act(ActKind.TERM, line, term)
             has_term = True
+
         match entry.name:
             case "start":
                 is_new = not has_term and line.time < declared
@@ -88,6 +101,7 @@ def _repeated_leader(entries: Sequence[LogEntry], index: int) -> ActKind | None:
     named = entries[index]
     term = int(named.fields["term"])
     deadline = named.line.time + CORRECTION_SECONDS
+
     is_timely = log_continues = False
     for later in (entries[k] for k in range(index + 1, len(entries))):
         is_timely |= later.name != "node" and later.line.time <= deadline
@@ -96,4 +110,5 @@ def _repeated_leader(entries: Sequence[LogEntry], index: int) -> ActKind | None:
             return None if is_timely else ActKind.RECALL
         if later.name == "start" or int(later.fields.get("term") or 0) > term:
             break
+
     return ActKind.FOLLOW if log_continues and not is_timely else ActKind.RECALL

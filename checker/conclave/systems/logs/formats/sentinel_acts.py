@@ -18,6 +18,7 @@ def evidence(members: MemberLogs) -> Evidence:
     logs_failovers = members.has("stand")
     peers = {name: {e.fields["sender"] for e in log if e.name == "sentinel"} for name, log in by_member.items()}
     is_known = all(log[0].name == "start" and peers[name] == set(by_member) - {name} for name, log in by_member.items())
+
     acts = {name: list(_acts(name, entries, logs_votes, logs_failovers)) for name, entries in by_member.items()}
     always = frozenset({ActKind.VOTE} if members.has("vote") else ())
     voters = tuple(by_member) if is_known and not members.missing else ()
@@ -34,7 +35,7 @@ def _next_of_kinds(entries: Sequence[LogEntry], names: Sequence[str]) -> list[st
 
 def _acts(name: str, log: Sequence[LogEntry], logs_votes: bool, logs_failovers: bool) -> Iterator[Act]:
     """Yield one sentinel's acts. The flags are false if a log level or a filter may have removed such lines."""
-    idle: Line | None = None
+    idle: Line | None = None  # the last line that shows no failover in progress; None during a failover
     epoch: int | None = None
     failover_epoch: int | None = None
     quorum = 0
@@ -45,13 +46,15 @@ def _acts(name: str, log: Sequence[LogEntry], logs_votes: bool, logs_failovers: 
     previous = ""
     agreeing = 0
     granted: set[str] = set()
+
     views = _next_of_kinds(log, ("down", "up", "odown", "switch", "start"))
     ends = _next_of_kinds(log, ("promote", "stand", "start"))
     for entry, view, end in zip(log, views, ends, strict=True):
         line = entry.line
         fields = entry.fields
         quorum = int(fields.get("quorum") or quorum)
-        peers |= {fields["place"]} if fields.get("place") else set()
+        if fields.get("place"):
+            peers.add(fields["place"])
         match entry.name:
             case "start":
                 yield Act(ActKind.START, line)
@@ -90,24 +93,32 @@ def _acts(name: str, log: Sequence[LogEntry], logs_votes: bool, logs_failovers: 
                 if up_since is not None and fields["leader"] != name and view == "switch":
                     yield Act(ActKind.DISSENT, up_since, term, fields["leader"])
             case "answer" if fields["leader"] == name:
-                granted |= {fields["sender"]} if int(fields["epoch"]) == epoch else set()
+                if int(fields["epoch"]) == epoch:
+                    granted.add(fields["sender"])
                 vote_epoch = None if fields.get("is_shared") else int(fields["epoch"])
                 yield Act(ActKind.COUNT, line, vote_epoch, fields["sender"])
             case "answer" if int(fields["epoch"]) == epoch:
                 yield Act(ActKind.MISS, line, epoch, fields["sender"], why=f"voted for {fields['leader']}")
-            case "win":  # an operator's failover takes no votes
-                yield from [Act(ActKind.YIELD, idle), Act(ActKind.LEAD, line)] if idle and logs_failovers else []
+            case "win":
+                if idle and logs_failovers:
+                    yield Act(ActKind.YIELD, idle)
+                    yield Act(ActKind.LEAD, line)
+                # An operator's failover takes no votes, so it does not count as the victory in an epoch.
                 is_plain = failover_epoch is not None and failover_epoch == epoch and not is_manual
                 yield Act(ActKind.WIN, line, failover_epoch if is_plain else None, voters=len(peers) + 1, needed=quorum)
                 failover_epoch = None
             case "abort":
-                why = NO_MAJORITY.format(quorum=quorum) if len(granted) >= quorum > 0 else "was not elected in time"
+                had_quorum = len(granted) >= quorum > 0
+                why = NO_MAJORITY.format(quorum=quorum) if had_quorum else "was not elected in time"
                 voters = max(len(peers) + 1, agreeing, len(granted) if agreeing else 0)
                 yield Act(ActKind.FAIL, line, voters=voters, needed=quorum, why=why)
             case "promote":
                 yield Act(ActKind.IMPLY, line, why="promoted a replica")
             case "no_replica":
                 yield Act(ActKind.FAIL, line, why="was elected, and found no replica to promote")
-        if entry.name in ("start", "switch", "abort", "no_replica", "stand"):
-            idle = None if entry.name == "stand" else line
+
+        if entry.name == "stand":
+            idle = None
+        elif entry.name in ("start", "switch", "abort", "no_replica"):
+            idle = line
         previous = entry.name

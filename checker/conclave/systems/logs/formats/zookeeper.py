@@ -112,6 +112,7 @@ class _ZooKeeperParser(EventParser):
             self.queue.clear()
         elif not self.state:
             self.state = "DOWN"
+
         if not self.is_up or self.state == "DOWN":
             self.is_up = self.next_name != "start"  # version 3.4 logs the start twice
         self.add_fact(FactKind.STARTS, why="again" if self.steps else MAYBE_RESTART)
@@ -141,6 +142,7 @@ class _ZooKeeperParser(EventParser):
         """Start a round, whose number appears only in the notifications that follow."""
         self.update_leadership("LOOKING")
         self.add_fact(FactKind.SEEKS, self.round + 1)
+
         event = self.begin("look", message=None)
         event.lines[:0] = [entry.line for entry in self.adopted]
         event.given = {
@@ -149,8 +151,10 @@ class _ZooKeeperParser(EventParser):
         }
         if self.state not in ("DOWN", "LOOKING"):
             event.given["state"] = "FOLLOWING"
+
         self.vote = {"leader": self.name, "zxid": self.cluster.zxids[fields["zxid"]]}
         event.has = {"state": "LOOKING"} | self.take_proposal()
+
         self.round_start = event
         self.state = "LOOKING"
         self.in_final_wait = False
@@ -169,6 +173,7 @@ class _ZooKeeperParser(EventParser):
         round = parse_hex(fields["round"])
         epoch = self.cluster.epochs[fields["epoch"]]
         vote = {"leader": fields["leader"], "zxid": self.cluster.zxids[fields["zxid"]], "epoch": epoch}
+
         if self.round_start is not None:
             self.round_start.lines.append(self.entry.line)
             self.round_start.given |= {"epoch": epoch, "round": round - 1}
@@ -191,10 +196,12 @@ class _ZooKeeperParser(EventParser):
         """In the final wait, a server compares each notification and discards it. A better vote ends the wait."""
         if not self.in_final_wait:
             return  # the next lines show the step
+
         key = fields["leader"], fields["zxid"]
         index = next((k for k, e in enumerate(self.queue) if (e.fields["leader"], e.fields["zxid"]) == key), None)
         if index is None:
             return
+
         heard = self.queue.pop(index)
         if self.cluster.vote_key(self.cluster.message(heard.fields)) > self.cluster.vote_key(self.vote):
             self.in_final_wait = False
@@ -204,6 +211,8 @@ class _ZooKeeperParser(EventParser):
         """Count the vote of another looking server. All earlier notifications have been processed by then."""
         if self.state != "LOOKING":
             return
+
+        # What was logged after the new vote may respond to it, so the step that adopts the vote goes before that.
         later = self.steps[self.adopted_at :] if self.adopted else []
         del self.steps[len(self.steps) - len(later) :]
         self.process_until(fields)
@@ -221,6 +230,7 @@ class _ZooKeeperParser(EventParser):
         if index is None:  # it was received before the log begins
             index = 0
             self.queue.insert(0, replace(self.entry, fields={**fields, "state": "LOOKING"}))
+
         earlier = self.queue[:index]
         vote = self.queue[index]
         self.queue = self.queue[index + 1 :]
@@ -228,6 +238,7 @@ class _ZooKeeperParser(EventParser):
             self.process_reply(entry)
         event = self.count(vote.fields)
         event.lines.insert(0, vote.line)
+
         self.votes[fields["sender"]] = event.message
         agreeing = [v for v in self.votes.values() if v | self.vote == v and v["round"] == self.round]
         self.in_final_wait = 2 * len(agreeing) > len(self.cluster.names)
@@ -321,6 +332,7 @@ class _Cluster:
             if entry.name == "leave" and is_looking:
                 last = entry.fields["leader"], last[1]
                 torn.add(last)  # its leader's epoch differs from that of its vote
+
         self.sent[name] = sent
         self.torn[name] = torn
 
@@ -347,19 +359,23 @@ class _Cluster:
         round = parse_hex(note["round"])
         if sender is None:
             return False
+
         first = self.first_round.get(sender, (UNKNOWN, UNKNOWN))
         if sender not in self.first_epoch or time < first[0] or round < first[1]:
             return True
+
         epoch = parse_hex(note.get("epoch") or "0")
         first_epoch = self.first_epoch[sender]
         if epoch < first_epoch or (0 < epoch == first_epoch and round not in self.rounds[sender]):
             return True  # sent by a process from before the log: a restart resets the round
+
         if (note.get("state") or "LOOKING") != "LOOKING":
             return (note["state"], leader, round) in self.outcomes[sender]
         return (leader, round) in self.torn[sender] and (leader, round, note.get("epoch")) not in self.sent[sender]
 
 
 UNKNOWN = 1 << 62
+"""Stands for a number or time that no line shows. It sorts after any that a line does show."""
 NO_LOG = "8000000000000000"
 NO_LEADER = str(-(1 << 63))
 """The zxid and the leader that an observer proposes."""
@@ -385,6 +401,7 @@ def _read(unfiltered: MemberLogs) -> Logs:
     }
     if not voting:
         raise UsageError(f"{join_with_and(observers)} only observes elections: give the logs of the servers that vote")
+
     steps = {name: [entry for entry in log if entry.name not in NO_STEPS] for name, log in voting.items()}
     logs = _parse_steps(replace(unfiltered, entries=steps))
     return replace(logs, notes=notes, evidence=evidence(replace(unfiltered, entries=voting)), term="round")
@@ -397,16 +414,19 @@ def _parse_steps(members: MemberLogs) -> Logs:
         server.stop()
     for event, note in (receipt for server in servers for receipt in server.heard):
         event.unlogged = cluster.may_be_unlogged(note, event.time)
+
     facts = tuple(fact for server in servers for fact in server.facts)
-    info_only = [
-        name
-        for name, entries in members.entries.items()
-        if "look" in (kinds := {entry.name for entry in entries}) and not kinds & {"send", "propose", "count"}
-    ]
+    info_only = [name for name, entries in members.entries.items() if _is_at_level_info(entries)]
+    # Without the votes of one server, the steps of the others cannot be explained either.
     steps: dict[Any, list[Event]] = {} if info_only else {server.name: server.steps for server in servers}
     nodes = {name: steps.get(name, []) for name in cluster.names}
     hint = AT_LEVEL_INFO.format(", ".join(info_only)) if info_only else ""
     return Logs(nodes, _parameters(cluster), complete=True, facts=facts, missing=members.missing, hint=hint)
+
+
+def _is_at_level_info(entries: Sequence[LogEntry]) -> bool:
+    kinds = {entry.name for entry in entries}
+    return "look" in kinds and not kinds & {"send", "propose", "count"}
 
 
 def _parameters(cluster: _Cluster) -> dict[str, Any]:

@@ -67,38 +67,50 @@ class _ElectionTracker:
                     self.supporters.setdefault(fields["leader"], set()).add(fields["sender"])
                     if fields.get("state") == "LEADING" and self.is_looking:
                         leading = Act(ActKind.IMPLY, line, other=fields["leader"])
-                    self.last = fields if entry.name == "hear" else self.last
+                    if entry.name == "hear":
+                        self.last = fields
                 case "no_answer" if self.is_looking:
                     self.voters.add(fields["target"])
                     yield Act(ActKind.MISS, line, other=fields["target"], voters=len(self.voters), why=NO_RESPONSE)
                 case "leave":
                     yield self.win(entry, fields["leader"])
                     yield Act(ActKind.IMPLY, line, other=fields["leader"])
-                    yield from [Act(ActKind.LEAD, line)] if fields["state"] == "LEADING" else []
+                    if fields["state"] == "LEADING":
+                        yield Act(ActKind.LEAD, line)
                 case "state" if fields["state"] != "LOOKING":
-                    yield from [leading] if leading and fields["state"] == "FOLLOWING" and not self.logs_leave else []
+                    if leading and fields["state"] == "FOLLOWING" and not self.logs_leave:
+                        yield leading
                     if not self.logs_leave or (self.is_looking and self.initial_vote is None):
                         yield self.win(entry, self.name if fields["state"] == "LEADING" else None)
                     elif fields["state"] == "LEADING":
                         yield Act(ActKind.LEAD, line)
                     self.queue_is_complete = True
                 case "serve":
-                    yield Act(ActKind.WIN, line, parse_hex(fields["first"]) >> 32)
+                    epoch = parse_hex(fields["first"]) >> 32  # the upper half of a zxid
+                    yield Act(ActKind.WIN, line, epoch)
+
         if self.is_looking:
-            heard = {sender for senders in self.supporters.values() for sender in senders}
-            votes = len(self.supporters.get(self.vote, set()) | {self.name})
-            voters = len(self.voters | heard)
-            why = "has no leader when its log ends"
-            yield Act(ActKind.FAIL, self.entries[-1].line, votes=votes, voters=voters, why=why)
+            yield self.unfinished_election()
+
+    def unfinished_election(self) -> Act:
+        heard = {sender for senders in self.supporters.values() for sender in senders}
+        votes = len(self.supporters.get(self.vote, set()) | {self.name})
+        voters = len(self.voters | heard)
+        why = "has no leader when its log ends"
+        return Act(ActKind.FAIL, self.entries[-1].line, votes=votes, voters=voters, why=why)
 
     def send(self, entry: LogEntry) -> Iterator[Act]:
         """Yield the acts of a sent notification. The first one of an election is a vote for the server itself."""
         fields = entry.fields
         vote = parse_hex(fields["epoch"]), parse_hex(fields["zxid"])
         self.voters.add(fields["target"])
+
         if self.initial_vote is None:
             self.initial_vote = vote
-            yield Act(ActKind.TERM, entry.line, vote[0]) if any(vote) else Act(ActKind.RESET, entry.line)
+            if any(vote):
+                yield Act(ActKind.TERM, entry.line, vote[0])
+            else:  # neither an epoch nor a transaction: its storage is empty
+                yield Act(ActKind.RESET, entry.line)
             yield Act(ActKind.YIELD, entry.line)
         elif fields["leader"] != self.vote:
             yield Act(ActKind.VOTE, entry.line, other=fields["leader"], voter_log=self.initial_vote, ballot=vote)
@@ -107,7 +119,9 @@ class _ElectionTracker:
     def win(self, entry: LogEntry, leader: str | None) -> Act:
         """End the election. During a reconfiguration, half of the contacted servers may be a quorum."""
         is_countable = self.queue_is_complete and self.is_looking and self.by_majority and self.supporters
-        votes = len(self.supporters.get(leader, set()) | {self.name}) if is_countable and leader is not None else None
+        votes = None
+        if is_countable and leader is not None:
+            votes = len(self.supporters.get(leader, set()) | {self.name})
         act = Act(ActKind.WIN, entry.line, other=leader, votes=votes, needed=(len(self.voters) + 1) // 2)
         self.end()
         return act
