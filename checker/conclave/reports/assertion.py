@@ -23,15 +23,17 @@ def difference_text(checked: SuiteResult) -> str:
     """Describe how a result differs from the suite's expectations, with the unexpected counterexamples."""
     if checked.run is None:
         return checked.mistake
+
     differing = {difference.subject.removeprefix("counterexample to ") for difference in checked.differences}
     shown = [verdict for verdict in checked.run.verdicts if verdict.property in differing and verdict.trace is not None]
     explained = simplify_traces(replace(checked.run, verdicts=tuple(shown)))
+
     lines = "\n".join([explained.title, *map(str, checked.differences)])
     return "\n\n".join([lines, *_describe_verdicts(explained.verdicts)])
 
 
 def _describe_verdicts(verdicts: Iterable[Verdict]) -> Iterator[str]:
-    seen: dict[tuple[str, ...], str] = {}
+    seen: dict[tuple[str, ...], str] = {}  # for each run, the first property that it violates
     for verdict in verdicts:
         yield f"{verdict.property}: {verdict.outcome.value}\n{verdict.reason}\n{verdict.why}".rstrip()
         if verdict.trace is not None:

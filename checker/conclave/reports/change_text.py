@@ -35,12 +35,18 @@ def change_markdown(changes: Sequence[VersionChange], skipped: Sequence[NotCompa
     changed = [change for change in changes if not change.is_none]
     unchanged = len(changes) - len(changed)
     unknown = sum(change.is_unknown for change in changes)
+
     if changed:
         verb = agreeing(len(changes), "has", "have")
         title = f"{len(changed) - unknown} of {plural(len(changes), 'configuration')} {verb} changed"
+    elif skipped:
+        title = "No configuration that was compared has changed"
     else:
-        title = "No configuration that was compared has changed" if skipped else "Nothing has changed"
-    parts = [f"**{title}{f', {unknown} are unknown' if unknown else ''}**"]
+        title = "Nothing has changed"
+    if unknown:
+        title += f", {unknown} are unknown"
+
+    parts = [f"**{title}**"]
     if skipped:
         parts.append(code_block("\n".join(map(not_compared_text, skipped))))
     for change in changed:
@@ -57,6 +63,7 @@ def _change_lines(change: VersionChange) -> Iterator[str]:
     for cost, old, new in change.costs():
         if old != new:
             yield f"    {cost}: {old} → {new}"
+
     diff = change.difference
     if diff.unknown:
         yield f"    whether each can do all that the other can is unknown: {diff.unknown}"
@@ -65,10 +72,13 @@ def _change_lines(change: VersionChange) -> Iterator[str]:
             run = "the run below, at whose end" if len(split.trace) else "an initial state that differs:"
             yield f"\n  Possible only in the {side} version: {run} {split.last}"
             yield _diagram(split.trace, in_tree)
+
+    # Properties that are violated by the same run share its diagram.
     violations: dict[str, list[str]] = {}
     for name, before, after in change.verdicts():
         if after is not None and after.trace is not None and (before is None or before.outcome is Outcome.HOLDS):
             violations.setdefault(_diagram(after.trace, change.in_new), []).append(name)
+
     for diagram, names in violations.items():
         yield f"\n  {join_with_and(names)} {'is' if len(names) == 1 else 'are'} violated in the new version:"
         yield diagram
@@ -84,7 +94,9 @@ def _describe_verdict(verdict: Verdict | None) -> str:
         return "not checked"
     if verdict.trace is None:
         return verdict.outcome.value + (" vacuously" if verdict.vacuous else "")
-    steps = len(verdict.trace)
     if verdict.trace.loop_start is not None:
         return f"{verdict.outcome.value} by a run that goes on forever"
-    return f"{verdict.outcome.value} in " + (plural(steps, "step") if steps else "an initial state")
+
+    steps = len(verdict.trace)
+    where = plural(steps, "step") if steps else "an initial state"
+    return f"{verdict.outcome.value} in {where}"

@@ -38,6 +38,7 @@ def outcome_badge(
     if isinstance(verdict, Verdict) and verdict.vacuous:
         style += " vacuous"
         text += ", but vacuously"
+
     return element("a" if href else "span", text, class_=style, href=href, title=title)
 
 
@@ -54,6 +55,7 @@ def property_chip(verdict: Verdict, section_id: str) -> Markup:
         style += " vacuous"
         text += " (vacuously)"
         title += f", but vacuously: {verdict.vacuous}"
+
     return element("a", text, class_=style, href=f"#{section_id}", title=title, data_evidence=section_id)
 
 

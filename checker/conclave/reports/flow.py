@@ -24,6 +24,7 @@ _MIN_LINE_WIDTH = 12
 _LONG_RUN = 20
 """Runs of up to this many steps are shown in full."""
 _SHOWN_STEPS = 14
+"""A folded run shows rare changes as long as it stays within this many steps."""
 
 
 @dataclass(frozen=True)
@@ -88,6 +89,7 @@ def drop_idle_lanes(flow: MessageFlow) -> MessageFlow:
     busy = {span.lane for span in (*flow.leading, *flow.down, *flow.paused)}
     busy |= {lane for lane in map(flow.lane_of, flow.trace) if lane is not None}
     busy |= {flow.lane(end) for arrow in flow.arrows for end in (arrow.message.source, arrow.message.target)}
+
     new_index = {lane: k for k, lane in enumerate(sorted(busy) or range(len(flow.lanes)))}
     leading, down, paused = (
         tuple(replace(span, lane=new_index[span.lane]) for span in spans)
@@ -110,12 +112,16 @@ def message_flow(trace: Trace) -> MessageFlow:
     domain = node_type(trace.model)
     owners = {k: party for k, party in enumerate(lanes) if party is not None}
     nodes = {k: party for k, party in owners.items() if domain is None or is_party_of(domain, party)}
-    leading = [_leader_terms(trace, state, nodes) for state in trace.states]
-    down, paused = (
-        _spans([{k: None for k in owners if query_view(trace, s, view, owners[k]) is value} for s in trace.states])
-        for view, value in (("is_up", False), ("is_paused", True))
-    )
-    return MessageFlow(trace, lanes, arrows_of(trace), _spans(leading), down, paused)
+
+    def spans_where(view: str, value: bool) -> tuple[LaneSpan, ...]:
+        return _spans(
+            [{k: None for k in owners if query_view(trace, state, view, owners[k]) is value} for state in trace.states]
+        )
+
+    leading = _spans([_leader_terms(trace, state, nodes) for state in trace.states])
+    down = spans_where("is_up", False)
+    paused = spans_where("is_paused", True)
+    return MessageFlow(trace, lanes, arrows_of(trace), leading=leading, down=down, paused=paused)
 
 
 def _lanes(trace: Trace) -> tuple[Plain | None, ...]:
@@ -125,6 +131,7 @@ def _lanes(trace: Trace) -> tuple[Plain | None, ...]:
         busy = [end for message in messages for end in (message.source, message.target)]
         busy += [step_subject(step) for step in trace]
         candidates = tuple(party for party in candidates if any(is_same_party(party, listed) for listed in busy))
+
     lanes = list(candidates)
     for step in trace:  # A rule may name a party that is in neither ``Node`` nor any network.
         party = step_subject(step) if step.rule.action is RuleAction.METHOD else None
@@ -152,6 +159,7 @@ def final_statuses(flow: MessageFlow) -> Iterator[FinalStatus]:
     for k, party in enumerate(flow.lanes):
         is_node = party is not None and (not trace.nodes or any(is_same_party(party, node) for node in trace.nodes))
         followed = query_view(trace, trace.states[-1], "leader_of", party) if is_node else None
+
         if flow.is_down(k, last):
             yield FinalStatus("down")
         elif k in leaders:
@@ -200,6 +208,8 @@ def _leader_terms(trace: Trace, state: State, nodes: dict[int, Plain]) -> dict[i
 def _spans(states: list[dict[int, int | None]]) -> tuple[LaneSpan, ...]:
     spans: list[LaneSpan] = []
     open_spans: dict[int, tuple[int, int | None]] = {}
+
+    # The empty state at the end closes the spans that are still open.
     for number, terms in enumerate([*states, {}]):
         for lane, (first, term) in list(open_spans.items()):
             if lane not in terms or terms[lane] != term:
@@ -255,10 +265,12 @@ def _connectivity_label(trace: Trace, state: State) -> str:
     unreachable = {(i, j) for i, j in permutations(nodes, 2) if query_view(trace, state, "reaches", i, j) is False}
     if not unreachable:
         return ""
+
     names = {node: short_node_name(trace.model, node) for node in nodes}
     groups = dict.fromkeys(tuple(j for j in nodes if (i, j) not in unreachable) for i in nodes)
     if sum(map(len, groups)) == len(nodes):  # no two overlap, so this is a partition
         return " | ".join(", ".join(names[node] for node in group) for group in groups)
+
     links = []
     for i, j in combinations(nodes, 2):
         if (i, j) in unreachable:
@@ -277,10 +289,13 @@ def routine_steps(flow: MessageFlow) -> frozenset[int]:
     trace = flow.trace
     if len(trace) <= _LONG_RUN or not subject_of(trace.model).holds_objects:
         return frozenset()
+
     shown = {len(trace), *(step.number for step in trace if step.is_fault_of_environment)}
-    shown |= set() if trace.loop_start is None else {trace.loop_start + 1}
+    if trace.loop_start is not None:
+        shown.add(trace.loop_start + 1)
     shown |= {number for span in flow.leading for number in (span.first, span.last + 1)}
     shown |= {a.sent for a in flow.arrows if a.outcome not in (MessageOutcome.RECEIVED, MessageOutcome.UNDERWAY)}
+
     for numbers in sorted(_steps_by_attribute(trace), key=len):
         if len(shown | numbers) <= _SHOWN_STEPS:
             shown |= numbers
@@ -292,8 +307,10 @@ def _steps_by_attribute(trace: Trace) -> list[set[int]]:
     steps = defaultdict[str, set[int]](set)
     for step in trace:
         if step.number not in trace.aside and step.rule.name != "on_start":
-            for change in (change for change in step.changes if change.variable == "actor"):
-                steps[change.place.partition("].")[2]].add(step.number)
+            for change in step.changes:
+                if change.variable == "actor":
+                    _, _, attribute = change.place.partition("].")
+                    steps[attribute].add(step.number)
     return list(steps.values())
 
 
@@ -301,7 +318,10 @@ def describe_fold(trace: Trace, first: int, folded: frozenset[int]) -> str:
     """Describe the consecutive folded steps from ``first`` on; "" if ``first`` does not begin such a stretch."""
     if first - 1 in folded:
         return ""
+
     end = next(number for number in range(first, len(trace) + 2) if number not in folded)
     ticks = sum(step.rule.timing is Timing.TICK for step in trace.steps[first - 1 : end - 1])
     others = end - first - ticks
-    return ", ".join([plural(others, "step")] * bool(others) + [plural(ticks, "tick")] * bool(ticks))
+
+    counts = ((others, "step"), (ticks, "tick"))
+    return ", ".join(plural(count, noun) for count, noun in counts if count)

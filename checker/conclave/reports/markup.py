@@ -6,12 +6,11 @@ import json
 import os
 import re
 import zlib
-from collections.abc import Sequence
+from collections.abc import Iterable, Sequence
 from contextlib import suppress
 from functools import cache
 from importlib.resources import files
 from pathlib import Path
-from typing import Any
 
 from conclave.runs.trace_text import printable
 
@@ -31,10 +30,12 @@ EMPTY = Markup("")
 
 def escape(text: object) -> Markup:
     """Escape text unless it is already markup. Control characters are made visible."""
-    return text if isinstance(text, Markup) else Markup(html.escape(printable(str(text)), quote=True))
+    if isinstance(text, Markup):
+        return text
+    return Markup(html.escape(printable(str(text)), quote=True))
 
 
-def join(parts: Any) -> Markup:
+def join(parts: Iterable[object]) -> Markup:
     return Markup("".join(escape(part) for part in parts))
 
 
@@ -57,10 +58,13 @@ def element(name: str, /, *children: object, **attributes: object) -> Markup:
         else:
             text = f"{value:.1f}".removesuffix(".0") if isinstance(value, float) else escape(value)
             rendered.append(f' {attribute}="{text}"')
+
     if name in _SELF_CLOSING_TAGS and not children:
         return Markup(f"<{name}{''.join(rendered)}/>")
     start = f"<{name}{''.join(rendered)}>"
-    return Markup(start) if name in _VOID_TAGS else Markup(f"{start}{join(children)}</{name}>")
+    if name in _VOID_TAGS:
+        return Markup(start)
+    return Markup(f"{start}{join(children)}</{name}>")
 
 
 def compressed_markup(markup: Markup) -> Markup:
@@ -69,7 +73,7 @@ def compressed_markup(markup: Markup) -> Markup:
     return element("script", Markup(text), type="text/plain", class_="packed")
 
 
-def embedded_json(element_id: str, data: Any) -> Markup:
+def embedded_json(element_id: str, data: object) -> Markup:
     """Embed data as JSON, escaped so that it cannot close the script element."""
     text = json.dumps(data, separators=(",", ":"))
     for char in "<>&":
@@ -100,25 +104,31 @@ def without_absolute_paths(text: str) -> str:
     parts = []
     consumed = 0
     shorten = cache(_shorten)
+
+    # A path may contain spaces, so its beginning is unknown: try each slash, and ask whether such a file exists.
     for suffix in _FILE_SUFFIX.finditer(text):
         delimiters = (text.rfind(delimiter, consumed, suffix.start()) for delimiter in '"<\n')
         first = max(consumed, suffix.start() - _MAX_PATH_LENGTH, *delimiters)
         for slash in _PATH_START.finditer(text, first, suffix.start()):
-            if (short := shorten(text[slash.start() : suffix.end()])) is not None:
+            short = shorten(text[slash.start() : suffix.end()])
+            if short is not None:
                 parts += [text[consumed : slash.start()], short]
                 consumed = suffix.end()
                 break
+
     return "".join([*parts, text[consumed:]])
 
 
 def _shorten(escaped: str) -> str | None:
     """Return the tail of a path with its escaping intact, or None if no such file exists."""
+    # The path may be escaped for HTML, for JSON, or for both.
     decodings = [escaped, html.unescape(escaped)]
     with suppress(ValueError):
         decodings += [json.loads(f'"{text}"') for text in decodings]
     path = next((Path(text) for text in decodings if os.path.isfile(text)), None)
     if path is None:
         return None
+
     part_count = 1
     with suppress(ValueError, OSError):
         part_count = len(path.relative_to(Path.cwd()).parts)

@@ -41,6 +41,7 @@ def _score_lines(mutants: Sequence[MutantResult], tally: Counter[MutantStatus]) 
         yield f"{100 * caught // counted} %: {caught} of {plural(counted, 'mutant')} {verb} caught"
     else:
         yield "no mutant changes the behavior"
+
     by_property = Counter(m.evidence.partition(": ")[0] for m in mutants if m.status is MutantStatus.CAUGHT)
     if by_property:
         yield f"  by a property: {', '.join(f'{name} {count}' for name, count in by_property.most_common())}"

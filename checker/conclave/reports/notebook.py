@@ -18,15 +18,18 @@ from conclave.runs.verdict import Run, Verdict
 
 def run_html(run: Run) -> str:
     """Render a result compactly. Verdicts with equal outcome and reason share a row, and one diagram is open."""
-    with_traces = [verdict for verdict in run.verdicts if verdict.trace is not None]
     rows: dict[tuple[str, str], list[Verdict]] = {}
     for verdict in run.verdicts:
-        rows.setdefault((verdict.outcome.value, verdict.reason or verdict.vacuous or verdict.scope), []).append(verdict)
+        reason = verdict.reason or verdict.vacuous or verdict.scope
+        rows.setdefault((verdict.outcome.value, reason), []).append(verdict)
     table = [_verdict_row(group, reason) for (_, reason), group in rows.items()]
+
+    with_traces = [verdict for verdict in run.verdicts if verdict.trace is not None]
     diagrams = [
         element("details", element("summary", verdict.property), _verdict_markup(verdict), open=k == 0)
         for k, verdict in enumerate(with_traces)
     ]
+
     notes = [paragraph(f"Note: {note}") for note in run.remarks]
     probabilities = EMPTY if run.chances is None else probability_section(run.chances)
     verdicts = [element("strong", run.title), element("table", *table), warning_boxes(run.warnings)]
@@ -40,14 +43,18 @@ def _verdict_row(verdicts: Sequence[Verdict], reason: str) -> Markup:
 
 def _verdict_markup(verdict: Verdict) -> Markup:
     trace = verdict.trace
+    diagram = EMPTY
+    if trace is not None:
+        picture = _image(sequence_svg(trace, trace_caption(verdict), is_light=True))
+        diagram = join([picture, paragraph(trace.remark)])
+
     name = element("strong", verdict.property)
     return join(
         [
             element("p", outcome_badge(verdict), " ", name, " ", verdict.doc.replace("``", "")),
             paragraph(verdict.reason),
             paragraph(f"Why: {verdict.why}" if verdict.why else ""),
-            EMPTY if trace is None else _image(sequence_svg(trace, trace_caption(verdict), is_light=True)),
-            EMPTY if trace is None else paragraph(trace.remark),
+            diagram,
             paragraph(f"It holds vacuously: {verdict.vacuous}" if verdict.vacuous else ""),
             paragraph(f"Checked: {verdict.scope} ({verdict.engine})"),
         ]
@@ -66,6 +73,7 @@ def _with_styles(content: Markup) -> str:
     return element("div", style, content, class_="conclave")
 
 
+# Results are defined in a package below this one, so they find their renderers through these registries.
 picture_renderers.update(
     Trace=lambda trace: sequence_svg(trace, is_light=True),
     Verdict=lambda verdict: _with_styles(_verdict_markup(verdict)),

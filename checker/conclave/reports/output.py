@@ -92,18 +92,24 @@ def suite_summary(rows: Sequence[SuiteRow]) -> str:
     count = f"{plural(len(rows), 'configuration')}, {plural(verdicts, 'verdict')}"
     if not failed:
         return f"{count}: all as expected"
-    return f"{count}: {len(failed)} {'differs' if len(failed) == 1 else 'differ'} from what is expected"
+    verb = "differs" if len(failed) == 1 else "differ"
+    return f"{count}: {len(failed)} {verb} from what is expected"
 
 
 def blame_position(verdict: Verdict, run: Run) -> Position | None:
     """Return the most relevant source position: of the verdict, the model error, the last rule, or the model."""
-    trace = verdict.trace
     if verdict.position is not None:
         return verdict.position
-    if trace is not None and trace.fault is not None and trace.fault.position is not None:
-        return trace.fault.position
-    positions = (step.position for step in reversed(trace.steps if trace is not None else ()))
-    return next(filter(None, positions), None) or class_position(type(run.model))
+
+    trace = verdict.trace
+    if trace is not None:
+        if trace.fault is not None and trace.fault.position is not None:
+            return trace.fault.position
+        for step in reversed(trace.steps):
+            if step.position:
+                return step.position
+
+    return class_position(type(run.model))
 
 
 @dataclass(frozen=True)

@@ -10,6 +10,7 @@ from conclave.reports.markup import EMPTY, Markup, element, join, resource, with
 from conclave.runs.trace_text import format_position
 
 _STYLES = ("colors.css", "dark.css", "marks.css", "sequence/sequence.css", "page.css")
+_MAX_SLUG_LENGTH = 60
 
 
 def html_page(
@@ -29,20 +30,18 @@ def html_page(
     prelude: a script that runs first and may also run as a worker.
     frame_scripts: the scripts of embedded pages that open in a frame.
     """
+    # Paths are removed first, because the policy holds the hash of each script as it is served.
     title = without_absolute_paths(title)
     body = Markup(without_absolute_paths(body))
     scripts = [without_absolute_paths(code) for code in (prelude, script) if code]
     frame_scripts = [without_absolute_paths(code) for code in frame_scripts]
-    allowed = " ".join(
-        f"'sha256-{base64.b64encode(hashlib.sha256(code.encode()).digest()).decode()}'"
-        for code in [*scripts, *frame_scripts]
+    policy = _security_policy(
+        [*scripts, *frame_scripts],
+        connect,
+        has_workers=bool(prelude or frame_scripts),
+        has_frames=bool(frame_scripts),
     )
-    workers = " blob:; worker-src blob:" if prelude or frame_scripts else ""
-    frames = "frame-src blob:; " if frame_scripts else ""
-    policy = (
-        f"default-src 'none'; style-src 'unsafe-inline'; script-src {allowed}{workers}; connect-src {connect}; "
-        f"{frames}img-src data:; base-uri 'none'; form-action 'none'"
-    )
+
     head = element(
         "head",
         element("meta", charset="utf-8"),
@@ -55,6 +54,17 @@ def html_page(
     )
     content = element("body", body, *(element("script", Markup(code)) for code in scripts), class_="conclave")
     return f"<!DOCTYPE html>\n{element('html', head, content, lang='en')}\n"
+
+
+def _security_policy(scripts: Sequence[str], connect: str, has_workers: bool, has_frames: bool) -> str:
+    digests = (hashlib.sha256(code.encode()).digest() for code in scripts)
+    allowed = " ".join(f"'sha256-{base64.b64encode(digest).decode()}'" for digest in digests)
+    workers = " blob:; worker-src blob:" if has_workers else ""
+    frames = "frame-src blob:; " if has_frames else ""
+    return (
+        f"default-src 'none'; style-src 'unsafe-inline'; script-src {allowed}{workers}; connect-src {connect}; "
+        f"{frames}img-src data:; base-uri 'none'; form-action 'none'"
+    )
 
 
 def paragraph(text: str, class_: str | None = None) -> Markup:
@@ -71,7 +81,7 @@ def _warning_box(warning: ModelWarning) -> Markup:
 
 
 def slug(text: str) -> str:
-    return "-".join(re.findall("[a-z0-9]+", text.lower()))[:60] or "x"
+    return "-".join(re.findall("[a-z0-9]+", text.lower()))[:_MAX_SLUG_LENGTH] or "x"
 
 
 def live_page(title: str, summary: str, model: str = "", warnings: Sequence[ModelWarning] = ()) -> str:
@@ -94,6 +104,7 @@ def live_page(title: str, summary: str, model: str = "", warnings: Sequence[Mode
         element("div", element("div", class_="run"), element("div", class_="next"), class_="live"),
         element("div", *shortcuts, class_="legend"),
     )
+
     style = resource("live/live.css")
     if model:
         return html_page(f"{title}: Conclave", body, client_script(), style=style, prelude=model)

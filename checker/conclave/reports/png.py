@@ -32,20 +32,26 @@ def svg_to_png(svg: str, folder: Path) -> bytes:
     Temporary files go into ``folder``, because sandboxed browsers cannot read every directory.
     """
     browser = find_browser()
+    is_root = hasattr(os, "geteuid") and os.geteuid() == 0
+
     size = re.search(r'<svg[^>]*? width="([\d.]+)" height="([\d.]+)"', svg)
     assert size is not None
+
+    # A window has whole pixels, so the size is rounded up.
     width, height = (int(float(length) + 0.99) for length in size.groups())
+
     with tempfile.TemporaryDirectory(prefix="conclave-", dir=folder, ignore_cleanup_errors=True) as name:
         svg_path = Path(name).resolve() / "picture.svg"
         png_path = Path(name).resolve() / "picture.png"
         svg_path.write_text(svg, encoding="utf-8")
+
         command = [
             browser,
             "--headless",
             "--disable-gpu",
             "--hide-scrollbars",
             "--no-first-run",
-            *(["--no-sandbox"] if hasattr(os, "geteuid") and os.geteuid() == 0 else []),
+            *(["--no-sandbox"] if is_root else []),  # Chromium refuses to run its sandbox as root
             f"--user-data-dir={svg_path.parent / 'profile'}",
             f"--force-device-scale-factor={_SCALE_FACTOR}",
             f"--window-size={width},{height}",

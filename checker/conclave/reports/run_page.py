@@ -68,6 +68,7 @@ def _evidence_sections(run: Run, section_ids: list[str], explorer: EmbeddedExplo
     """Return the sections. The first with a trace is shown first, or else the first that fails."""
     ranks = [(v.trace is None, v.outcome is Outcome.HOLDS, k) for k, v in enumerate(run.verdicts)]
     _, _, first = min(ranks, default=(False, False, 0))
+
     sections = []
     for k, (verdict, section_id) in enumerate(zip(run.verdicts, section_ids, strict=True)):
         heading = element("h2", verdict.property, " ", outcome_badge(verdict))
@@ -140,6 +141,7 @@ def _cost_section(run: Run) -> Markup:
     picture = EMPTY
     if longest is not None:
         picture = element("details", element("summary", "A run with the most messages"), Markup(sequence_svg(longest)))
+
     return join([element("h3", "How many messages and steps"), element("table", *rows), picture])
 
 
@@ -300,6 +302,7 @@ def _sections(rows: Sequence[SuiteRow], ids: list[list[str]], explorers: list[Em
             details = _expectation_details(row, verdict)
             body = evidence_body(verdict, section_id, explorers[k], extra=details, same_run=same_run)
             bodies.append(element("div", body, data_of=section_id))
+
         parts.append(element("div", compressed_markup(join(bodies)), id=bundle, hidden=True))
     return join(parts)
 

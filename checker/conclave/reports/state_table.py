@@ -66,8 +66,11 @@ class StateTable:
 
     def __init__(self, model: Model, run: Sequence[State] = ()) -> None:
         nodes = node_type(model)
-        self.columns = tuple(short_node_name(model, node) for node in ([] if nodes is None else nodes.values()))
+        self.columns: tuple[str, ...] = ()
+        if nodes is not None:
+            self.columns = tuple(short_node_name(model, node) for node in nodes.values())
         self.first: State = tuple(value_type.first for value_type in model.variables.values())
+
         budgets = budget_names(model)
         rows: list[TableRow] = []
         for number, (name, value_type) in enumerate(model.variables.items()):
@@ -79,6 +82,7 @@ class StateTable:
                 plain = _per_node_rows(cell, self.columns) if is_per_node else _global_rows(cell)
                 for row in list(_attribute_rows(cell, self.columns, run)) or plain:
                     rows.append(replace(row, is_budget=name in budgets, is_algorithm=is_algorithm))
+
         self.rows = sorted(rows, key=lambda row: (row.is_nested, row.is_budget, not row.headings))
 
     def cells(self, state: State) -> list[str]:
@@ -93,8 +97,6 @@ class StateTable:
         ``first`` holds each type's first value, which the page dims. Rows that never leave it are omitted, except for
         the algorithm's variables if ``is_whole``.
         """
-        deltas: list[Any] = []
-        previous: list[str] = []
         shown = [
             row
             for row in self.rows
@@ -102,10 +104,14 @@ class StateTable:
             or any(row.texts(state) != row.texts(self.first) for state in states)
             or isinstance(row.cells[0].value_type, NumberedType)
         ]
+
+        deltas: list[list[list[int | str]]] = []
+        previous: list[str] = []
         for state in states:
             cells = [text for row in shown for text in row.texts(state)]
             deltas.append([[k, text] for k, text in enumerate(cells) if not previous or previous[k] != text])
             previous = cells
+
         return {"columns": self.columns, "rows": [self.row_data(row) for row in shown], "states": deltas}
 
     def row_data(self, row: TableRow) -> dict[str, Any]:
@@ -134,6 +140,7 @@ def _attribute_rows(parent: TableCell, columns: tuple[str, ...], run: Sequence[S
     typ = parent.value_type
     if not (run and isinstance(typ, MapType) and isinstance(typ.element_type, NumberedType)):
         return
+
     actors = list(_elements(parent))
     numbered = typ.element_type
     parts = typ.element_type.parts
@@ -146,12 +153,16 @@ def _attribute_rows(parent: TableCell, columns: tuple[str, ...], run: Sequence[S
     def names(group: list[TableCell]) -> list[str]:
         histories = [[parts(actor.read(state)) for state in run] for actor in group]
         every = list({name: None for history in histories for values, _ in history for name in values})
+
+        # What an actor holds while it is not running does not count as a change.
         running = [[values for values, is_running in history if is_running] for history in histories]
         changing = [name for name in every if any(len({v.get(name) for v in past}) > 1 for past in running)]
         return every if len(every) <= _MAX_CONSTANT_ROWS else changing
 
-    for name in names(nodes := actors[: len(columns)]):
+    nodes = actors[: len(columns)]
+    for name in names(nodes):
         yield TableRow(printable(name), columns, tuple(attribute(actor, name) for actor in nodes))
+
     for number, actor in list(enumerate(actors))[len(columns) :]:
         for name in names([actor]):
             yield TableRow(printable(f"{typ.domain.show(number)}: {name}"), (), (attribute(actor, name),))

@@ -25,6 +25,10 @@ MAX_DIGITS = 15
 """Longer numbers are rounded."""
 
 
+_MAX_NAME_COLUMN = 24
+"""A longer name of a variable does not move the values of the others to the right."""
+
+
 def trace_text(trace: Trace, width: int | None = None, folded: frozenset[int] = frozenset()) -> str:
     """Format a trace, wrapped at ``width`` columns unless that is None. Changes of fault budgets are omitted.
 
@@ -37,11 +41,15 @@ def _lines(trace: Trace, folded: frozenset[int]) -> Iterator[tuple[str, int]]:
     """Yield each line with the indentation of its continuation lines."""
     partitions = _partition_changes(trace)
     lines = [(name, value) for name, value in initial_lines(trace) if name not in partition_variables(trace.model)]
-    lines += [("cut off", partitions[0])] if 0 in partitions else []
-    yield "initially" if lines else "initially: every variable has its first value", 0
-    column = min(max((len(name) for name, _ in lines), default=0), 24)
+    if 0 in partitions:
+        lines.append(("cut off", partitions[0]))
+
+    heading = "initially" if lines else "initially: every variable has its first value"
+    yield heading, 0
+    column = min(max((len(name) for name, _ in lines), default=0), _MAX_NAME_COLUMN)
     for name, value in lines:
         yield f"    {name:<{column}}  {value}", 6 + column
+
     margin = len(str(len(trace)))
     for step in trace:
         if trace.loop_start == step.number - 1:
@@ -52,6 +60,7 @@ def _lines(trace: Trace, folded: frozenset[int]) -> Iterator[tuple[str, int]]:
             yield f"{'⋮':>{margin}}  {stretch}", 0
         if step.number in partitions:
             yield f"{'':{margin + 6}}cut off: {partitions[step.number]}", margin + 8
+
     if trace.loop_start is not None:
         yield describe_loop(trace), 0
     if trace.aside and not folded:
@@ -73,14 +82,19 @@ def _partition_changes(trace: Trace) -> dict[int, str]:
 def _step_lines(trace: Trace, step: TraceStep, margin: int) -> Iterator[tuple[str, int]]:
     indent = margin + 2
     kind = format_step_kind(step)
-    text = f"{f'{kind}: ' if kind else ''}{format_step(trace.model, step)}"
-    yield f"{step.number:>{margin}}  {f'({text})' if step.number in trace.aside else text}", indent + 4
+    text = format_step(trace.model, step)
+    if kind:
+        text = f"{kind}: {text}"
     if step.number in trace.aside:
+        yield f"{step.number:>{margin}}  ({text})", indent + 4
         return
+
+    yield f"{step.number:>{margin}}  {text}", indent + 4
     for line in step.output:
         yield printable(f"{'':{indent}}    {line}"), indent + 8
     for message in step.sent:
         yield f"{'':{indent}}    {format_send(trace.model, message)}", indent + 6
+
     hidden = budget_names(trace.model) | partition_variables(trace.model)
     is_tick = step.rule.timing is Timing.TICK
     for change in step.changes:
@@ -93,6 +107,7 @@ def _step_lines(trace: Trace, step: TraceStep, margin: int) -> Iterator[tuple[st
 def _wrap(text: str, hang: int, width: int | None) -> list[str]:
     if width is None or len(text) <= width:
         return [text]
+
     first = " " * (len(text) - len(text.lstrip()))
     hang = min(hang, max(width // 2, 0))
     return textwrap.wrap(
@@ -159,7 +174,10 @@ def _format_value(value: Value) -> str:
     text = str(value)
     if not value.is_exact or (value.low.denominator == 1 and len(text) <= MAX_DIGITS):
         return text
-    return f"{format_rounded(value.low)} ({text})" if len(text) <= 2 * MAX_DIGITS else format_rounded(value.low)
+    rounded = format_rounded(value.low)
+    if len(text) > 2 * MAX_DIGITS:  # a fraction has two numbers
+        return rounded
+    return f"{rounded} ({text})"
 
 
 def format_count(number: int) -> str:

@@ -16,6 +16,7 @@ from conclave.language.model import Model, RuleAction
 from conclave.reports.flow import MessageFlow
 from conclave.reports.sequence.frame import arrow_tooltip
 from conclave.reports.state_table import StateTable
+from conclave.runs.arrows import Arrow
 from conclave.runs.subject import subject_of
 from conclave.runs.trace import TraceStep
 from conclave.runs.trace_text import (
@@ -56,9 +57,11 @@ class LineTracer:
         """Return the lines that a step executed by method, in order of entry; none for link steps or without source."""
         if step.rule.action is not RuleAction.METHOD or step.rule.function is None:
             return {}
+
         by_method: dict[MethodSource, set[int]] = {}
         for file, line in self._record_lines(step, inspect.unwrap(step.rule.function).__code__):
-            if enclosing := [m for m in self._methods if m.file == file and m.first <= line < m.first + len(m.lines)]:
+            enclosing = [m for m in self._methods if m.file == file and m.first <= line < m.first + len(m.lines)]
+            if enclosing:
                 innermost = min(enclosing, key=lambda method: len(method.lines))
                 by_method.setdefault(innermost, set()).add(line)
         return by_method
@@ -82,7 +85,7 @@ class LineTracer:
             return trace_function
 
         with self._subject.prepared_step(step) as execute:
-            previous = sys.gettrace()
+            previous = sys.gettrace()  # a debugger or a coverage tool may be tracing
             sys.settrace(trace_function)
             try:
                 execute()
@@ -105,6 +108,7 @@ def method_source(function: Any) -> MethodSource | None:
         lines, first = inspect.getsourcelines(inspect.unwrap(function))
     except (OSError, TypeError):
         return None
+
     margin = min((len(line) - len(line.lstrip()) for line in lines if line.strip()), default=0)
     text = tuple(line.rstrip("\n")[margin:] for line in lines)
     return MethodSource(function.__name__, inspect.unwrap(function).__code__.co_filename, first, text)
@@ -117,6 +121,7 @@ def trace_data(flow: MessageFlow, is_whole: bool = False) -> dict[str, Any]:
     """
     trace = flow.trace
     model = trace.model
+
     methods: dict[MethodSource, int] = {}
     steps = []
     tracer = LineTracer(model)
@@ -127,21 +132,23 @@ def trace_data(flow: MessageFlow, is_whole: bool = False) -> dict[str, Any]:
     return {
         "steps": steps,
         "table": StateTable(model, () if is_whole else trace.states).as_data(trace.states, is_whole),
-        "messages": [
-            {
-                "from": short_node_name(model, arrow.message.source),
-                "to": short_node_name(model, arrow.message.target),
-                "text": format_content(model, arrow.message),
-                "network": arrow.message.network if len(model.networks) > 1 else "",
-                "start": arrow.sent if arrow.duplicated_at is None else arrow.duplicated_at,
-                "end": arrow.end,
-                "title": arrow_tooltip(flow, arrow),
-            }
-            for arrow in flow.arrows
-        ],
+        "messages": [_message_data(flow, arrow) for arrow in flow.arrows],
         "methods": [method.as_data() for method in methods],
         "loop": trace.loop_start,
         "ending": describe_loop(trace),
+    }
+
+
+def _message_data(flow: MessageFlow, arrow: Arrow) -> dict[str, Any]:
+    model = flow.trace.model
+    return {
+        "from": short_node_name(model, arrow.message.source),
+        "to": short_node_name(model, arrow.message.target),
+        "text": format_content(model, arrow.message),
+        "network": arrow.message.network if len(model.networks) > 1 else "",
+        "start": arrow.sent if arrow.duplicated_at is None else arrow.duplicated_at,
+        "end": arrow.end,
+        "title": arrow_tooltip(flow, arrow),
     }
 
 
@@ -153,6 +160,7 @@ def _step_data(flow: MessageFlow, step: TraceStep) -> dict[str, Any]:
         for a in flow.arrows
         if a.end == step.number and a.outcome.value == "dropped"
     ]
+
     data: dict[str, Any] = {
         "words": format_step(model, step),
         "kind": format_step_kind(step),

@@ -20,6 +20,7 @@ from conclave.reports.graphs.small_graph import SmallGraph
 
 Point = tuple[float, float]
 _DOT_TIMEOUT_SECONDS = 10.0
+_POINTS_PER_INCH = 72
 
 
 @dataclass(frozen=True)
@@ -55,6 +56,8 @@ class BoxSizes:
 
 
 _SWEEPS = 16
+_FIXED_ORDER_SWEEPS = 4
+"""The last sweeps only move the boxes, and keep their order."""
 _GAP = 14.0
 _LAYER_GAP = 16.0
 _ARROWHEAD_LENGTH = 6.0
@@ -75,25 +78,31 @@ class _Box:
 def layered_layout(graph: SmallGraph, sizes: BoxSizes) -> GraphLayout:
     if not graph.vertices:
         return GraphLayout((), (), 0.0, 0.0)
+
+    # Labels need a layer of their own between those of the vertices.
     rank_spacing = 2 if any(width for width, _ in sizes.labels) else 1
     ranks = [rank_spacing * rank for rank in _assign_layers(graph)]
     layers: list[list[_Box]] = [[] for _ in range(max(ranks) + 1)]
     vertices = [_Box(*sizes.vertex) for _ in graph.vertices]
     for vertex, rank in zip(vertices, ranks, strict=True):
         layers[rank].append(vertex)
+
     chains = []
     for edge, label_size in zip(graph.edges, sizes.labels, strict=True):
         upper, lower = sorted((edge.source, edge.target), key=lambda k: ranks[k])
         crossed = layers[ranks[upper] + 1 : ranks[lower]]
         chains.append(_insert_dummies(vertices[upper], crossed, vertices[lower], label_size))
+
     _assign_coordinates(layers)
+
+    routes = []
+    for edge, chain in zip(graph.edges, chains, strict=True):
+        if edge.source == edge.target:
+            routes.append(_self_loop(vertices[edge.source]))
+        else:
+            routes.append(_route(chain, is_upwards=ranks[edge.source] > ranks[edge.target]))
+
     width = max(box.x + box.width / 2 for layer in layers for box in layer)
-    routes = [
-        _self_loop(vertices[edge.source])
-        if edge.source == edge.target
-        else _route(chain, ranks[edge.source] > ranks[edge.target])
-        for edge, chain in zip(graph.edges, chains, strict=True)
-    ]
     height = layers[-1][0].y + sizes.vertex[1] / 2
     return GraphLayout(tuple((vertex.x, vertex.y) for vertex in vertices), tuple(routes), width + _GAP, height)
 
@@ -103,14 +112,16 @@ def _assign_layers(graph: SmallGraph) -> list[int]:
     digraph: networkx.DiGraph[int] = networkx.DiGraph()
     digraph.add_nodes_from(range(len(graph.vertices)))
     digraph.add_edges_from((edge.source, edge.target) for edge in graph.edges)
+
     condensation = networkx.condensation(digraph)
     layers = networkx.bfs_layers(digraph, [k for k, vertex in enumerate(graph.vertices) if vertex.is_initial])
     depths = {k: depth for depth, layer in enumerate(layers) for k in layer}
-    order = [
-        k
-        for scc in networkx.lexicographical_topological_sort(condensation)
-        for k in sorted(condensation.nodes[scc]["members"], key=lambda k: (depths.get(k, -1), k))
-    ]
+
+    # A cycle has no topological order, so the distance from the initial states orders its vertices.
+    order: list[int] = []
+    for scc in networkx.lexicographical_topological_sort(condensation):
+        order += sorted(condensation.nodes[scc]["members"], key=lambda k: (depths.get(k, -1), k))
+
     ranks: dict[int, int] = {}
     for k in order:
         ranks[k] = max((ranks[other] + 1 for other in networkx.all_neighbors(digraph, k) if other in ranks), default=0)
@@ -133,20 +144,29 @@ def _insert_dummies(upper: _Box, crossed: Sequence[list[_Box]], lower: _Box, lab
 def _assign_coordinates(layers: list[list[_Box]]) -> None:
     """Order and position the boxes with the barycenter heuristic, which reduces edge crossings."""
     for sweep in range(_SWEEPS):
-        is_order_fixed = sweep >= _SWEEPS - 4
-        for layer in layers if sweep % 2 == 0 else reversed(layers):
+        is_order_fixed = sweep >= _SWEEPS - _FIXED_ORDER_SWEEPS
+        is_downward = sweep % 2 == 0
+        sweep_order = layers if is_downward else reversed(layers)
+        for layer in sweep_order:
             barycenters = {}
             for box in layer:
                 if is_order_fixed:
                     neighbors = [*box.above, *box.below]
-                elif sweep % 2 == 0:
+                elif is_downward:
                     neighbors = box.above
                 else:
                     neighbors = box.below
                 barycenters[box] = sum(neighbor.x for neighbor in neighbors) / len(neighbors) if neighbors else box.x
+
             if not is_order_fixed:
                 layer.sort(key=lambda box: barycenters[box])
             _separate(layer, [barycenters[box] for box in layer])
+
+    _stack_layers(layers)
+
+
+def _stack_layers(layers: list[list[_Box]]) -> None:
+    """Put each layer below the previous one, and shift the drawing to the left edge."""
     left = min(box.x - box.width / 2 for layer in layers for box in layer)
     y = 0.0
     for layer in layers:
@@ -162,15 +182,17 @@ def _separate(layer: list[_Box], targets: list[float]) -> None:
     offsets = [0.0]
     for box, next_box in pairwise(layer):
         offsets.append(offsets[-1] + (box.width + next_box.width) / 2 + _GAP)
+
     blocks: list[tuple[float, int]] = []  # Sum of targets and size of each block of touching boxes.
     for target, offset in zip(targets, offsets, strict=True):
         total = target - offset
         count = 1
         while blocks and blocks[-1][0] / blocks[-1][1] > total / count:
             block_total, block_count = blocks.pop()
-            total = total + block_total
-            count = count + block_count
+            total += block_total
+            count += block_count
         blocks.append((total, count))
+
     starts = [total / count for total, count in blocks for _ in range(count)]
     for box, start, offset in zip(layer, starts, offsets, strict=True):
         box.x = start + offset
@@ -182,6 +204,7 @@ def _route(chain: list[_Box], is_upwards: bool) -> EdgeRoute:
     top = chain[0]
     bottom = chain[-1]
     label_center = next(((box.x + 3, box.y) for box in chain[1:-1] if box.width), None)
+
     anchors = [(top.x + shift, top.y + top.height / 2)]
     for box in chain[1:-1]:
         x = box.x - box.width / 2
@@ -189,8 +212,11 @@ def _route(chain: list[_Box], is_upwards: bool) -> EdgeRoute:
     anchors.append((bottom.x + shift, bottom.y - bottom.height / 2))
     if is_upwards:
         anchors.reverse()
+
+    # The curve stops short of the tip, to leave room for the arrowhead.
     tip = anchors[-1]
     anchors[-1] = (tip[0], tip[1] + (_ARROWHEAD_LENGTH if is_upwards else -_ARROWHEAD_LENGTH))
+
     points = anchors[:1]
     for (x1, y1), (x2, y2) in pairwise(anchors):
         middle = (y1 + y2) / 2
@@ -221,7 +247,7 @@ def layout_graph(graph: SmallGraph, sizes: BoxSizes) -> GraphLayout:
 
 def _dot_input(graph: SmallGraph, sizes: BoxSizes) -> str:
     """Return DOT source in which labels are empty boxes of the right size. One point equals one pixel."""
-    w, h = (points / 72 for points in sizes.vertex)
+    w, h = (points / _POINTS_PER_INCH for points in sizes.vertex)
     lines = [
         "digraph {",
         f'nodesep=0.3; ranksep=0.35; node [shape=box, fixedsize=true, label="", width={w:.3f}, height={h:.3f}];',
@@ -241,16 +267,18 @@ def _parse_layout(output: dict[str, object], graph: SmallGraph) -> GraphLayout:
 
     def point(text: str) -> Point:
         x, y = text.split(",")
-        return float(x), height - float(y)
+        return float(x), height - float(y)  # the y axis of Graphviz points up
 
     objects = output["objects"]
     edges = output.get("edges", [])
     assert isinstance(objects, list) and isinstance(edges, list)
     centers = {int(vertex["name"]): point(vertex["pos"]) for vertex in objects if re.fullmatch(r"\d+", vertex["name"])}
+
     routes = {}
     for edge in edges:
         tip, *points = edge["pos"].split()
         label = point(edge["lp"]) if "lp" in edge else None
         routes[int(edge["id"])] = EdgeRoute(tuple(map(point, points)), point(tip.removeprefix("e,")), label)
+
     ordered = tuple(routes[k] for k in range(len(graph.edges)))
     return GraphLayout(tuple(centers[k] for k in range(len(graph.vertices))), ordered, width, height)

@@ -86,6 +86,7 @@ def reachable_graph(model: Model, title: str = "", max_states: int = 2000) -> Sm
     numbers = {state: k for k, state in enumerate(states)}
     initial = len(states)
     rules = {rule.name: rule for rule in model.rules}
+
     edges = []
     for source, state in enumerate(states):  # the list grows
         for outcome in interpreter.outcomes(state):
@@ -97,13 +98,19 @@ def reachable_graph(model: Model, title: str = "", max_states: int = 2000) -> Sm
                 numbers[outcome.state] = len(numbers)
                 states.append(outcome.state)
             edges.append(_edge(model, rules[outcome.step.rule], outcome.step, source, numbers[outcome.state]))
+
     non_terminal = {edge.source for edge in edges}
     vertices = []
     for k, state in enumerate(states):
         group, label = map(printable, describe_leaders(model, state))
         text = f"state {k}\n{_describe_state(model, state)}"
         queued = sum(link.count(";") + 1 for *_, link in links_in_use(model, state))
-        vertices.append(GraphVertex(text, group, label, 1, k < initial, k not in non_terminal, queued))
+        vertices.append(
+            GraphVertex(
+                text, group, label, is_initial=k < initial, is_terminal=k not in non_terminal, in_transit=queued
+            )
+        )
+
     return SmallGraph(title or type(model).__name__, tuple(vertices), tuple(edges), tuple(states))
 
 
@@ -115,6 +122,7 @@ def fold_graph(graph: SmallGraph, key: Callable[[GraphVertex], str] = lambda ver
     keys = [key(vertex) for vertex in graph.vertices]
     numbers = {name: k for k, name in enumerate(dict.fromkeys(keys))}
     vertices = []
+
     for name in numbers:
         members = [vertex for k, vertex in enumerate(graph.vertices) if keys[k] == name]
         count = sum(vertex.count for vertex in members)
@@ -122,12 +130,16 @@ def fold_graph(graph: SmallGraph, key: Callable[[GraphVertex], str] = lambda ver
         group = members[0].group if len({vertex.group for vertex in members}) == 1 else ""
         is_initial = any(v.is_initial for v in members)
         is_terminal = all(v.is_terminal for v in members)
-        vertices.append(GraphVertex(tooltip, group, name or "all", count, is_initial, is_terminal))
+        vertices.append(
+            GraphVertex(tooltip, group, name or "all", count=count, is_initial=is_initial, is_terminal=is_terminal)
+        )
+
     merged: dict[tuple[int, int], list[GraphEdge]] = {}
     for edge in graph.edges:
         ends = numbers[keys[edge.source]], numbers[keys[edge.target]]
         if ends[0] != ends[1]:
             merged.setdefault(ends, []).append(edge)
+
     edges = [_merge_edges(source, target, parallel) for (source, target), parallel in merged.items()]
     return SmallGraph(graph.title, tuple(vertices), tuple(edges))
 
@@ -140,15 +152,20 @@ def _edge(model: Model, rule: Rule, step: Step, source: int, target: int) -> Gra
         receiver, sender, content = (argument.value for argument in step.arguments[:3])
         text = format_content(model, Message(rule.network, sender, receiver, content))
         label = f"{short_node_name(model, sender)} → {short_node_name(model, receiver)}: {text}"
-    return GraphEdge(source, target, printable(str(step)), step.rule, rule.kind is RuleKind.FAULT, label=label)
+
+    is_fault = rule.kind is RuleKind.FAULT
+    return GraphEdge(source, target, text=printable(str(step)), rule=step.rule, is_fault=is_fault, label=label)
 
 
 def _merge_edges(source: int, target: int, edges: Sequence[GraphEdge]) -> GraphEdge:
     rules = sorted({edge.rule for edge in edges})
-    suffix = f" and {len(rules) - _MAX_RULES_IN_LABEL} more" if len(rules) > _MAX_RULES_IN_LABEL else ""
+    text = ", ".join(rules[:_MAX_RULES_IN_LABEL])
+    if len(rules) > _MAX_RULES_IN_LABEL:
+        text += f" and {len(rules) - _MAX_RULES_IN_LABEL} more"
+
     count = sum(edge.count for edge in edges)
-    text = ", ".join(rules[:_MAX_RULES_IN_LABEL]) + suffix
-    return GraphEdge(source, target, text, text, all(edge.is_fault for edge in edges), count, text)
+    is_fault = all(edge.is_fault for edge in edges)
+    return GraphEdge(source, target, text=text, rule=text, is_fault=is_fault, count=count, label=text)
 
 
 def _describe_state(model: Model, state: State) -> str:
@@ -177,7 +194,8 @@ def to_dot(graph: SmallGraph) -> str:
     lines = [f"digraph {_dot_string(graph.title)} {{", "  node [shape=box, style=rounded];"]
     for k, vertex in enumerate(graph.vertices):
         style = ", penwidth=2.5" if vertex.is_initial else ""
-        style += ", peripheries=2" if vertex.is_terminal else ""
+        if vertex.is_terminal:
+            style += ", peripheries=2"
         lines.append(f"  {k} [label={_dot_string(vertex.tooltip)}, group={_dot_string(vertex.group)}{style}];")
     for edge in graph.edges:
         style = ", style=dashed" if edge.is_fault else ""
@@ -188,7 +206,9 @@ def to_dot(graph: SmallGraph) -> str:
 def _dot_string(text: str) -> str:
     escaped = text.replace("\\", "\\\\").replace('"', '\\"')
     lines = escaped.split("\n")
-    return f'"{lines[0]}"' if len(lines) == 1 else '"' + "\\l".join(lines) + '\\l"'
+    if len(lines) == 1:
+        return f'"{escaped}"'
+    return '"' + "\\l".join(lines) + '\\l"'  # in DOT, \l ends a line and aligns it to the left
 
 
 def to_aldebaran(graph: SmallGraph) -> str:
@@ -198,9 +218,15 @@ def to_aldebaran(graph: SmallGraph) -> str:
     """
     initial = [k for k, vertex in enumerate(graph.vertices) if vertex.is_initial]
     states = len(graph.vertices)
-    lines = [f"({states}, i, {target})" for target in initial if len(initial) != 1]
+    if len(initial) == 1:
+        start = initial[0]
+        lines = []
+    else:
+        start = states
+        states += 1
+        lines = [f"({start}, i, {target})" for target in initial]
     for edge in graph.edges:
         label = edge.text.replace('"', "'").replace("\n", " ")
         lines.append(f'({edge.source}, "{label}", {edge.target})')
-    start, states = (initial[0], states) if len(initial) == 1 else (states, states + 1)
+
     return "\n".join([f"des ({start}, {len(lines)}, {states})", *lines]) + "\n"

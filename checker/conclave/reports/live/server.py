@@ -58,7 +58,10 @@ class _Handler(BaseHTTPRequestHandler):
             self.close_connection = True  # The start of the next request is unknown.
             self._refuse(length)
             return
+
+        # The body is read even if the request is refused, because the connection is reused.
         body = self.rfile.read(length)
+
         endpoint = self._endpoint()
         if endpoint is None or endpoint not in self.server.session.endpoints:
             self._refuse(HTTPStatus.NOT_FOUND)
@@ -67,6 +70,7 @@ class _Handler(BaseHTTPRequestHandler):
             request = json.loads(body or b"{}")
         except (ValueError, RecursionError):
             request = None
+
         if not isinstance(request, dict):
             self._refuse(HTTPStatus.BAD_REQUEST)
             return
@@ -84,6 +88,8 @@ class _Handler(BaseHTTPRequestHandler):
             return HTTPStatus.LENGTH_REQUIRED
         if not (header.isascii() and header.isdigit()):
             return HTTPStatus.BAD_REQUEST
+
+        # The length is tested first, because ``int`` raises on thousands of digits.
         if len(header) > len(str(_MAX_REQUEST_BYTES)) or int(header) > _MAX_REQUEST_BYTES:
             return HTTPStatus.REQUEST_ENTITY_TOO_LARGE
         return int(header)
@@ -94,6 +100,8 @@ class _Handler(BaseHTTPRequestHandler):
         origin = self.headers.get("Origin")
         if self.headers.get("Host") not in ours or (origin is not None and origin not in {f"http://{h}" for h in ours}):
             return None
+
+        # The comparison takes constant time, so response times do not reveal the token.
         token, slash, endpoint = self.path.lstrip("/").partition("/")
         has_token = hmac.compare_digest(token.encode(), self.server.token.encode())
         return endpoint if has_token and slash else None

@@ -41,10 +41,13 @@ class ExplorerSession:
     ) -> None:
         self.model = model
         self._simulator = StepSimulator(model)
+
+        # A check has a lock of its own, so that the user can go on stepping while it runs.
         self._lock = threading.Lock()
         self._check_lock = threading.Lock()
         self._check = check
         self._result: Run | None = None
+
         self._properties = {prop.name: prop for prop in properties}
         self.predicates = {**{prop.name: prop.function for prop in properties}, **_node_predicates(model)}
         self.endpoints = {one.__name__: one for one in (self.start, self.run, self.next, self.search, self.check)}
@@ -73,7 +76,7 @@ class ExplorerSession:
             caption = self._caption(trace)
             width = request.get("room")
             max_width = width if isinstance(width, int) else DESKTOP_WIDTH
-            drawing = draw_sequence(flow, caption, caption.startswith("✗"), max_width=max_width)
+            drawing = draw_sequence(flow, caption, is_violation=caption.startswith("✗"), max_width=max_width)
             return {"picture": f"{drawing.head}{drawing.body}", "data": trace_data(flow, is_whole=True)}
 
     def next(self, request: Mapping[str, Any]) -> dict[str, Any]:
@@ -83,6 +86,7 @@ class ExplorerSession:
             if trace.fault is not None:
                 return {"possible": [], "true": [], "violated": [], "election": None}
             state = trace.states[-1]
+
             election = None
             if hasattr(type(self.model), "is_leader"):
                 election = self._look_ahead(state, new_leader_goal(self._simulator, state), _HINT_SECONDS)
@@ -106,6 +110,7 @@ class ExplorerSession:
         """Return the model's verdicts and their traces, running the checker on the first call."""
         if self._check is None:
             raise UsageError("there is nothing to check here")
+
         with self._check_lock:
             if self._result is None:
                 self._result = self._check()
@@ -114,6 +119,7 @@ class ExplorerSession:
             for entry, verdict in zip(entries, self._result.verdicts, strict=True):
                 if "steps" in entry:
                     entry["ending"] = printable(trace_caption(verdict))
+
         shown = warnings_of(self.model)  # The page already shows these; the compiler may add more.
         warnings = [_describe_warning(warning) for warning in self._result.warnings if warning not in shown]
         return {"verdicts": entries, "warnings": warnings}
@@ -131,7 +137,9 @@ class ExplorerSession:
         if trace.fault is not None:
             return "✗ model error"
         violated = [name for name in self._properties if self._has_value(name, False, trace.states[-1])]
-        return f"✗ {', '.join(violated)} violated here" if violated else describe_loop(trace)
+        if violated:
+            return f"✗ {', '.join(violated)} violated here"
+        return describe_loop(trace)
 
     def _has_value(self, name: str, value: bool, state: State) -> bool:
         """A property has no value outside its scope. Agreement, for example, applies only to quiescent states."""
@@ -148,11 +156,13 @@ class ExplorerSession:
         kind = request.get("what")
         if kind == "election":
             return new_leader_goal(self._simulator, state)
+
         if kind == "predicate":
             name = request.get("name")
             if not isinstance(name, str) or name not in self.predicates:
                 raise UsageError(f"there is no predicate {name}")
             return lambda candidate: self._has_value(name, bool(request.get("value", True)), candidate)
+
         if kind == "cell":
             table = StateTable(self.model)
             cell = request.get("place")
@@ -160,6 +170,7 @@ class ExplorerSession:
             if type(cell) is not int or not isinstance(text, str) or not 0 <= cell < len(table.paths()):
                 raise UsageError("say which variable is to hold what")
             return lambda candidate: table.cells(candidate)[cell] == text
+
         raise UsageError("say what to search for: an election, a predicate, or what a variable is to hold")
 
 

@@ -30,6 +30,9 @@ from conclave.runs.verdict import Verdict
 
 MAX_INITIAL_STATES = 500
 
+_CACHED_STATES = 2000
+"""Each request replays its trace from the beginning, so the enabled steps of recent states are kept."""
+
 
 class StepSimulator:
     """Lists enabled steps and builds traces. Steps are identified by their printed names."""
@@ -39,12 +42,13 @@ class StepSimulator:
         self.interpreter = Interpreter(model)
         self.initial = list(islice(model.initial_states(), MAX_INITIAL_STATES))
         self._rules = {rule.name: rule for rule in model.rules}
-        self.enabled_steps = lru_cache(2000)(self._enabled_steps)
+        self.enabled_steps = lru_cache(_CACHED_STATES)(self._enabled_steps)
 
     def describe_initial_states(self) -> list[str]:
         """Describe each initial state by the variables that have several initial values."""
         values = self.model.initial_values
         varying = [name for name, v in values.items() if v.kind is not InitialKind.LISTED or len(v.listed) > 1]
+
         types = self.model.variables
         descriptions = []
         for state in self.initial:
@@ -64,6 +68,7 @@ class StepSimulator:
         """
         if not 0 <= initial < len(self.initial):
             raise UsageError(f"there is no initial state {initial}; there are {len(self.initial)}")
+
         state: State | None = self.initial[initial]
         steps = []
         states = [state]
@@ -76,8 +81,10 @@ class StepSimulator:
             steps.append(match.step)
             state = match.state
             states.append(state)
-        first = states.index(state)
-        return replay(self.model, self.initial[initial], steps, first if first < len(steps) else None)
+
+        first_visit = states.index(state)
+        loop_start = first_visit if first_visit < len(steps) else None
+        return replay(self.model, self.initial[initial], steps, loop_start)
 
     def has_value(self, predicate: Callable[..., object], value: bool, state: State) -> bool:
         """Return whether a predicate has this value in a state. A model error matches neither value."""
@@ -93,7 +100,11 @@ class StepSimulator:
         return {"initial": self.initial.index(trace.initial), "steps": normalized_step_names(self.model, trace)}
 
     def verdict_json(self, verdict: Verdict, default_reason: str = "") -> dict[str, Any]:
-        reason = f"vacuously: {verdict.vacuous}" if verdict.vacuous else verdict.reason or default_reason
+        if verdict.vacuous:
+            reason = f"vacuously: {verdict.vacuous}"
+        else:
+            reason = verdict.reason or default_reason
+
         entry = {"property": printable(verdict.property), "outcome": verdict.outcome.value, "reason": printable(reason)}
         return entry | self.trace_json(verdict.trace)
 
@@ -138,19 +149,22 @@ def look_ahead(
     seen = {start}
     queue = deque([(start, list[str]())])
     depth = 0
+
     while queue:
         state, path = queue.popleft()
         depth = len(path)
         if time.monotonic() > deadline or len(seen) > max_states:
-            return LookaheadResult(None, len(seen), False, depth)
+            return LookaheadResult(None, explored=len(seen), is_exhaustive=False, depth=depth)
+
         for enabled in simulator.enabled_steps(state):
             if enabled.state is not None and enabled.state not in seen:
                 seen.add(enabled.state)
                 longer = [*path, str(enabled.step)]
                 if is_goal(enabled.state):
-                    return LookaheadResult(longer, len(seen), False, depth)
+                    return LookaheadResult(longer, explored=len(seen), is_exhaustive=False, depth=depth)
                 queue.append((enabled.state, longer))
-    return LookaheadResult(None, len(seen), True, depth)
+
+    return LookaheadResult(None, explored=len(seen), is_exhaustive=True, depth=depth)
 
 
 def new_leader_goal(simulator: StepSimulator, start: State) -> Callable[[State], bool]:

@@ -25,10 +25,11 @@ def annotation_lines(rows: Sequence[SuiteRow]) -> list[str]:
     errors = [error for batch in by_row for error in batch]
     if len(errors) > _MAX_ERRORS:
         errors = [error for batch in zip_longest(*by_row) for error in batch if error is not None]
-        errors[_MAX_ERRORS - 1 :] = [
-            _annotation(None, "more", f"{plural(len(errors) - _MAX_ERRORS + 1, 'further difference')}")
-        ]
-    return [*errors, *(_annotation(w.position, w.kind, w.words, "warning") for w in suite_warnings(rows))]
+        shown = errors[: _MAX_ERRORS - 1]  # the last place is for the number of the others
+        errors = [*shown, _annotation(None, "more", plural(len(errors) - len(shown), "further difference"))]
+
+    warnings = [_annotation(w.position, w.kind, w.words, level="warning") for w in suite_warnings(rows)]
+    return [*errors, *warnings]
 
 
 def _row_errors(row: SuiteRow) -> Iterator[str]:
@@ -36,12 +37,14 @@ def _row_errors(row: SuiteRow) -> Iterator[str]:
         yield _annotation(_visible_position(row.mistake_at, row), row.title, row.mistake)
     if row.run is None:
         return
+
     for verdict in row.verdicts:
         for difference in row.differences_of(verdict.property):
             reason = f". {verdict.reason}" if verdict.reason else ""
             title = f"{row.title}: {verdict.property}"
             position = _visible_position(blame_position(verdict, row.run), row)
             yield _annotation(position, title, f"{difference}{reason} ({row.run.title})")
+
     for difference in row.other_differences():
         position = _visible_position(class_position(type(row.run.model)), row)
         yield _annotation(position, row.title, f"{difference} ({row.run.title})")
@@ -50,28 +53,35 @@ def _row_errors(row: SuiteRow) -> Iterator[str]:
 def _visible_position(position: Position | None, row: SuiteRow) -> Position | None:
     """Return ``position``, or the configuration's position if that is missing or outside the workspace."""
     is_outside = position is None or (bool(os.environ.get(_WORKSPACE)) and not _workspace_path(position))
-    return (row.position or position) if is_outside else position
+    if is_outside and row.position:
+        return row.position
+    return position
 
 
 def _workspace_path(position: Position) -> str:
     """Return the file's path relative to the workflow's workspace, or "" if it is not in one."""
-    file = Path(position.file).resolve()
     workspace = os.environ.get(_WORKSPACE)
-    root = Path(workspace).resolve() if workspace else None
-    return file.relative_to(root).as_posix() if root is not None and file.is_relative_to(root) else ""
+    if not workspace:
+        return ""
+
+    file = Path(position.file).resolve()
+    root = Path(workspace).resolve()
+    return file.relative_to(root).as_posix() if file.is_relative_to(root) else ""
 
 
 def _annotation(position: Position | None, title: str, message: str, level: str = "error") -> str:
-    parts = [f"title={_escape(printable(title), True)}"]
+    parts = [f"title={_escape(printable(title), in_property=True)}"]
     if position is not None:
-        file = _escape(_workspace_path(position) or position.short_file, True)
+        file = _escape(_workspace_path(position) or position.short_file, in_property=True)
         parts = [f"file={file}", f"line={position.line}", *parts]
     return f"::{level} {','.join(parts)}::{_escape(printable(message))}"
 
 
 def _escape(text: str, in_property: bool = False) -> str:
     text = text.replace("%", "%25").replace("\r", "%0D").replace("\n", "%0A")
-    return text.replace(":", "%3A").replace(",", "%2C") if in_property else text
+    if in_property:  # these two separate the parts of a command
+        text = text.replace(":", "%3A").replace(",", "%2C")
+    return text
 
 
 OUTPUT = OutputFormat(

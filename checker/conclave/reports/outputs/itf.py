@@ -36,7 +36,8 @@ def trace_itf(trace: Trace) -> str:
     actions = ["", *(str(step.step) for step in trace.steps if step.state is not None)]
     loop = trace.loop_start
     if loop is not None and loop < len(trace):
-        del states[-1], actions[-1]
+        del states[-1], actions[-1]  # the last state repeats the one at which the loop begins
+
     name = type(trace.model).__name__
     parameters = trace.model.parameters
     meta: dict[str, Any] = {
@@ -49,6 +50,7 @@ def trace_itf(trace: Trace) -> str:
     if trace.fault is not None:
         meta["status"] = "violation"
         meta["error"] = f"{trace.steps[-1].step}: {trace.fault}"
+
     rows = [
         {"#meta": {"index": k}, _ACTION_KEY: action, **_variables(trace, state)}
         for k, (state, action) in enumerate(zip(states, actions, strict=True))
@@ -83,7 +85,9 @@ def itf_value(typ: Type, value: Plain) -> Any:
             return {"#tup": [itf_value(t, v) for t, v in zip(typ.types, value, strict=True)]}
         case types.RecordType():
             fields = {name: itf_value(t, v) for (name, t), v in zip(typ.fields, value, strict=True)}
-            return fields | ({"is_record": True} if fields.keys() == {"tag", "value"} else {})
+            if fields.keys() == {"tag", "value"}:  # itf-py would take it for a variant
+                fields["is_record"] = True
+            return fields
         case SentSetType():
             return {"#set": [itf_value(typ.domain, message) for message in value]}
         case types.MapType():

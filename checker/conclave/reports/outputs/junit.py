@@ -17,13 +17,16 @@ def junit_xml(rows: Sequence[SuiteRow]) -> str:
         suite = ElementTree.SubElement(root, "testsuite", name=printable(model))
         for row in model_rows:
             _add_cases(suite, row)
+
         cases = list(suite)
         suite.set("tests", str(len(cases)))
         suite.set("failures", str(sum(case.find("failure") is not None for case in cases)))
         suite.set("errors", str(sum(case.find("error") is not None for case in cases)))
         suite.set("time", f"{sum(float(case.get('time', 0)) for case in cases):.3f}")
+
     for name in ("tests", "failures", "errors"):
         root.set(name, str(sum(int(suite.get(name, 0)) for suite in root)))
+
     ElementTree.indent(root)
     return '<?xml version="1.0" encoding="UTF-8"?>\n' + ElementTree.tostring(root, encoding="unicode") + "\n"
 
@@ -32,11 +35,14 @@ def _add_cases(suite: ElementTree.Element, row: SuiteRow) -> None:
     if row.run is None:
         _add_text(_add_case(suite, row, "model"), "error", row.mistake, message=row.mistake.split("\n")[0])
         return
+
     for verdict in row.verdicts:
         case = _add_case(suite, row, verdict.property, verdict.seconds)
         if differences := row.differences_of(verdict.property):
             _add_text(case, "failure", _failure_details(row, verdict), message="; ".join(differences))
-    case = _add_case(suite, row, "sizes and rules", 0.0 if row.run.figures is None else row.run.figures.total)
+
+    seconds = 0.0 if row.run.figures is None else row.run.figures.total
+    case = _add_case(suite, row, "sizes and rules", seconds)
     if differences := row.other_differences():
         _add_text(case, "failure", "\n".join(differences), message="; ".join(differences))
     if row.run.warnings:
@@ -53,7 +59,7 @@ def _add_case(suite: ElementTree.Element, row: SuiteRow, name: str, seconds: flo
 
 
 def _failure_details(row: SuiteRow, verdict: Verdict) -> str:
-    from conclave.reports.text import trace_text
+    from conclave.reports.text import trace_text  # deferred, because every start loads this module
 
     assert row.run is not None
     position = blame_position(verdict, row.run)

@@ -8,6 +8,7 @@ from conclave.runs.verdict import Run
 
 
 def _render_run(run: Run) -> str:
+    # Every start loads this module, so the slow imports wait until they are needed.
     from conclave.reports.run_page import run_report
 
     return run_report(run)

@@ -5,11 +5,14 @@ from conclave.runs.verdict import Run
 
 
 def _render_run(run: Run) -> str | None:
+    # Every start loads this module, so the slow imports wait until they are needed.
     from conclave.reports.evidence import trace_caption
     from conclave.reports.sequence.svg import sequence_svg
 
-    first = next((verdict for verdict in run.with_traces), None)
-    return None if first is None or first.trace is None else f"{sequence_svg(first.trace, trace_caption(first))}\n"
+    first = next(iter(run.with_traces), None)
+    if first is None or first.trace is None:
+        return None
+    return f"{sequence_svg(first.trace, trace_caption(first))}\n"
 
 
 OUTPUT = OutputFormat(

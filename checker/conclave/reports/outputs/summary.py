@@ -32,19 +32,26 @@ def summary_markdown(rows: Sequence[SuiteRow]) -> str:
 def _differences(rows: Sequence[SuiteRow]) -> list[str]:
     parts: list[str] = []
     trace_count = 0
-    for row in (row for row in rows if not row.as_expected):
+    for row in rows:
+        if row.as_expected:
+            continue
+
         lines = [f"### {_escape(row.title)}"]
         if row.mistake:
             lines.append(code_block(row.mistake))
         lines.extend(f"- {_escape(difference)}" for difference in row.other_differences())
         parts.append("\n\n".join(lines))
+
         for verdict in row.verdicts:
-            if row.run is None or not (differences := row.differences_of(verdict.property)):
+            differences = row.differences_of(verdict.property)
+            if row.run is None or not differences:
                 continue
+
             reason = f": {_escape(verdict.reason)}" if verdict.reason else ""
             if position := blame_position(verdict, row.run):
                 reason += f" (`{str(position).replace('`', '')}`)"
             parts += [f"**{_escape(difference)}**{reason}" for difference in differences]
+
             if verdict.trace is not None and trace_count < _MAX_TRACES:
                 trace_count += 1
                 parts.append(_collapsed_trace(verdict.trace))
@@ -52,7 +59,7 @@ def _differences(rows: Sequence[SuiteRow]) -> list[str]:
 
 
 def _collapsed_trace(trace: Trace) -> str:
-    from conclave.reports.text import trace_text
+    from conclave.reports.text import trace_text  # deferred, because every start loads this module
 
     lines = trace_text(trace).splitlines()
     if len(lines) > _MAX_TRACE_LINES:
@@ -71,6 +78,7 @@ def _verdict_tables(rows: Sequence[SuiteRow]) -> list[str]:
             cells = [_cell(row, by_property.get(name)) for name in properties]
             environment = f" ({_escape(row.environment)})" if row.environment else ""
             table.append([_escape(row.name) + environment, *cells])
+
         parts.append(f"### {_escape(model)}\n\n" + "\n".join(f"| {' | '.join(cells)} |" for cells in table))
     return parts
 
@@ -78,10 +86,14 @@ def _verdict_tables(rows: Sequence[SuiteRow]) -> list[str]:
 def _cell(row: SuiteRow, verdict: Verdict | None) -> str:
     if verdict is None:
         return "–"
-    differs = bool(row.differences_of(verdict.property))
-    text = verdict.outcome.marked + (", but vacuously" if verdict.vacuous else "")
+
+    text = verdict.outcome.marked
+    if verdict.vacuous:
+        text += ", but vacuously"
     if verdict.outcome is Outcome.VIOLATED and verdict.trace is not None:
         text += f" in {len(verdict.trace)}" if len(verdict.trace) else " from the start"
+
+    differs = bool(row.differences_of(verdict.property))
     return f"**≠ {text}**" if differs else text
 
 

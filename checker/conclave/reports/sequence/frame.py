@@ -28,6 +28,7 @@ FOOTER_HEIGHT = 34.0
 BAND_WIDTH = 14.0
 """Width of the band that marks a leader."""
 MAX_PARTITION_CHARS = 24
+MAX_BOX_CHARS = 19
 BOX_LINE_HEIGHT = 11.0
 """Extra height of a box with a second line."""
 BOX_CHAR_WIDTH = 7.3
@@ -122,7 +123,7 @@ def step_box(layout: SequenceLayout, step: TraceStep, center: Point) -> StepBox:
     """Return the box of a step, without text if the label of an incoming message needs the space."""
     flow = layout.flow
     icon_width = _ICON_WIDTH if step_icon(flow, step) else 0.0
-    text = _wrapped_box_text(step, int(min((layout.spacing - 8 - icon_width) / BOX_CHAR_WIDTH, 19)))
+    text = _wrapped_box_text(step, int(min((layout.spacing - 8 - icon_width) / BOX_CHAR_WIDTH, MAX_BOX_CHARS)))
     chars = max(map(len, text.split("\n")))
     width = min(max(chars * BOX_CHAR_WIDTH + 18 + icon_width, min(78.0, layout.spacing - 12)), layout.spacing - 2)
 
@@ -238,6 +239,7 @@ def _path(layout: SequenceLayout, arrow: Arrow, start: Point) -> tuple[Point, ..
     else:
         has_full_box = box is not None and box.height >= BOX_HEIGHT
         end = Point(x - sign * half_width, y - 6 if has_full_box else y)
+
     obstacles = [obstacle.area for number, obstacle in layout.boxes.items() if number not in (arrow.sent, arrow.end)]
     return route_around(start, end, obstacles)
 

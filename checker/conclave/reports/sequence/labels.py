@@ -60,6 +60,7 @@ class Rect:
 
     def is_crossed(self, start: Point, end: Point) -> bool:
         """Return whether a line segment passes through the interior (Liang-Barsky clipping)."""
+        # [first, last] is the part of the segment that is within the rectangle on all axes so far.
         first = 0.0
         last = 1.0
         for a, b, low, high in ((start.x, end.x, self.left, self.right), (start.y, end.y, self.top, self.bottom)):
@@ -67,6 +68,7 @@ class Rect:
                 if not low < a < high:
                     return False
                 continue
+
             enters, leaves = sorted(((low - a) / (b - a), (high - a) / (b - a)))
             first = max(first, enters)
             last = min(last, leaves)
@@ -173,12 +175,15 @@ class LabelPlacer:
                 if not any(padded.left < x < padded.right for x in self.lanes) and self.occupancy.is_free(padded):
                     return self._reserve(label)
                 fallbacks.append(label)
+
         for label in fallbacks:
             if self.occupancy.is_free(label.area.padded(_MARGIN)):
                 return self._reserve(label)
-        for label in fallbacks if self.may_hide else ():
-            if self.occupancy.has_only_lines(label.area.padded(_MARGIN)):
-                return self._reserve(replace(label, is_opaque=True))
+
+        if self.may_hide:
+            for label in fallbacks:
+                if self.occupancy.has_only_lines(label.area.padded(_MARGIN)):
+                    return self._reserve(replace(label, is_opaque=True))
         return None
 
     def _reserve(self, label: Label) -> Label:
@@ -191,18 +196,28 @@ def labels_along(path: tuple[Point, ...], text: str, width: float) -> Iterator[L
     for wrapped in _wrappings(text, width):
         extra_height = wrapped.count("\n") * LINE_HEIGHT
         for at, falls_right in _sample_path(path):
-            before = (-_OFFSET_X, "end")
-            after = (_OFFSET_X, "start")
-            (below_dx, below_anchor), (above_dx, above_anchor) = (before, after) if falls_right else (after, before)
-            yield Label(wrapped, Point(at.x + below_dx, at.y + _OFFSET_Y + 9), below_anchor)
-            yield Label(wrapped, Point(at.x + above_dx, at.y - _OFFSET_Y - 2 - extra_height), above_anchor)
+            below = at.y + _OFFSET_Y + _ASCENT
+            above = at.y - _OFFSET_Y - _DESCENT - extra_height
+            # Each label extends to the side on which the line moves away from it.
+            if falls_right:
+                yield Label(wrapped, Point(at.x - _OFFSET_X, below), "end")
+                yield Label(wrapped, Point(at.x + _OFFSET_X, above), "start")
+            else:
+                yield Label(wrapped, Point(at.x + _OFFSET_X, below), "start")
+                yield Label(wrapped, Point(at.x - _OFFSET_X, above), "end")
 
 
 def labels_beside(area: Rect, text: str, width: float, side: float) -> Iterator[Label]:
     """Yield labels to the right (``side`` > 0) or left of an area."""
-    x = area.right + _OFFSET_Y if side > 0 else area.left - _OFFSET_Y
+    if side > 0:
+        x = area.right + _OFFSET_Y
+        anchor = "start"
+    else:
+        x = area.left - _OFFSET_Y
+        anchor = "end"
+
     for wrapped in _wrappings(text, width):
-        yield Label(wrapped, Point(x, (area.top + area.bottom) / 2 + 4), "start" if side > 0 else "end")
+        yield Label(wrapped, Point(x, (area.top + area.bottom) / 2 + 4), anchor)
 
 
 def _wrappings(text: str, width: float) -> Iterable[str]:
@@ -222,5 +237,6 @@ def _sample_path(path: tuple[Point, ...]) -> Iterator[tuple[Point, bool]]:
         dx = a.x - b.x
         dy = a.y - b.y
         steps = max(int((dx * dx + dy * dy) ** 0.5 / _CANDIDATE_SPACING), 1)
+        falls_right = dx * dy > 0 or (dy == 0 and dx < 0)
         for k in range(steps):
-            yield Point(b.x + dx * k / steps, b.y + dy * k / steps), dx * dy > 0 or (dy == 0 and dx < 0)
+            yield Point(b.x + dx * k / steps, b.y + dy * k / steps), falls_right

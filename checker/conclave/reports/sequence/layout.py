@@ -11,6 +11,7 @@ from conclave.reports.sequence.frame import (
     DOT_SIZE,
     FOOTER_HEIGHT,
     GUTTER,
+    MAX_BOX_CHARS,
     MAX_PARTITION_CHARS,
     TAIL_HEIGHT,
     SequenceLayout,
@@ -55,15 +56,13 @@ def layout_sequence(
     """Position all elements, collapsing the steps in ``folded``. Idle lanes are dropped if the lanes do not fit."""
     if GUTTER + _MIN_SPACING * len(flow.lanes) > max_width:
         flow = drop_idle_lanes(flow)
+
     spans = wrap_partition_labels(partition_spans(flow.trace), MAX_PARTITION_CHARS, lines_per_state=3)
     margin = max((max(len(line), 7) * CHAR_WIDTH + 20 for lines in spans.values() for line in lines), default=0.0)
-    label_lengths = [len(format_content(flow.trace.model, arrow.message)) for arrow in flow.arrows]
-    name_lengths = [len(box_text(step, 19)) for step in flow.trace]
-    half_box = max(name_lengths, default=6) * BOX_CHAR_WIDTH / 2
-    preferred = half_box + (max(label_lengths, default=0) + 6) * CHAR_WIDTH + 40
-    available = (max_width - GUTTER - margin) / len(flow.lanes)
-    spacing = max(min(preferred, available, _MAX_SPACING), _MIN_SPACING)
+    spacing = _lane_spacing(flow, max_width - GUTTER - margin)
     right = GUTTER + spacing * len(flow.lanes)
+
+    # Growing a row moves everything below it, so each round places all elements again.
     heights = [row_height(number, folded) for number in range(len(flow.trace) + 1)]
     for retries in range(_MAX_ROW_GROWTHS, -1, -1):
         tops = tuple(accumulate(heights, initial=0.0))
@@ -73,12 +72,22 @@ def layout_sequence(
         layout.partitions = spans
         layout.partition_x = right
         layout.visible_width = min(layout.width, max(max_width, GUTTER + 2 * _MIN_SPACING))
+
         crowded = set(_place_all(layout, may_hide=retries == 0))
         if not crowded:
             break
         for number in crowded:
             heights[number] += LINE_HEIGHT
     return layout
+
+
+def _lane_spacing(flow: MessageFlow, width: float) -> float:
+    """Return the distance between lanes: enough for the longest label and box, as far as ``width`` allows."""
+    label_lengths = [len(format_content(flow.trace.model, arrow.message)) for arrow in flow.arrows]
+    name_lengths = [len(box_text(step, MAX_BOX_CHARS)) for step in flow.trace]
+    half_box = max(name_lengths, default=6) * BOX_CHAR_WIDTH / 2
+    preferred = half_box + (max(label_lengths, default=0) + 6) * CHAR_WIDTH + 40
+    return max(min(preferred, width / len(flow.lanes), _MAX_SPACING), _MIN_SPACING)
 
 
 def _place_all(layout: SequenceLayout, may_hide: bool) -> Iterator[int]:
@@ -88,23 +97,33 @@ def _place_all(layout: SequenceLayout, may_hide: bool) -> Iterator[int]:
         lane = flow.lane_of(step)
         if lane is not None and step.number not in layout.folded:
             layout.boxes[step.number] = step_box(layout, step, Point(layout.lane_x(lane), layout.row_y(step.number)))
+
     lines = completed_lines(layout)
     lanes = [layout.lane_x(k) for k in range(len(flow.lanes))]
     bounds = Rect(GUTTER, 0, layout.partition_x, layout.bottom)
     placer = LabelPlacer(_initial_occupancy(layout, lines), bounds, lanes, may_hide)
+
     yield from _label_global_steps(layout, placer)
     yield from _label_duplications(layout, lines, placer)
+    yield from _label_arrows(layout, lines, placer, may_hide)
+    yield from _label_in_transit(layout, lines, placer)
+
+
+def _label_arrows(layout: SequenceLayout, lines: list[ArrowLine], placer: LabelPlacer, may_hide: bool) -> Iterator[int]:
     unlabeled = _redundant_labels(layout, lines)
     for line in lines:
         arrow = line.arrows[0]
         text = "" if arrow in unlabeled else _arrow_text(layout, arrow)
-        label = placer.place_first(_label_candidates(layout, line, text)) if text else None
-        if text and label is None and may_hide:
+        if not text:
+            layout.lines.append(replace(line, label=None))
+            continue
+
+        label = placer.place_first(_label_candidates(layout, line, text))
+        if label is None and may_hide:
             label = placer.place_first(_label_candidates(layout, line, truncate(text, _TRUNCATED_CHARS)))
         layout.lines.append(replace(line, label=label))
-        if text and label is None and arrow.end is not None:
+        if label is None and arrow.end is not None:
             yield arrow.end
-    yield from _label_in_transit(layout, lines, placer)
 
 
 def _initial_occupancy(layout: SequenceLayout, lines: list[ArrowLine]) -> OccupancyMap:
@@ -113,7 +132,7 @@ def _initial_occupancy(layout: SequenceLayout, lines: list[ArrowLine]) -> Occupa
         occupancy.occupy(box.area)
     for span in layout.flow.leading:
         x = layout.lane_x(span.lane)
-        (top, bottom) = layout.extent(span.first, span.last)
+        top, bottom = layout.extent(span.first, span.last)
         occupancy.occupy(Rect(x - BAND_WIDTH / 2, top, x + BAND_WIDTH / 2, bottom))
     for line in lines:
         occupancy.add_line(line.path)
@@ -161,7 +180,7 @@ def _label_global_steps(layout: SequenceLayout, placer: LabelPlacer) -> Iterator
     for step in layout.flow.trace:
         if layout.flow.is_global(step):
             y = layout.row_y(step.number)
-            text = box_text(step, 19)
+            text = box_text(step, MAX_BOX_CHARS)
             between = [layout.lane_x(k) + layout.spacing / 2 for k in range(len(layout.flow.lanes) - 1)]
             anywhere = [GUTTER + k * 20 for k in range(int((right - GUTTER) / 20))]
             label = placer.place_first(Label(text, Point(x, y + 4), "middle") for x in [*between, *anywhere])
@@ -193,6 +212,7 @@ def _label_in_transit(layout: SequenceLayout, lines: list[ArrowLine], placer: La
         if arrow.outcome is MessageOutcome.UNDERWAY:
             key = arrow.sent, arrow.duplicated_at, layout.flow.lane(arrow.message.source)
             groups.setdefault(key, []).append(arrow)
+
     for group in groups.values():
         stubs = list(_stubs(_sender_area(layout, group[0], lines), arrow_direction(layout, group[0])))
         candidates = {
@@ -202,6 +222,7 @@ def _label_in_transit(layout: SequenceLayout, lines: list[ArrowLine], placer: La
             if placer.occupancy.has_only_lines(_bounding_box(*stub))
             for label in labels_beside(_square(stub[1], 2), text, layout.spacing - 10, stub[1].x - stub[0].x)
         }
+
         label = placer.place_first(candidates)
         free = [stub for stub in stubs if placer.occupancy.is_free(_bounding_box(*stub))] or stubs
         path = candidates[replace(label, is_opaque=False)] if label else free[0]
@@ -226,7 +247,9 @@ def _sender_area(layout: SequenceLayout, arrow: Arrow, lines: list[ArrowLine]) -
     if arrow.duplicated_at is not None:
         return _square(duplication_point(layout, arrow, lines), 4)
     box = layout.boxes.get(arrow.sent)
-    return _square(Point(x, layout.row_y(arrow.sent)), DOT_SIZE / 2) if box is None or box.center.x != x else box.area
+    if box is None or box.center.x != x:
+        return _square(Point(x, layout.row_y(arrow.sent)), DOT_SIZE / 2)
+    return box.area
 
 
 def _in_transit_texts(layout: SequenceLayout, group: list[Arrow]) -> Iterator[str]:
@@ -236,6 +259,7 @@ def _in_transit_texts(layout: SequenceLayout, group: list[Arrow]) -> Iterator[st
     for arrow in group:
         name = short_node_name(flow.trace.model, arrow.message.target)
         targets.setdefault(format_content(flow.trace.model, arrow.message), []).append(name)
+
     received = [a for a in flow.arrows if a.sent == group[0].sent and a.outcome is MessageOutcome.RECEIVED]
     if not targets.keys() <= {_arrow_text(layout, sibling) for sibling in received}:
         yield "; ".join(f"to {', '.join(names)}: {text}" for text, names in targets.items())

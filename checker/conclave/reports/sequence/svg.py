@@ -209,6 +209,7 @@ def _draw_box(layout: SequenceLayout, box: StepBox) -> Markup:
         icon_x = x - max(map(len, lines)) * BOX_CHAR_WIDTH / 2 - 2 if lines else x
         shape = _STAR if icon == "star" else _CROSS
         parts.append(element("path", class_=icon, d=shape, transform=f"translate({icon_x:.1f} {y:g})"))
+
     kind = "error" if step.fault is not None else step.rule.kind.value
     aside = "aside" if step.number in flow.trace.aside else ""
     return element("g", *parts, class_=" ".join(filter(None, ["box", kind, icon, aside])), data_step=step.number)

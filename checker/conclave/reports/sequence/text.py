@@ -139,6 +139,7 @@ class _TextDiagram:
         for x in range(self.gutter, self.width - 1):
             if line[x] == " ":
                 line[x] = "┄"
+
         between = self._x(0) + self.lane_width // 2 if len(self.flow.lanes) > 1 else self._x(0)
         self._put(line, max(between - cell_len(text) // 2, self.gutter + 1), text)
 

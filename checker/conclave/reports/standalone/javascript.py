@@ -170,6 +170,7 @@ class _FunctionBody:
             if expr.args[0].kind is Sort.INT:
                 return f"({args[0]}=={args[1]})"
             return f"(!{args[0]}==!{args[1]})"  # negating both sides turns numbers into Booleans
+
         if op in _WIDE_HELPERS and not fits_int32:
             return f"{_WIDE_HELPERS[op]}({','.join(args)})"
         if op in _TEMPLATES:
@@ -321,6 +322,7 @@ def packing_functions(system: TransitionSystem) -> str:
         word = f"w[a+{index}]>>>{offset}" if offset else f"w[a+{index}]"
         unsigned = f"{word}&{(1 << bits) - 1}" if bits < 32 else f"{word}>>>0"  # JavaScript's & yields a signed number
         unpack_lines.append(f"s[{k}]=({unsigned}){_added(low)}")
+
     writes = ";".join(f"w[a+{j}]={'|'.join(parts)}" for j, parts in enumerate(word_terms))
     reads = ";".join(unpack_lines)
     return f"const WORDS={len(free)};\nconst pack=(o,w,a)=>{{{writes}}};\nconst unpackState=(w,a,s)=>{{{reads}}};\n"

@@ -71,25 +71,32 @@ def standalone_page(
     properties = [prop for prop in state_properties(model) if prop.name not in unclaimed]
     model = subject_of(model).for_page([prop.name for prop in properties], check_with_open_sizes)
     system = compile_model(model, properties)
+
     limit = limit or MAX_INSTANCES
     if len(system.instances) > limit:
         raise UsageError(
             f"{title} has {len(system.instances)} different steps; a page can hold {limit}. Use fewer nodes, or "
             "explore the model without --output"
         )
+
     names = [prop.name for prop in temporal_properties(model) if prop.name not in unclaimed]
     names += [prop.name for prop in step_and_reachability_properties(model)]
     if count_initial(model) > MAX_INITIAL_STATES:
         names = [*(prop.name for prop in properties), *names]
     verdicts = check(names).verdicts if names else ()
     shown = [v for v in verdicts if (v.property, v.outcome) != (NO_MODEL_ERROR.name, Outcome.HOLDS)]
-    data = ModelData(system, properties, title, shown)
+
+    script = _model_script(ModelData(system, properties, title, shown))
     summary = " ".join((type(model).__doc__ or "").split("\n\n")[0].split())
-    functions = as_script(data.printer, data.functions()) + packing_functions(system)
-    machine, *answering = (resource(f"standalone/{file}") for file in ("machine.js", *_SCRIPTS))
-    script = "\n".join([machine, f"const about = {js_literal(data.data())};", functions, *answering])  # also a worker
     html = live_page(title, summary, script, warnings_of(model))
     return StandalonePage(title, html, (script, client_script()), system.model)
+
+
+def _model_script(data: ModelData) -> str:
+    """Return the script that answers the page's requests. It also runs as a worker."""
+    functions = as_script(data.printer, data.functions()) + packing_functions(data.system)
+    machine, *answering = (resource(f"standalone/{file}") for file in ("machine.js", *_SCRIPTS))
+    return "\n".join([machine, f"const about = {js_literal(data.data())};", functions, *answering])
 
 
 @dataclass(frozen=True)
@@ -113,7 +120,9 @@ class EmbeddedExplorer:
 
     @cached_property
     def _simulator(self) -> StepSimulator:
-        return StepSimulator((self.page and self.page.model) or self.run.model)
+        if self.page and self.page.model:
+            return StepSimulator(self.page.model)
+        return StepSimulator(self.run.model)
 
     def data(self, trace: Trace) -> dict[str, Any]:
         """Return the command and the steps that reproduce the trace in the page, for the report's script."""
@@ -126,14 +135,18 @@ class EmbeddedExplorer:
 def embedded_explorer(run: Run, element_id: str = "explorer", embed_page: bool = True) -> EmbeddedExplorer | None:
     if all(verdict.trace is None for verdict in run.verdicts):
         return None
+
     if not subject_of(run.model).has_compiled_steps and not (run.figures and run.figures.complete):
         embed_page = False  # The page cannot call Python for steps that the search never took.
     if run.in_other_instances:
         embed_page = False  # The page has the steps of one number of nodes.
+    if not embed_page:
+        return EmbeddedExplorer(run, element_id, None)
+
     try:
-        page = standalone_page(run.name, run.model, lambda names: run, MAX_EMBEDDED_INSTANCES) if embed_page else None
+        page = standalone_page(run.name, run.model, lambda names: run, MAX_EMBEDDED_INSTANCES)
     except ConclaveError:
-        page = None
+        page = None  # A model that no page can hold still gets its report.
     return EmbeddedExplorer(run, element_id, page)
 
 

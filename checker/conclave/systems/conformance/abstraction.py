@@ -30,13 +30,15 @@ def to_model_value(value_type: Type, value: Any, default: Plain = UNKNOWN) -> Pl
         except ModelFault as error:
             raise TypeMismatch(str(error)) from None
     if isinstance(value_type, types.OptionalType):
-        default = UNKNOWN if default is None else default
-        return None if value is None else to_model_value(value_type.element_type, value, default)
+        if value is None:
+            return None
+        return to_model_value(value_type.element_type, value, UNKNOWN if default is None else default)
     if isinstance(value_type, types.EnumType):
         name = value.name if isinstance(value, Enum) else value
         if not isinstance(name, str) or name not in value_type.element_type.__members__:
             raise _mismatch(value_type, value)
         return value_type.element_type[name]
+
     if isinstance(value_type, UnionType):
         return _variant(value_type, value, default)
     if isinstance(value_type, types.RecordType):
@@ -44,15 +46,20 @@ def to_model_value(value_type: Type, value: Any, default: Plain = UNKNOWN) -> Pl
     if isinstance(value_type, types.MapType):
         part_types = dict.fromkeys(value_type.keys, value_type.element_type)
         return _convert_parts(part_types, _map_items(value_type, value), default, value_type)
+
     if value_type.is_scalar:
+        # An integer whose size is open has no bound that the implementation could exceed.
         is_open = isinstance(value_type, types.IntType) and value_type.is_open and type(value) is int
         if not is_open and not value_type.contains(value):
             raise _mismatch(value_type, value)
         return value
+
     elements = [to_model_value(value_type.element_type, element) for element in _elements(value_type, value)]  # type: ignore[attr-defined]
     if isinstance(value_type, types.SetType):
         return frozenset(elements)
-    return value_type.canonical(elements) if isinstance(value_type, types.BagType) else tuple(elements)
+    if isinstance(value_type, types.BagType):
+        return value_type.canonical(elements)
+    return tuple(elements)
 
 
 def denotes(value_type: Type, value: Any, expected: Plain) -> bool:
@@ -71,6 +78,7 @@ def _variant(value_type: UnionType, value: Any, default: Plain) -> Plain:
     if not matches and "class" not in _fields(value_type, value):
         matches = [variant for variant in value_type.variants if set(given) == set(variant.names)]
         matches = matches or [variant for variant in value_type.variants if set(given) <= set(variant.names)]
+
     if not matches:
         raise _mismatch(value_type, value)
     if len(matches) > 1:
@@ -79,9 +87,16 @@ def _variant(value_type: UnionType, value: Any, default: Plain) -> Plain:
             f"{value!r} may be {' or '.join(names)}: use a class of that name, or a dictionary with "
             f'"class": "{names[0]}"'
         )
-    default_variant, fallback = (None, UNKNOWN) if default is UNKNOWN else value_type.variant(default)
+
+    # The model's value can fill in omitted fields only if it is of the same variant.
     (match,) = matches
-    converted = to_model_value(match, given, fallback if default_variant == match else UNKNOWN)
+    fallback = UNKNOWN
+    if default is not UNKNOWN:
+        default_variant, default_value = value_type.variant(default)
+        if default_variant == match:
+            fallback = default_value
+
+    converted = to_model_value(match, given, fallback)
     return value_type.inject(value_type.variants.index(match), converted)
 
 
@@ -93,6 +108,7 @@ def _convert_parts(part_types: Mapping[Any, Type], given: Mapping[Any, Any], def
     if default is UNKNOWN and len(given) < len(part_types):
         missing = next(name for name in part_types if name not in given)
         raise TypeMismatch(f"{given} does not say what {missing} is")
+
     defaults = [UNKNOWN] * len(part_types) if default is UNKNOWN else default
     return tuple(
         to_model_value(part, given[name], fallback) if name in given else fallback
@@ -107,6 +123,7 @@ def _fields(value_type: Type, value: Any) -> Mapping[str, Any]:
         return {field.name: getattr(value, field.name) for field in fields(value)}
     if hasattr(value, "_asdict"):
         return dict(value._asdict())
+
     is_tuple_type = isinstance(value_type, ClassType) and value_type.cls is tuple
     names = value_type.names if isinstance(value_type, ClassType) else ()
     if is_tuple_type and isinstance(value, tuple | list) and len(value) == len(names):

@@ -38,7 +38,10 @@ class Conformance:
 
     def __repr__(self) -> str:
         extent = f"{plural(self.states, 'state')}, {plural(self.steps, 'step')}"
-        extent = f"all {extent}" if self.is_complete else f"{extent} (not all)"
+        if self.is_complete:
+            extent = f"all {extent}"
+        else:
+            extent += " (not all)"
         never = f"; never {', '.join(self.never)}" if self.never else ""
         return f"<{self.title}: {extent}, {plural(self.runs, 'random run')}{never}>"
 
@@ -47,22 +50,37 @@ def conform(setup: ConformanceSetup, name: str, steps: int, runs: int) -> Confor
     """Test a system against the model called ``name``. Return the coverage, or a shrunk failing run."""
     if runs and find_spec("hypothesis") is None:
         raise UsageError("random runs take Hypothesis: pip install hypothesis. Or have none: runs=0")
+
     model = setup.model
     title = title_of(name, setup.model)
     cover = TransitionCover(setup, steps)
     cover.explore()
-    difference = cover.difference or (check_random_runs(setup, runs, title) if runs else None)
+    difference = cover.difference
+    if difference is None and runs:
+        difference = check_random_runs(setup, runs, title)
     if difference is not None:
         return shrink(setup, difference)
+
+    # Without a single comparison, a passed test would be vacuous.
     if not setup.compared:
         raise UsageError("view returns nothing about any node: return variables of the model by name")
     never = tuple(rule.name for rule in model.rules if not (cover.taken[rule.name] or belongs_to_environment(rule)))
-    return Conformance(title, len(cover.uncovered), sum(cover.taken.values()), cover.is_complete, runs, never)
+    return Conformance(
+        title,
+        states=len(cover.uncovered),
+        steps=sum(cover.taken.values()),
+        is_complete=cover.is_complete,
+        runs=runs,
+        never=never,
+    )
 
 
 def shrink(setup: ConformanceSetup, difference: Difference) -> Difference:
     """Shrink a failing run by deleting ever smaller chunks of steps. The difference found may change."""
-    size = 0 if difference.is_timeout else len(difference.path) // 2
+    if difference.is_timeout:
+        return difference  # every replay that reproduces it would wait for the timeout
+
+    size = len(difference.path) // 2
     while size:
         old_length = len(difference.path)
         first = 0
@@ -73,7 +91,10 @@ def shrink(setup: ConformanceSetup, difference: Difference) -> Difference:
                 first += size
             else:
                 difference = shorter
-        size = 1 if size == 1 and len(difference.path) < old_length else size // 2
+
+        # Single steps are tried for as long as that helps.
+        if size > 1 or len(difference.path) >= old_length:
+            size //= 2
     return difference
 
 
@@ -115,16 +136,20 @@ class TransitionCover:
             state, depth = queue.popleft()
             if self._should_stop(depth):
                 return
+
             for edge in self.setup.graph.edges_from(state):
                 if edge.target not in self._parents:
                     self._parents[edge.target] = state, edge
                     queue.append((edge.target, depth + 1))
+
+            # An initial state is tested even if it has no transition.
             if self._parents[state] is None:
                 self._run_from(state)
             while self._uncovered_at(state):
                 if self._should_stop(depth):
                     return
                 self._run_from(state)
+
         self.is_complete = self.difference is None
 
     def _should_stop(self, depth: int) -> bool:
@@ -154,6 +179,8 @@ class TransitionCover:
                     run.take(edge)
         except Difference as difference:
             self.difference = difference
+
+            # The search for a shorter failing run gets a budget of its own.
             self._step_limit = self.setup.steps + self._max_steps
             if len(difference.path) <= len(path):  # the system fails before it reaches this state
                 self.uncovered[state] = []
@@ -185,9 +212,10 @@ def check_random_runs(setup: ConformanceSetup, runs: int, title: str) -> Differe
             differences.append(difference)
             raise
 
+    # Hypothesis stores failing examples by function. The digest keeps different tests apart, as it does under pytest.
     test_key = f"{title} {getattr(setup.start, '__qualname__', '')}"
-    # as pytest does to distinguish test cases
     follow._hypothesis_internal_add_digest = test_key.encode()  # type: ignore[attr-defined]
+
     phases = [Phase.reuse, Phase.generate]
     every = list(HealthCheck)
     configure = settings(max_examples=runs, phases=phases, deadline=None, suppress_health_check=every, print_blob=False)
@@ -195,7 +223,7 @@ def check_random_runs(setup: ConformanceSetup, runs: int, title: str) -> Differe
         configure(given(st.data())(follow))()
     except Difference as difference:
         return difference
-    except Flaky:
+    except Flaky:  # a difference that does not recur is still a difference
         return differences[0]
     return None
 
@@ -223,6 +251,7 @@ def _find_initial_state(setup: ConformanceSetup, start: Mapping[str, Any]) -> Pa
     for name in start:
         if name not in names:
             raise UsageError(f"start names {name}, which is no variable of the model{did_you_mean(name, names)}")
+
     for packed in setup.graph.initial:
         state = setup.graph.state(packed)
         if all(denotes(setup.model.variables[name], value, state[names.index(name)]) for name, value in start.items()):

@@ -58,13 +58,18 @@ class SystemDriver:
         try:
             result = function(*arguments)
         except TypeError:
+            # The signature tells a wrong definition of the method from a TypeError inside it.
             _check_signature(function, usage, arguments)
             raise
         if not inspect.isawaitable(result):
             return result
+
         if asyncio._get_running_loop() is not None:
-            getattr(result, "close", bool)()  # it will never be awaited
+            if close := getattr(result, "close", None):
+                close()  # otherwise Python warns that it was never awaited
             raise UsageError("conformance runs an event loop of its own: call it from a function that is not async")
+
+        # All calls of a run share one event loop, so the system's tasks survive from step to step.
         if self._runner is None:
             self._runner = asyncio.Runner()
         return self._runner.run(_await_with_timeout(result))
@@ -75,7 +80,7 @@ async def _await_with_timeout(result: Awaitable[Any]) -> Any:
         async with asyncio.timeout(CALL_TIMEOUT_SECONDS) as limit:
             return await result
     except TimeoutError:
-        if limit.expired():
+        if limit.expired():  # otherwise the system has raised a TimeoutError of its own
             raise CallTimeout(f"does not come to an end within {CALL_TIMEOUT_SECONDS:g} s") from None
         raise
 

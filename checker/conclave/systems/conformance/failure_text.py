@@ -23,10 +23,17 @@ def failure_text(setup: ConformanceSetup, difference: Difference, name: str, is_
     count = len(trace)
     position = f"after {plural(count, 'step')}" if count else "before any step"
     lines = [f"the system is not as {title}, {position}:", textwrap.indent(difference.description, "  ")]
-    picture = diagram_text(trace, WIDTH) if count else "\n".join(map("  ".join, initial_lines(trace)))
+
+    if count:
+        picture = diagram_text(trace, WIDTH)
+    else:
+        picture = "\n".join(map("  ".join, initial_lines(trace)))
     lines += ["", picture, ""]
+
+    # A timeout is not replayed, because that would mean waiting for it again.
     if not difference.is_timeout and replay_steps(setup, difference.start, difference.path) is None:
         lines += ["The same run showed no difference once more: the system does not always do the same.", ""]
+
     test = _regression_test(setup, difference, name if is_class else _quoted(name))
     return "\n".join([*lines, "This test takes the same run:", "", textwrap.indent(test, "    ")])
 
@@ -36,17 +43,22 @@ def _regression_test(setup: ConformanceSetup, difference: Difference, model: str
     parameters = shown_parameters(setup.model).items()
     arguments = [model, getattr(setup.start, "__name__", "System")]
     arguments += [f"{name}={value if value.isdigit() else _quoted(value)}" for name, value in parameters]
+
     steps = "".join(f"\n        {_quoted(name)}," for name in difference.trace.names)
     lines = [f"    run = [{steps}\n    ]" if steps else "    run: list[str] = []"]
+
+    # The test names only the variables that can start with more than one value.
     bound = difference.trace.model
     start = {
         name: plain_python(value_type, value)
         for (name, value_type), value in zip(bound.variables.items(), difference.trace.initial, strict=True)
         if name not in bound.networks and len(list(islice(bound.initial_values[name], 2))) > 1
     }
+
+    arguments.append("run=run")
     if start:
         lines.append("    start = " + repr(start).replace("'", '"'))  # names have no quotes
-    arguments += ["run=run", "start=start"] if start else ["run=run"]
+        arguments.append("start=start")
     return "\n".join(["def test_run() -> None:", *lines, f"    conformance({', '.join(arguments)})"])
 
 

@@ -78,9 +78,11 @@ class Lockstep:
         before = self.state
         outcome = setup.outcome(before, edge.step)
         assert outcome.state is not None
+
         self.path.append(edge.step)
         self._outcomes.append((before, outcome))
         setup.steps += 1
+
         setup.visible.load(before)
         try:
             self._step_system(setup.rules[edge.step.rule], outcome.step)
@@ -89,6 +91,7 @@ class Lockstep:
         except Exception as error:
             text = error if isinstance(error, CallTimeout) else f"raises {error!r}"
             raise self._difference([f"the system {text}"]) from error
+
         self.packed = edge.target
         self.state = outcome.state
         self.compare(outcome.sent, before)
@@ -133,7 +136,10 @@ class Lockstep:
             for name, value in view.items():
                 self.setup.compared.add(name)
                 slot = self.setup.slot(party, name)
-                yield from self._slot_difference(slot, value) if slot else self._query_difference(party, name, value)
+                if slot:
+                    yield from self._slot_difference(slot, value)
+                else:
+                    yield from self._query_difference(party, name, value)
 
     def _slot_difference(self, slot: VariableSlot, value: Any) -> Iterator[str]:
         expected = slot.read(self.state)
@@ -155,28 +161,35 @@ class Lockstep:
                 f"view({show(party)}) returns {name}, which the model does not have{did_you_mean(name, variables)}\n"
                 f"    its variables: {', '.join(variables)}"
             )
+
         model.load(self.state)
-        if (expected := method(model, party)) != value:
+        expected = method(model, party)
+        if expected != value:
             yield f"{name}({show(party)}) is {show(expected)} in the model, and {show(value)} in the system"
 
     def _wanted_step_differences(self) -> Iterator[str]:
         """Report wanted steps that the model does not enable, and a system that is idle while the model is not."""
         if not self.driver.has_method("wants"):
             return
+
         enabled = [edge.step for edge in self.setup.graph.edges_from(self.packed)]
         live = self.setup.live_parties(self.state)
         rules = self.setup.rules
         requests = [(party, request) for party in live for request in self.driver.call("wants", party)]
+
         for party, request in requests:
             rule, *arguments = (request,) if isinstance(request, str) else request
             if rule not in rules:
                 hint = did_you_mean(rule, rules)
                 raise UsageError(f"wants({show(party)}) names {rule}, which is no rule of the model{hint}")
+
             wanted = [party, *arguments]
             if not any(step.rule == rule and _begins_with(step, wanted) for step in enabled):
                 allowed = ", ".join(str(step) for step in enabled if _begins_with(step, [party])) or "nothing"
                 shown = ", ".join(map(show, wanted))
                 yield f"the system would do {rule}({shown}) now; the model allows {allowed} there"
+
+        # While a message can be delivered, a system that wants no step is not stuck.
         progress_steps = [str(step) for step in enabled if _is_algorithm_rule(rules[step.rule])]
         if progress_steps and not requests and not any(rules[step.rule].kind is RuleKind.RECEIVE for step in enabled):
             yield f"nobody in the system would do anything now; the model goes on with {' or '.join(progress_steps)}"
@@ -221,6 +234,7 @@ class MessageTracker:
         self._unsent = {}
         outbox = self._outbox
         self._outbox = []
+
         for source, target, message, value in outbox:
             between = [wanted for wanted in unmatched if (wanted.source, wanted.target) == (source, target)]
             match = next((wanted for wanted in between if self._matches(wanted, value)), None)
@@ -231,6 +245,7 @@ class MessageTracker:
                 expected = " and ".join(self._format(wanted) for wanted in between) or "nothing"
                 ends = f"from {show(source)} to {show(target)}"
                 yield f"the system sends {show(value)} {ends}; the model sends {expected}"
+
         for wanted in unmatched:
             ends = f"from {show(wanted.source)} to {show(wanted.target)}"
             text = f"the model sends {self._format(wanted)} {ends}; the system does not"
@@ -288,11 +303,14 @@ class MessageTracker:
         """After a step without differences, mirror the model's deliveries, losses and duplications."""
         for link, entries in list(self._in_transit.items()):
             kept: list[tuple[Plain, Any]] = []
-            # a removed or duplicated message was the next to arrive
+            # Match from the back, because a removed or duplicated message was the next to arrive.
             for content in reversed(self._on_link(state, link)):
                 index = next((k for k in reversed(range(len(entries))) if entries[k][0] == content), None)
-                duplicates = (entry for entry in reversed(kept) if entry[0] == content)
-                kept.append(next(duplicates) if index is None else entries.pop(index))
+                if index is None:  # the link has duplicated it
+                    kept.append(next(entry for entry in reversed(kept) if entry[0] == content))
+                else:
+                    kept.append(entries.pop(index))
+
             self._in_transit[link] = kept[::-1]
             if not kept:
                 del self._in_transit[link]

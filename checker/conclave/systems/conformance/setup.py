@@ -68,9 +68,12 @@ class LazyStateGraph:
         expansion = successors(native.step, words, native.fanout, self._kinds.ctypes.data)
         if expansion is None:
             raise UsageError(self._describe_error(self.state(packed)))
+
         cells = native.layout.unpack(words)
         steps = [native.system.step(label, cells) for label in expansion[1].tolist()]
         edges = (GraphEdge(step, target.tobytes()) for step, target in zip(steps, expansion[0], strict=True))
+
+        # A horizon rule only marks where a bound cuts off the model; a system has no such step.
         return tuple(edge for edge in edges if edge.step.rule not in (rule.name for rule in HORIZONS))
 
 
@@ -104,6 +107,7 @@ class ConformanceSetup:
         self.outcome = lru_cache(CACHE_SIZE)(self._outcome)
         self.live_parties = lru_cache(CACHE_SIZE)(self._live_parties)
         self.slot = cache(self._slot)
+
         self.steps = 0
         """Total number of steps that systems have taken."""
         self.compared: set[str] = set()
@@ -129,6 +133,7 @@ class ConformanceSetup:
         value_type = self.concrete.variables.get(name)
         if value_type is None or name in self.concrete.networks:
             return None
+
         index = list(self.concrete.variables).index(name)
         if isinstance(value_type, MapType) and party in value_type.domain:
             return VariableSlot(f"{name}[{show(party)}]", value_type.element_type, index, value_type.keys.index(party))

@@ -39,7 +39,10 @@ def _suspects(logs: Logs, stuck: Sequence[StuckEvent]) -> Iterator[tuple[Any, St
     Only the earliest event counts, since the others may be consequences, unless all of them await messages.
     """
     ordered = sorted((blocked for blocked in stuck if blocked.event.time), key=lambda blocked: blocked.event.time)
-    for blocked in ordered if all(blocked.obstacle.awaits_message for blocked in ordered) else ordered[:1]:
+    if not all(blocked.obstacle.awaits_message for blocked in ordered):
+        ordered = ordered[:1]
+
+    for blocked in ordered:
         location = blocked.event.lines[0].location
         if blocked.obstacle.awaits_message:
             yield blocked.event.sender, blocked, f"{location}, which shows a message from it"

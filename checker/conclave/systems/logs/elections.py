@@ -66,40 +66,55 @@ class _Attempt:
 def failed_elections(evidence: Evidence) -> list[FailedElection]:
     attempts = {node: list(_logged_attempts(node, acts)) for node, acts in evidence.acts.items()}
     _add_voters(evidence, attempts)
-    wins = [
-        (act, node if act.other is None else act.other)
-        for node, act in evidence.all_acts
-        if (act.kind is ActKind.WIN and not act.is_pre_vote) or (act.kind is ActKind.FOLLOW and act.other)
-    ]
-    winners = {act.term: winner for act, winner in wins if act.term is not None}
-    elected: dict[object, float] = {}
-    for act, _ in wins:
-        if act.term is not None or act.kind is ActKind.WIN:
-            key = act.line if act.term is None else act.term
-            elected[key] = min(elected.get(key, act.line.time), act.line.time)
-    times = sorted(elected.values())
+    winners, times = _victories(evidence)
+
+    # The attempts of a candidate between the same two victories form one streak.
     streaks: dict[tuple[str, int], list[_Attempt]] = {}
     for node, node_attempts in attempts.items():
         last = {attempt.term: attempt for attempt in node_attempts}
         follows = (act.line.time for act in evidence.acts.get(node, ()) if act.kind is ActKind.FOLLOW)
         settled = max((*times[-1:], *follows), default=0.0)
+
         for attempt in node_attempts:
-            winner = None if attempt.term is None or last[attempt.term] is not attempt else winners.get(attempt.term)
+            winner = None
+            if attempt.term is not None and last[attempt.term] is attempt:
+                winner = winners.get(attempt.term)
             if attempt.has_won or winner == node or (not attempt.was_candidate and attempt.line.time < settled):
                 continue
+
             if winner is not None:
                 attempt.reasons.append(f"{winner} won {evidence.term} {attempt.term}")
                 attempt.end_reason = ""
             elif attempt.is_open:
                 attempt.reasons.append("its log shows no result of the last attempt")
             streaks.setdefault((node, bisect_right(times, attempt.line.time)), []).append(attempt)
+
     return sorted(map(_summarize, streaks.values()), key=lambda failure: failure.first.time)
+
+
+def _victories(evidence: Evidence) -> tuple[dict[int, str], list[float]]:
+    """Return the winner of each term, and the sorted times at which a line first shows each victory."""
+    wins = [
+        (act, node if act.other is None else act.other)
+        for node, act in evidence.all_acts
+        if (act.kind is ActKind.WIN and not act.is_pre_vote) or (act.kind is ActKind.FOLLOW and act.other)
+    ]
+    winners = {act.term: winner for act, winner in wins if act.term is not None}
+
+    elected: dict[object, float] = {}
+    for act, _ in wins:
+        if act.term is not None or act.kind is ActKind.WIN:
+            key = act.line if act.term is None else act.term
+            elected[key] = min(elected.get(key, act.line.time), act.line.time)
+
+    return winners, sorted(elected.values())
 
 
 def _logged_attempts(node: str, acts: Sequence[Act]) -> Iterator[_Attempt]:
     current: _Attempt | None = None
     for act in acts:
         if act.kind is ActKind.STAND:
+            # A pre-vote and the election that follows it in the same term are one attempt.
             if current is None or not current.is_pre_vote or act.is_pre_vote or current.term != act.term:
                 current = _Attempt(node, act.line, act.term)
                 yield current
@@ -116,6 +131,7 @@ def _logged_attempts(node: str, acts: Sequence[Act]) -> Iterator[_Attempt]:
                 current.reasons.append("was restarted")
             if current.has_won or act.kind in (ActKind.START, ActKind.FOLLOW, ActKind.FAIL, ActKind.QUIT):
                 current = None
+
     if current is not None:
         current.is_open = True
 
@@ -134,7 +150,8 @@ def _update_attempt(attempt: _Attempt, act: Act) -> None:
         attempt.refusals[act.other] = act.why
     elif act.kind is ActKind.FAIL:
         attempt.reasons.append(act.why)
-        attempt.votes = attempt.votes if act.votes is None else act.votes
+        if act.votes is not None:
+            attempt.votes = act.votes
     elif act.kind is ActKind.QUIT:
         when = act.line.clock[:12] or act.line.location
         attempt.end_reason = f"the last attempt ended at {when}, when {act.why}"
@@ -142,32 +159,44 @@ def _update_attempt(attempt: _Attempt, act: Act) -> None:
             del attempt.refusals[act.other or ""]
     elif act.kind is ActKind.WIN:
         attempt.has_won = not act.is_pre_vote
+
     if act.kind in (ActKind.MISS, ActKind.FAIL, ActKind.WIN):
         attempt.voters = max(attempt.voters, act.voters)
         attempt.needed = max(attempt.needed, act.needed)
 
 
-def _add_voters(evidence: Evidence, attempts: dict[str, list[_Attempt]]) -> None:
-    """Add evidence from voters' logs: reasons for refusals, and candidacies missing from the candidate's log."""
-    logged_candidates = {node for node, acts in evidence.acts.items() if any(act.kind is ActKind.STAND for act in acts)}
+def _index_candidacies(attempts: dict[str, list[_Attempt]]) -> dict[tuple[str, int | None], list[_Attempt]]:
+    """Group the candidacies by node and term. Each is also under None, for lines that name no term."""
     index: dict[tuple[str, int | None], list[_Attempt]] = {}
     for node, node_attempts in attempts.items():
         for attempt in node_attempts:
-            for term in {None, attempt.term} if attempt.was_candidate else ():
-                index.setdefault((node, term), []).append(attempt)
+            if attempt.was_candidate:
+                for term in {None, attempt.term}:
+                    index.setdefault((node, term), []).append(attempt)
+    return index
+
+
+def _add_voters(evidence: Evidence, attempts: dict[str, list[_Attempt]]) -> None:
+    """Add evidence from voters' logs: reasons for refusals, and candidacies missing from the candidate's log."""
+    logged_candidates = {node for node, acts in evidence.acts.items() if any(act.kind is ActKind.STAND for act in acts)}
+    index = _index_candidacies(attempts)
     votes = [
         (node, act.other, act)
         for node, act in evidence.all_acts
         if act.kind in (ActKind.VOTE, ActKind.REFUSE) and act.other not in (None, node) and act.other
     ]
+
     for node, candidate, act in sorted(votes, key=lambda vote: vote[2].line.time):
         if act.kind is ActKind.VOTE and act.term is None:
             continue
+
+        # A voter responds once to an attempt, so a second response reveals another attempt.
         in_term = index.setdefault((candidate, act.term), [])
         is_repeat = bool(in_term) and (node, act.is_pre_vote) in in_term[-1].responses
         if candidate not in logged_candidates and (not in_term or is_repeat):
             in_term.append(_Attempt(candidate, act.line, act.term))
             attempts.setdefault(candidate, []).append(in_term[-1])
+
         if in_term:
             position = bisect_right(in_term, act.line.time + CLOCK_SKEW_SECONDS, key=lambda attempt: attempt.line.time)
             attempt = in_term[max(position - 1, 0) if candidate in logged_candidates else -1]
@@ -183,19 +212,23 @@ def _add_voters(evidence: Evidence, attempts: dict[str, list[_Attempt]]) -> None
 def _summarize(attempts: Sequence[_Attempt]) -> FailedElection:
     reasons = [*(reason for attempt in attempts for reason in attempt.reasons), attempts[-1].end_reason]
     terms = [attempt.term for attempt in attempts if attempt.term is not None]
+
     refusals: dict[str, str] = {}
-    for member, reason in (pair for attempt in attempts for pair in attempt.refusals.items()):
-        if refusals.get(member, NO_RESPONSE) == NO_RESPONSE or reason.startswith("refused ("):
-            refusals[member] = reason
+    for attempt in attempts:
+        for member, reason in attempt.refusals.items():
+            # Any reason says more than silence, and a voter's own reason says the most.
+            if refusals.get(member, NO_RESPONSE) == NO_RESPONSE or reason.startswith("refused ("):
+                refusals[member] = reason
+
     return FailedElection(
-        attempts[0].candidate,
-        sum(attempt.was_candidate for attempt in attempts),
-        (min(terms), max(terms)) if terms else (),
-        attempts[0].line,
-        attempts[-1].line,
-        max((attempt.votes for attempt in attempts if attempt.votes is not None), default=None),
-        max(attempt.voters for attempt in attempts),
-        max(attempt.needed for attempt in attempts),
-        refusals,
-        tuple(dict.fromkeys(filter(None, reasons))),
+        candidate=attempts[0].candidate,
+        times=sum(attempt.was_candidate for attempt in attempts),
+        terms=(min(terms), max(terms)) if terms else (),
+        first=attempts[0].line,
+        last=attempts[-1].line,
+        votes=max((attempt.votes for attempt in attempts if attempt.votes is not None), default=None),
+        voters=max(attempt.voters for attempt in attempts),
+        needed=max(attempt.needed for attempt in attempts),
+        refusals=refusals,
+        reasons=tuple(dict.fromkeys(filter(None, reasons))),
     )

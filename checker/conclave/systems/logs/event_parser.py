@@ -77,7 +77,9 @@ class EventParser:
     def before(self, **values: Any) -> None:
         """Record values before the step."""
         for name, value in values.items():
-            merge_value(self.steps[-1].had if name in self.known_before else self.steps[-1].given, name, value)
+            step = self.steps[-1]
+            # ``had`` is checked against the model; ``given`` is assumed.
+            merge_value(step.had if name in self.known_before else step.given, name, value)
             self.known.add(name)
 
     def after(self, **values: Any) -> None:
@@ -144,7 +146,8 @@ class RaftParser(EventParser):
     def receive(self, sender: str | None, kind: str, term: int, unlogged: bool = False) -> Event:
         """Begin a step that receives a message. A pre-vote carries the term after that of its sender."""
         event = self.begin(RULES.get(kind, "on_answer"), sender, {"kind": kind, "term": term}, unlogged=unlogged)
-        self.heard.append((event, term - kind.startswith("PRE_")))
+        sender_term = term - 1 if kind.startswith("PRE_") else term
+        self.heard.append((event, sender_term))
         return event
 
     def hear_term(self, term: int, sender: str | None = None) -> Event:

@@ -40,17 +40,19 @@ class _LogFile:
             self._parse(unwrap(self.reader.file, number, text))
             if self.format is not None and len(self.candidates) > 1:
                 self.candidates = (self.format,)
-                keywords[:] = self.format.keywords
+                keywords[:] = self.format.keywords  # in place, because the reader holds this list
 
     def _parse(self, line: Line) -> None:
         is_known = False
-        for log_format in () if line.is_malformed else self.candidates:
+        parsable_by = () if line.is_malformed else self.candidates
+        for log_format in parsable_by:
             match = log_format.find(line)
             if match is not None and match[0] != IRRELEVANT:
                 self.format = log_format
                 self.entries.append(LogEntry(line, *match))
                 return
             is_known = is_known or match is not None
+
         if not is_known and any(known.is_relevant(line) or known.older_version(line) for known in self.candidates):
             self.unread.append(line)
 
@@ -80,33 +82,38 @@ class LogFiles:
         """Return the logs as written so far. Raise ``NothingKnown`` if no file is in a known format."""
         for file in self.files.values():
             file.read(to_end)
+
         log_format = self._detect_format(to_end)
         matched = {name: file for name, file in self.files.items() if file.format is log_format}
         unmatched = [name for name, file in self.files.items() if file.format is None]
+
         by_file, backward = _oldest_first({name: file.entries for name, file in matched.items()})
         prepared = log_format.prepare(by_file) if log_format.prepare else by_file
         members = group_by_member(log_format, self._select_group(prepared))
         if not members.entries:
             raise self._unknown_format(next(iter(matched)))
+
         logs = read_all_members(log_format, members, self.size)
         if unmatched and not logs.complete:
             raise self._unknown_format(unmatched[0])
+
+        # Members without a log count as down only if they are a minority.
         missing = logs.missing if logs.complete else members.missing
         down = (logs.down or members.down) if len(missing) < len(members.entries) else ()
         down = tuple(name for name in missing if name in down)
         missing = tuple(name for name in missing if name not in down)
+
         unidentified: tuple[str, ...] = ()
         used = {entry.line.file for lines in members.entries.values() for entry in lines}
         if len(missing) <= len(unmatched) + len(matched) - len(used) and not _must_have_logged(logs, missing):
             missing, unidentified = (), missing  # they have logs, but without lines about elections
-        unread = [line for name in (*matched, *unmatched) for line in self.files[name].unread]
-        older = {line: version for line in unread if (version := log_format.older_version(line))}
-        unread = [line for line in unread if line in older or log_format.is_relevant(line)]
-        unread = [line for line in unread if line.file in matched or not line.is_malformed]
+
+        unread, older = self._unread_lines(log_format, matched, unmatched)
         times = {
             name: [*(time for k in (0, -1) for time in matched[lines[k].line.file].times), lines[-1].line.time]
             for name, lines in members.entries.items()
         }
+
         return replace(
             logs,
             format=log_format.name,
@@ -123,11 +130,25 @@ class LogFiles:
             notes=(*self._notes(log_format, backward), *logs.notes),
         )
 
+    def _unread_lines(
+        self, log_format: LogFormat, matched: Collection[str], unmatched: Collection[str]
+    ) -> tuple[list[Line], dict[Line, str]]:
+        """Return the lines about elections that cannot be parsed, and the version of those in an old wording."""
+        unread = [line for name in (*matched, *unmatched) for line in self.files[name].unread]
+        older = {line: version for line in unread if (version := log_format.older_version(line))}
+
+        # Lines were collected while the format was open, so some look relevant only to another format.
+        unread = [line for line in unread if line in older or log_format.is_relevant(line)]
+        unread = [line for line in unread if line.file in matched or not line.is_malformed]
+        return unread, older
+
     def _detect_format(self, to_end: bool) -> LogFormat:
         if to_end and not any(file.entries for file in self.files.values()):
+            # No format of this model fits. Try all, so that the error can name the system that wrote the logs.
             self.files = {name: _LogFile(LineReader(name), formats()) for name in self.files}
             for file in self.files.values():
                 file.read(to_end)
+
         files = self.files.values()
         lengths = {known.name: [len(file.entries) for file in files if file.format is known] for known in formats()}
         best = max(formats(), key=lambda known: (len(lengths[known.name]), sum(lengths[known.name])))
@@ -142,8 +163,11 @@ class LogFiles:
                 no_lines = f"no line about the elections of {detected.name}"
                 why = f"written by {file.format.name}" if file.format else no_lines
                 skipped.setdefault(why, []).append(name)
+
         notes = [f"skipped {join_with_and(names)}: {why}" for why, names in skipped.items()]
-        return [*notes, f"read {join_with_and(backward)} backward: the newest line comes first"] if backward else notes
+        if backward:
+            notes.append(f"read {join_with_and(backward)} backward: the newest line comes first")
+        return notes
 
     def _select_group(self, by_file: ByFile) -> ByFile:
         """Keep the entries that concern the chosen group or all groups."""
@@ -152,11 +176,14 @@ class LogFiles:
             known = ", ".join(groups) or "no groups"
             raise UsageError(f"the logs contain no group {self.group}; they contain {known}")
         if len(groups) > 1 and not self.group:
-            shown = ", ".join(list(groups)[:MAX_LISTED_GROUPS]) + (", …" if len(groups) > MAX_LISTED_GROUPS else "")
+            shown = ", ".join(list(groups)[:MAX_LISTED_GROUPS])
+            if len(groups) > MAX_LISTED_GROUPS:
+                shown += ", …"
             raise UsageError(
                 f"the logs contain {len(groups)} groups that hold elections of their own: {shown}. "
                 f"Choose one: --group {next(iter(groups))}"
             )
+
         chosen = (None, self.group or next(iter(groups), None))
         kept = {file: [e for e in entries if e.fields.get("group") in chosen] for file, entries in by_file.items()}
         return {file: entries for file, entries in kept.items() if entries}
@@ -166,6 +193,7 @@ class LogFiles:
         for line, known in product(lines, formats()):
             if version := known.older_version(line):
                 return NothingKnown(f"{line.location} is in the wording of {version}: see docs/logs.md")
+
         numbers = [line.number for line in lines if line.file == file]
         unread = f" Line {numbers[0]} looks like one, but is {UNREAD}." if numbers else ""
         names = ", ".join(known.name for known in formats())
@@ -196,6 +224,8 @@ def _oldest_first(files: ByFile) -> tuple[ByFile, list[str]]:
     trends = {name: _trend(lines, lambda entry: entry.line.time) for name, lines in files.items()}
     if not any(trends.values()):
         trends = {name: _trend(log, lambda entry: int(entry.fields.get("term") or 0)) for name, log in files.items()}
+
+    # A single step up or down is too little evidence, so such a file follows the others.
     usual = sum(trends.values())
     backward = [name for name, trend in trends.items() if (trend if abs(trend) > 1 else usual) < 0]
     return {name: lines[::-1] if name in backward else lines for name, lines in files.items()}, backward

@@ -119,8 +119,10 @@ class LogFormat:
 
     def older_version(self, line: Line) -> str:
         """Return the unsupported version in whose wording a line is, or an empty string."""
+        if line.is_malformed:
+            return ""
         versions = (version for version, pattern in self.older.items() if re.search(pattern, line.message))
-        return "" if line.is_malformed else next(versions, "")
+        return next(versions, "")
 
 
 @cache

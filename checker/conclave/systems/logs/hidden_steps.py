@@ -45,6 +45,7 @@ class HiddenSteps:
     def __init__(self, matcher: StepMatcher, logs: Logs) -> None:
         self.matcher = matcher
         self.logs = list(logs.nodes.values())
+
         model = matcher.model
         shared = matcher.environment | {timer.variable for timer in model._timers}
         shared |= {f"{name}_{fault}_left" for name in model.networks for fault in ("losses", "duplicates")}
@@ -52,11 +53,13 @@ class HiddenSteps:
         self.links = frozenset(k for k, name in enumerate(model.variables) if name in model.networks)
         self.faults = {rule.name for rule in model.rules if rule.name in shared or rule.timing is Timing.TICK}
         self.faults -= {"crash", "restart"}
+
         named = {event.step for log in self.logs for event in log}
         self.silent_rules = {rule.name for rule in model.rules if rule.network is None} - named - shared
         """The rules that may leave no line if they only send messages."""
         self.duplications = [rule for rule in model.rules if rule.action is RuleAction.DUPLICATE]
         self.losses = [rule for rule in model.rules if rule.action is RuleAction.LOSE]
+
         self._last_use: dict[Message, int] = {}
         """For each message, the index of the last event that may receive it."""
         records = [links.carries for links in model.networks.values() if isinstance(links.carries, RecordType)]
@@ -79,6 +82,7 @@ class HiddenSteps:
         If ``faults``, they consist of steps of the environment, otherwise of steps that send messages.
         """
         yield start
+
         visited = {start[1]}
         level = [start]
         for _ in range(1 if faults else MAX_HIDDEN_SENDS):
@@ -105,8 +109,8 @@ class HiddenSteps:
             elif step.rule in self.faults:
                 is_relevant = faults and (actor == node or (actor is None and not isinstance(event.message, dict)))
             else:
-                is_relevant = not faults and step.rule in self.silent_rules and self.matcher.may_receive(event)
-                is_relevant = is_relevant and (event.sender is None or actor in involved)
+                may_send = not faults and step.rule in self.silent_rules and self.matcher.may_receive(event)
+                is_relevant = may_send and (event.sender is None or actor in involved)
             if is_relevant:
                 yield step
 
@@ -137,11 +141,15 @@ class HiddenSteps:
     def duplicate(self, state: State, event: Event, positions: Sequence[int]) -> HiddenPath:
         """Duplicate the message of ``event`` if the network allows it and a later event may receive it again."""
         moves: list[MatchedStep] = []
-        for step in list(self.matcher.interpreter.steps(state, self.duplications)) if self.duplications else ():
+        if not self.duplications:
+            return moves, state
+
+        for step in list(self.matcher.interpreter.steps(state, self.duplications)):
             message = self._message(step)
             carries = self.matcher.model.networks[message.network].carries
             matches = message.target == self.matcher.names.nodes[event.node]
             matches = matches and self.matcher.is_message(event, message.source, carries, message.content)
+
             is_needed = matches and self._needs_copy(message, 1, state, positions)
             if is_needed and (move := self._take(state, step, self.environment | self.links)):
                 moves = [*moves, move]
@@ -177,9 +185,13 @@ class HiddenSteps:
         if outcome is None or outcome.state is None or outcome.state == state:
             return None
         changed = {k for k, (old, new) in enumerate(zip(state, outcome.state, strict=True)) if old != new}
-        return MatchedStep(state, outcome, None) if changed <= allowed or step.rule == "crash" else None
+        # A crash is exempt, because it also resets variables of the algorithm.
+        if changed <= allowed or step.rule == "crash":
+            return MatchedStep(state, outcome, None)
+        return None
 
     def lose_unneeded(self, state: State, positions: Sequence[int]) -> HiddenPath:
+        """Lose the messages that no later event may receive, as far as the network allows it."""
         taken: list[MatchedStep] = []
         while True:
             losses = self.matcher.interpreter.steps(state, self.losses)
@@ -196,6 +208,7 @@ class HiddenSteps:
         k = next((k for k, log in enumerate(self.logs) if log and names[log[0].node] == message.target), None)
         if k is None or message.vanished:
             return False
+
         if message not in self._last_use:
             carries = self.matcher.model.networks[message.network].carries
             fields = zip(carries.names, message.content, strict=True) if isinstance(carries, RecordType) else ()
@@ -203,4 +216,5 @@ class HiddenSteps:
             indexes = [position for key in keys for position in self._event_indexes[k].get(key, {}).values()]
             receives = partial(self.matcher.is_message, source=message.source, carries=carries, content=message.content)
             self._last_use[message] = max((i for i in indexes if receives(self.logs[k][i])), default=-1)
+
         return self._last_use[message] >= positions[k]

@@ -22,6 +22,8 @@ NO_BREAK_SPACE = "\u00a0".encode()
 
 COLORS = re.compile(rb"\x1b\[[0-9;]*[A-Za-z]")
 
+GZIP_MAGIC = b"\x1f\x8b"
+
 
 @dataclass
 class LineReader:
@@ -44,6 +46,7 @@ class LineReader:
             complete, end, self._partial = (self._partial + block).rpartition(b"\n")
             if end:
                 yield from self._matching_lines(complete + end, keywords)
+
         if to_end and self._partial:
             rest = self._partial
             self._partial = b""
@@ -52,6 +55,7 @@ class LineReader:
     def _matching_lines(self, text: bytes, keywords: Sequence[str]) -> Iterator[tuple[int, str]]:
         offsets = (offset for word in keywords for offset in _occurrences(text, word.encode()))
         starts = sorted({text.rfind(b"\n", 0, offset) + 1 for offset in offsets})
+
         counted = 0
         number = self.total + 1
         for start in starts:
@@ -60,6 +64,7 @@ class LineReader:
             end = text.find(b"\n", start)
             line = text[start : len(text) if end < 0 else end].rstrip(b"\r")
             yield number, COLORS.sub(b"", line).decode(errors="replace")
+
         self.total += text.count(b"\n") + (not text.endswith(b"\n"))
         self.first = self.first or text[: text.find(b"\n")].decode(errors="replace")
         self.last = text[text.rfind(b"\n", 0, -1) + 1 :].decode(errors="replace")
@@ -67,7 +72,7 @@ class LineReader:
     def _blocks(self) -> Iterator[bytes]:
         try:
             with open(self.file, "rb") as raw:
-                is_compressed = raw.read(2) == b"\x1f\x8b"
+                is_compressed = raw.read(len(GZIP_MAGIC)) == GZIP_MAGIC
             with gzip.open(self.file) if is_compressed else open(self.file, "rb") as file:
                 yield from self._decoded(file)
         except (EOFError, gzip.BadGzipFile) as error:
@@ -79,18 +84,24 @@ class LineReader:
         encoding = _utf16_encoding(file.read(4))
         file.seek(self._offset)
         decoder = getincrementaldecoder(encoding)(errors="replace") if encoding else None
+
         while block := file.read(BLOCK if self._offset else FIRST_BLOCK):
             if self._offset == 0:
                 block = block.removeprefix(BOM_UTF8)
             self._offset = file.tell()
-            block = decoder.decode(block).lstrip("\ufeff").encode() if decoder else block
+
+            if decoder:  # keywords are searched for in UTF-8
+                block = decoder.decode(block).lstrip("\ufeff").encode()
             if b"\r" in block and b"\n" not in block:
                 block = block.replace(b"\r", b"\n")  # old line endings
-            yield block.replace(NO_BREAK_SPACE, b" ") if NO_BREAK_SPACE in block else block
+            if NO_BREAK_SPACE in block:
+                block = block.replace(NO_BREAK_SPACE, b" ")
+            yield block
 
 
 def _utf16_encoding(start: bytes) -> str | None:
     """Detect UTF-16, which is common on Windows, from the first four bytes."""
+    # Without a byte order mark, the zero bytes of two ASCII characters show the order.
     if start.startswith(BOM_UTF16_LE) or (len(start) == 4 and start[1] == start[3] == 0 < start[0]):
         return "utf-16-le"
     if start.startswith(BOM_UTF16_BE) or (len(start) == 4 and start[0] == start[2] == 0 < start[1]):
@@ -99,6 +110,7 @@ def _utf16_encoding(start: bytes) -> str | None:
 
 
 def _occurrences(text: bytes, word: bytes) -> Iterator[int]:
+    """Yield the offset of the first occurrence in each line."""
     offset = text.find(word)
     while offset >= 0:
         yield offset

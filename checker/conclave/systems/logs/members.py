@@ -20,38 +20,53 @@ MAX_IMPLIED_SIZE = 15
 """The largest size that is taken from a number in a line, so that a damaged number cannot make the model huge."""
 
 
-def group_by_member(log_format: LogFormat, files: ByFile) -> MemberLogs:
-    """Group the entries by their writer, and replace logged IDs by member names.
+_NumberedEntries = list[tuple[int, LogEntry]]
+"""Entries, each with its position in its file."""
 
-    A file may hold several members, and a member may have several files.
-    """
-    labels = _labels(files)
-    streams: dict[tuple[str, str], list[tuple[int, LogEntry]]] = {}
+
+def _split_by_writer(files: ByFile, labels: Mapping[str, str]) -> dict[str, dict[str, _NumberedEntries]]:
+    """Return the entries by the logged ID of their writer, and then by file."""
+    streams: dict[tuple[str, str], _NumberedEntries] = {}
     for file, entries in files.items():
         for index, entry in enumerate(entries):
             streams.setdefault((file, entry.line.origin), []).append((index, entry))
+
     writers = {
         (labels[file], origin): me
         for (file, origin), entries in streams.items()
         for _, entry in entries
         if (me := entry.fields.get("me"))
     }
-    parts: dict[str, dict[str, list[tuple[int, LogEntry]]]] = {}  # by member, then by file
+
+    parts: dict[str, dict[str, _NumberedEntries]] = {}
     for (file, origin), stream in streams.items():
         unnamed = writers.get((labels[file], origin), f"{labels[file]} {origin}".strip())
         for name, indexed in zip(_writers([entry for _, entry in stream], unnamed), stream, strict=True):
             parts.setdefault(name, {}).setdefault(file, []).append(indexed)
+    return parts
+
+
+def group_by_member(log_format: LogFormat, files: ByFile) -> MemberLogs:
+    """Group the entries by their writer, and replace logged IDs by member names.
+
+    A file may hold several members, and a member may have several files.
+    """
+    labels = _labels(files)
+    parts = _split_by_writer(files, labels)
     names = _member_names(parts, labels)
     by_member = {
         names[member]: [_with_member_names(log_format, entry, names) for entry in _merge_files(by_file.values())]
         for member, by_file in parts.items()
     }
+
+    # A member without a log that is only ever addressed, and never acts, counts as down.
     sender_groups = [group for group in log_format.members if group not in log_format.addressed]
     all_fields = [entry.fields for entries in by_member.values() for entry in entries]
     mentioned, acting = (
         {name for fields in all_fields for group in groups for name in (fields.get(group) or "").split()}
         for groups in (log_format.members, sender_groups)
     )
+
     missing = sorted(mentioned - set(by_member) - set(log_format.nobody))
     ids = {name: member for member, name in names.items()} | {name: name for name in missing}
     down = tuple(name for name in missing if name not in acting)
@@ -63,6 +78,7 @@ def _labels(files: Iterable[str]) -> dict[str, str]:
     folders: dict[str, set[Path]] = {}
     for file in files:
         folders.setdefault(stem(file), set()).add(Path(file).parent)
+
     labels = {}
     for file in files:
         siblings = folders[stem(file)]
@@ -79,15 +95,18 @@ def _writers(entries: Sequence[LogEntry], unnamed: str) -> Iterator[str]:
     for entry in reversed(entries):
         name = entry.fields.get("me") or name
         following.append(name)
+
     current = name or unnamed
     for entry, later in zip(entries, reversed(following), strict=True):
         current = entry.fields.get("me") or (later if entry.name == "start" else None) or current
         yield current
 
 
-def _merge_files(parts: Iterable[list[tuple[int, LogEntry]]]) -> Iterator[LogEntry]:
+def _merge_files(parts: Iterable[_NumberedEntries]) -> Iterator[LogEntry]:
     ordered = [[entry for _, entry in sorted(part, key=lambda indexed: indexed[0])] for part in parts]
     ordered.sort(key=lambda part: part[0].line.time)
+
+    # Files may overlap. Equal lines within one file, or without a time, are distinct events and are kept.
     seen: set[tuple[float, str]] = set()
     for part in ordered:
         yield from (entry for entry in part if not entry.line.time or (entry.line.time, entry.line.text) not in seen)
@@ -126,11 +145,14 @@ def resolve_addresses(members: MemberLogs, peers_of: Callable[[Sequence[LogEntry
         or {address for address in addresses if "@" not in address} - set(peers_of(by_member[name]))
         for name in unnamed
     }
+
+    # A log with one candidate left takes it, which may leave another log with only one.
     names: dict[str, str] = {}
     while forced := next(((name, *options) for name, options in candidates.items() if len(options) == 1), None):
         name, address = forced
         names[address] = name
         candidates = {log: options - {address} for log, options in candidates.items() if log != name}
+
     remaining = [address for address in addresses if address not in names]
     if len(remaining) <= len(candidates) <= MAX_PERMUTED_LOGS:
         guesses = (dict(zip(remaining, logs, strict=True)) for logs in permutations(candidates, len(remaining)))
@@ -150,6 +172,7 @@ def read_all_members(log_format: LogFormat, members: MemberLogs, chosen: int | N
     logs = log_format.read(members)
     if logs.evidence is None:
         return logs
+
     named = len({*logs.nodes, *logs.missing})
     sizes = [act for _, act in logs.evidence.all_acts if act.kind is ActKind.SIZE]
     largest = max(sizes, key=_min_size, default=None)
@@ -160,11 +183,13 @@ def read_all_members(log_format: LogFormat, members: MemberLogs, chosen: int | N
         size = min(_min_size(largest), MAX_IMPLIED_SIZE)
         reason = f"{largest.line.location} implies at least {plural(_min_size(largest), 'member')}"
         notes = (*notes, reason)
+
     if chosen is not None and chosen < size:
         raise UsageError(f"n={chosen} is too small: {reason}. Leave out n, or give n={size} or more")
     if largest is not None and largest.needed and size > named:
         size |= 1  # a majority fits two sizes, and the odd one is the usual one
     size = chosen or size
+
     if size > named:
         first = len(members.entries) + len(members.missing)
         extra = sum(name.startswith(UNNAMED) for name in logs.missing)
@@ -174,6 +199,7 @@ def read_all_members(log_format: LogFormat, members: MemberLogs, chosen: int | N
 
 
 def _min_size(act: Act) -> int:
+    """Return the smallest cluster that fits the act. A majority of q needs at least 2q - 2 members."""
     return max(act.voters, 2 * act.needed - 2)
 
 
@@ -182,6 +208,7 @@ def _is_alone(logs: Logs) -> bool:
     evidence = logs.evidence or Evidence()
     if not evidence.has_votes:
         return any(fact.kind is FactKind.LEADS and not fact.is_implied for fact in logs.facts)
+
     sees_all_votes = bool(evidence.voters)
     for _, act in evidence.all_acts:
         if act.kind is ActKind.STAND:

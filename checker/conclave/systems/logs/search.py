@@ -22,6 +22,7 @@ from conclave.systems.logs.sent_messages import SentMessages
 from conclave.systems.logs.step_matcher import StepMatcher, StuckEvent
 
 WINDOW = 300
+"""The number of events over which the search can backtrack."""
 
 MAX_KEPT_EVENTS = 20_000
 """For longer logs, the steps of the run are not kept."""
@@ -82,18 +83,21 @@ class TraceSearch:
     def explain(self, initial: State) -> SearchPoint:
         """Return the point that explains the most events."""
         best = SearchPoint((0,) * len(self.logs), initial)
-        visited: dict[object, None] = {}
+        visited: dict[object, None] = {}  # not a set, because the oldest keys are dropped first
         stack = deque([iter([best])])
         limit = self.matcher.tried + self.budget
+
         while stack:
             point = next(stack[-1], None)
             if point is None:
                 stack.pop()
                 continue
+
             key = (point.positions, point.state, point.sent_count)
             if key in visited:
                 continue
             visited[key] = None
+
             if point.explained > best.explained:
                 best = point
                 limit = self.matcher.tried + self.budget
@@ -102,6 +106,7 @@ class TraceSearch:
             if self.matcher.tried > limit:
                 self.is_complete = False
                 return best
+
             stack.append(self._successors(point))
             if len(stack) > WINDOW:
                 self._commit_prefix(stack, visited, point)
@@ -111,9 +116,10 @@ class TraceSearch:
         """Reset the sent messages to those at ``point``, wherever the search has been since."""
         first, *later = point.path
         self.sent.truncate(first.sent_count)
-        for move in (move for ancestor in later for move in ancestor.last_moves):
-            for message in move.outcome.sent:
-                self.sent.add(message)
+        for ancestor in later:
+            for move in ancestor.last_moves:
+                for message in move.outcome.sent:
+                    self.sent.add(message)
 
     def _commit_prefix(
         self, stack: deque[Iterator[SearchPoint]], visited: dict[object, None], point: SearchPoint
@@ -124,6 +130,8 @@ class TraceSearch:
         for key in list(visited)[: len(visited) - WINDOW]:
             del visited[key]
         self.sent.drop_oldest()
+
+        # Cutting the chain of parents lets the older points be freed.
         if not self.keeps_steps:
             for _ in range(WINDOW):
                 if point.parent is None:
@@ -136,12 +144,16 @@ class TraceSearch:
 
     def diagnose(self, point: SearchPoint, k: int, event: Event) -> StuckEvent:
         """Explain why the event of node ``k`` cannot happen at ``point``, and list the enabled steps."""
-        if event.is_glued and (after := next(self._match(point, k, event, [], point.state), None)):
-            return self.diagnose(after, k, self.logs[k][after.positions[k]])
+        if event.is_glued:  # if this event matches, the obstacle is in the one that is glued to it
+            after = next(self._match(point, k, event, [], point.state), None)
+            if after:
+                return self.diagnose(after, k, self.logs[k][after.positions[k]])
+
         since = self.logs[k][point.positions[k] - 1].time if point.positions[k] else -inf
         if self.hidden is not None:
             obstacle = self.matcher.obstacle(point.state, event)
             return StuckEvent(event, obstacle, self.matcher.enabled_steps(point.state, event), since)
+
         states = list(self.delivery_states(self.matcher.apply_given(point.state, event), event))
         obstacles = [self.matcher.obstacle(state, event) for state in states]
         best = min(obstacles, key=lambda obstacle: obstacle.awaits_message)
@@ -172,7 +184,10 @@ class TraceSearch:
                 yield after
             if has_match and self.order is not Interleaving.ALL:
                 return
-        for _, event in pending if point.missing < self.missing else ():
+
+        if point.missing >= self.missing:
+            return
+        for _, event in pending:
             if self.hidden is not None:
                 for moves, state in self.hidden.missing(point.state, event):
                     yield SearchPoint(point.positions, state, tuple(moves), point, point.missing + 1)
@@ -184,13 +199,17 @@ class TraceSearch:
         if self.hidden is None:
             for k, event in pending:
                 matches = self._match(point, k, event, [], point.state)
-                if (first := next(matches, None)) is not None and self._glued_can_follow(first, k, event):
+                first = next(matches, None)
+                if first is not None and self._glued_can_follow(first, k, event):
                     yield chain([first], matches)
             return
+
         lost = self.hidden.lose_unneeded(point.state, point.positions)
         is_greedy = self.order is Interleaving.GREEDY
         if is_greedy:
-            for k, event in pending[:1] if pending[0][1].time else pending:
+            # Without timestamps, no event is the earliest.
+            earliest = pending[:1] if pending[0][1].time else pending
+            for k, event in earliest:
                 yield self._match(point, k, event, *lost)
         for faults, (k, event) in product((False, True), pending):
             sends = [] if is_greedy else [self.hidden.send_ahead(point.state, event, point.positions)]
@@ -210,18 +229,21 @@ class TraceSearch:
     ) -> Iterator[SearchPoint]:
         """Yield the matches of ``event`` in ``state``, which the hidden ``moves`` have led to."""
         positions = (*point.positions[:k], point.positions[k] + 1, *point.positions[k + 1 :])
+
         if event.step in (SEEN, HEARD):
             before = self.matcher.apply_given(state, event)
             has_arrived = event.step == SEEN or event.unlogged or any(True for _ in self.sent.matching(event))
             if has_arrived and not self.matcher.differences(before, event, event.had | event.has):
                 yield SearchPoint(positions, before, tuple(moves), point, point.missing, point.sent_count)
             return
+
         if self.hidden is None:  # any message ever sent may arrive
             self.sent.truncate(point.sent_count)
             for before in self.delivery_states(self.matcher.apply_given(state, event), event):
                 for outcome in self.matcher.outcomes(before, event):
                     yield self._after(point, positions, MatchedStep(before, outcome, event))
             return
+
         copies, before = self.hidden.duplicate(self.matcher.apply_given(state, event), event, positions)
         for outcome in self.matcher.outcomes(before, event):
             move = MatchedStep(before, outcome, event)

@@ -24,6 +24,7 @@ MAX_MESSAGES = 100_000
 """Older messages count as lost."""
 
 MAX_CANDIDATES = 100
+"""A lookup considers only this many of the latest messages."""
 
 Key = tuple[Any, ...]
 
@@ -37,6 +38,7 @@ class SentMessages:
         unordered = {name: links for name, links in model.networks.items() if links.order is Order.ANY}
         self.networks = {name: links for name, links in unordered.items() if not links.is_monotonic}
         self._positions = {name: list(model.variables).index(name) for name in self.networks}
+
         self._order: deque[Message] = deque()
         self._present: dict[Message, None] = {}
         self._index: dict[tuple[str, ...], dict[Key, dict[Message, None]]] = {}
@@ -76,13 +78,18 @@ class SentMessages:
         """Yield the messages that ``event`` may have received, latest first."""
         if not self.matcher.may_receive(event):
             return
+
         logged = event.message if isinstance(event.message, Mapping) else {}
         fields = tuple(name for name, value in logged.items() if not isinstance(value, Mapping | list))
+
+        # An index is built when an event first mentions this combination of fields; ``add`` keeps it up to date.
         if fields not in self._index:
             index: dict[Key, dict[Message, None]] = {}
             for message in self._order:
                 index.setdefault(self._key(message, fields), {})[message] = None
             self._index[fields] = index
+
+        # The candidates are copied, because the search adds and removes messages while this generator waits.
         key = (self.matcher.names.nodes[event.node], *(self._index_value(name, logged[name]) for name in fields))
         for message in list(islice(reversed(self._index[fields].get(key, {})), MAX_CANDIDATES)):
             if self.matcher.is_message(event, message.source, self.networks[message.network].carries, message.content):
@@ -123,12 +130,14 @@ class SentMessages:
             if taken is not None and taken in sent:
                 until[sent[taken], taken] = k
             sent |= dict.fromkeys(move.outcome.sent, k)
+
         result = []
         in_transit: dict[Message, int] = {}
         for k, move in enumerate(moves):
             taken = self.matcher.received(move.outcome.step)
             arriving = [] if taken is None or taken in in_transit else [taken]
             before = self.with_only(move.before, *in_transit, *arriving)
+
             in_transit = {message: last for message, last in in_transit.items() if last != k}
             in_transit |= {message: until[k, message] for message in move.outcome.sent if (k, message) in until}
             after = self.with_only(move.after, *in_transit)

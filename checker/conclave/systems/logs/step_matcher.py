@@ -53,6 +53,7 @@ class StepMatcher:
         self.interpreter = Interpreter(model)
         self.rules = {rule.name: rule for rule in model.rules}
         self.tried = 0
+
         bases = [base for base in type(model).__mro__ if base.__module__.startswith("conclave.language.")]
         self.environment = {name for base in bases for name in vars(base)}
         """Variables and rules that are not part of the algorithm. An event must name such a rule to match it."""
@@ -65,6 +66,8 @@ class StepMatcher:
         self._local_steps_of: dict[Plain | None, list[Step]] = {}
         for step in self.local_steps:
             self._local_steps_of.setdefault(self.actor(step), []).append(step)
+
+        # Some events hold under other parameters, and binding a model to them for each step would be slow.
         self._interpreter_with = cache(lambda **changed: Interpreter(type(model)(**{**model.parameters, **changed})))
         self._receipts = [r for r in model.rules if r.kind is RuleKind.RECEIVE or r.action is RuleAction.LOSE]
 
@@ -89,6 +92,7 @@ class StepMatcher:
     def apply_given(self, state: State, event: Event) -> State:
         if not event.given:
             return state
+
         changed = dict(zip(self.model.variables, state, strict=True))
         for name, value in event.given.items():
             value_type: Any = self.model.variables[name]
@@ -171,6 +175,7 @@ class StepMatcher:
         """Describe how ``state`` differs from the ``logged`` values of the event's node."""
         if not logged:
             return []
+
         texts = []
         self.model.load(state)
         node = self.names.nodes[event.node]
@@ -181,6 +186,7 @@ class StepMatcher:
                 if not self.names.result_matches(result, value):
                     texts.append(f"{name}({event.node}) = {result}, not {_format(value)}")
                 continue
+
             label = name
             actual = self.model._state[name]
             if isinstance(value_type, MapType) and value_type.domain == self.names.type:
@@ -193,17 +199,22 @@ class StepMatcher:
 
     def format_value(self, typ: Any, value: Plain) -> str:
         is_node = typ == self.names.type or getattr(typ, "element_type", None) == self.names.type
-        return self.names.name_of(value) if is_node and typ.is_scalar and value is not None else str(typ.show(value))
+        if is_node and typ.is_scalar and value is not None:
+            return self.names.name_of(value)
+        return str(typ.show(value))
 
     def obstacle(self, state: State, event: Event) -> Obstacle:
         state = self.apply_given(state, event)
-        logged = event.had | event.has if event.step in (SEEN, HEARD) else event.had
+        is_observation = event.step in (SEEN, HEARD)  # no step of the model, so before and after are one state
+        logged = event.had | event.has if is_observation else event.had
         if mismatches := self.differences(state, event, logged):
             return Obstacle(f"before this, the model has {' and '.join(mismatches)}", is_earlier=True)
-        steps = [] if event.step in (SEEN, HEARD) else self.candidates(state, event)
+
+        steps = [] if is_observation else self.candidates(state, event)
         if not steps:
             reason = "no such message was sent, or it was lost" if self.may_receive(event) else "there is no such step"
             return Obstacle(reason, awaits_message=True)
+
         reasons = []
         disabled = []
         for step in steps:
@@ -215,6 +226,8 @@ class StepMatcher:
             else:
                 mismatch = " and ".join(self._mismatches(outcome, event))
                 reasons.append(f"with {self.format_step(step)}, the model {mismatch}")
+
+        # An enabled step with another effect says more than a step that is disabled.
         return Obstacle("; ".join((reasons or disabled)[:MAX_REASONS]), is_earlier=not reasons)
 
     def enabled_steps(self, state: State, event: Event) -> list[str]:
@@ -229,7 +242,7 @@ class StepMatcher:
         return f"{step.rule}({', '.join(parts)})"
 
 
-def _format(logged: Any) -> str:
+def _format(logged: object) -> str:
     if isinstance(logged, Mapping):
         return f"({', '.join(f'{name}={_format(value)}' for name, value in logged.items())})"
     if logged is None:

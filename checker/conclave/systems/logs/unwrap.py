@@ -31,6 +31,12 @@ and 11:28:08.340.
 DEFAULT_YEAR = 1972
 """A leap year, so that February 29 is valid."""
 
+MAX_TIME_COLUMN = 300
+"""Timestamps are looked for only in this many characters at the beginning of a line."""
+
+MAX_EPOCH_SECONDS = 1e11
+"""A larger number is no plausible time in seconds: it would be after the year 5000."""
+
 MESSAGE_KEYS = ("msg", "message", "MESSAGE", "log", "line", "@message")
 
 PROGRAM_KEYS = {"node", "msg", "@level"}
@@ -49,11 +55,13 @@ def unwrap(file: str, number: int, text: str) -> Line:
     if embedded is None:
         seconds, clock, origin = _text_time(text)
         return Line(file, number, text, text, seconds, clock, origin, is_malformed='{"' in text and _is_truncated(text))
+
     prefix, fields = embedded
     outer_time, outer_clock, origin = _text_time(prefix)
     if not origin and not outer_clock:
         origin = _origin(prefix)
     origin = origin or next((str(fields[key]) for key in ORIGIN_KEYS if fields.get(key)), "")
+
     seconds, clock = _object_time(fields)
     message = next((fields[key] for key in MESSAGE_KEYS if isinstance(fields.get(key), str)), None)
     if message is not None and not fields.keys() & PROGRAM_KEYS:
@@ -62,6 +70,7 @@ def unwrap(file: str, number: int, text: str) -> Line:
             seconds = inner.time
             clock = inner.clock
         return replace(inner, text=text, time=seconds, clock=clock, origin=inner.origin or origin)
+
     if not clock:
         seconds = outer_time
         clock = outer_clock
@@ -98,10 +107,12 @@ def _object_time(fields: Mapping[str, Any]) -> tuple[float, str]:
     if isinstance(stamp, str):
         seconds, clock, _ = _text_time(stamp)
         return seconds, clock
+
     if stamp is None and str(fields.get("__REALTIME_TIMESTAMP", "")).isdigit():  # journald: microseconds
         stamp = int(fields["__REALTIME_TIMESTAMP"]) / 1e6
-    if isinstance(stamp, int | float) and not isinstance(stamp, bool) and 0 <= stamp < 1e11:
-        return float(stamp), datetime.fromtimestamp(stamp, UTC).strftime("%H:%M:%S.%f")[:-3]
+    if isinstance(stamp, int | float) and not isinstance(stamp, bool) and 0 <= stamp < MAX_EPOCH_SECONDS:
+        clock = datetime.fromtimestamp(stamp, UTC).strftime("%H:%M:%S.%f")
+        return float(stamp), clock[: len("HH:MM:SS.mmm")]
     return 0, ""
 
 
@@ -110,14 +121,20 @@ def _text_time(text: str) -> tuple[float, str, str]:
 
     Wrappers add timestamps of their own. The program's is the last one, and often the most precise.
     """
-    matches = list(TIME.finditer(text, 0, 300))
+    matches = list(TIME.finditer(text, 0, MAX_TIME_COLUMN))
     if not matches:
         return 0, "", ""
-    best = max(matches, key=lambda match: (match["year"] is not None, len(match["clock"]) > 8, match.start()))
+    best = max(matches, key=_preference)
+
     first = matches[0]
     rest = text[first.end() :] if first["name"] else ""  # in syslog, the host follows the time
     origin = _origin(text[: first.start()]) or " ".join(re.split(r"[\[:]", rest.strip(), maxsplit=1)[0].split()[:2])
     return _seconds(best), best["clock"].replace(",", "."), origin
+
+
+def _preference(match: re.Match[str]) -> tuple[bool, bool, int]:
+    has_fraction = len(match["clock"]) > len("HH:MM:SS")
+    return match["year"] is not None, has_fraction, match.start()
 
 
 def _origin(text: str) -> str:

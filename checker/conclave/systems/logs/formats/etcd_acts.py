@@ -20,6 +20,7 @@ def evidence(members: MemberLogs) -> Evidence:
         ActKind.WIN: "candidate" in roles or "leader" in roles,
     }
     always = frozenset(kind for kind in is_shown if is_shown[kind])
+
     acts = {name: list(_acts(name, entries)) for name, entries in members.entries.items()}
     return Evidence(acts, always_logged=always)
 
@@ -59,9 +60,8 @@ def _acts(name: str, entries: Sequence[LogEntry]) -> Iterator[Act]:
         if entry.name == "higher":
             yield Act(ActKind.TERM, line, int(fields["old"]))
             no_leader = None if fields["kind"] in NAMES_TRUE_LEADER else (term, fields["sender"])
-            yield Act(
-                ActKind.QUIT, line, other=sender, why=f"{sender} {_what_sender_did(fields['kind'])} in term {term}"
-            )
+            verb = _what_sender_did(fields["kind"])
+            yield Act(ActKind.QUIT, line, other=sender, why=f"{sender} {verb} in term {term}")
 
         former = fields.get("former")
         if not former and entry.name == "no_leader":
@@ -145,4 +145,5 @@ def clusters(members: MemberLogs) -> list[list[str]]:
         separate = [group for group in groups if not group & linked]
         overlapping = [group for group in groups if group & linked]
         groups = [*separate, linked.union(*overlapping)]
+
     return [sorted(group & set(members.entries)) for group in groups if len(group) > 1]

@@ -2,7 +2,6 @@
 
 import re
 from collections.abc import Iterator, Mapping, Sequence
-from typing import Any
 
 from conclave.systems.logs.event import Line
 from conclave.systems.logs.format import IRRELEVANT, Fields, LogEntry
@@ -112,22 +111,40 @@ def _split_line(line: Line) -> tuple[str, dict[str, str]] | None:
         if not str(line.fields["@module"]).endswith("raft"):
             return None
         return line.message, {key: _value(value) for key, value in line.fields.items() if key[0] != "@"}
+
     match = TEXT.search(line.message)
     if match is None:
         return None
-    for pattern, message in () if match["fields"] and match["message"][:1].islower() else _OLD_PATTERNS.items():
-        if old := pattern.match(line.message, match.start("message")):
-            return message, {**old.groupdict(""), "is_old": "yes"}
+
+    # Later versions begin in lower case and append their fields, which rules out the old patterns.
+    is_new_wording = match["fields"] and match["message"][:1].islower()
+    if not is_new_wording:
+        for pattern, message in _OLD_PATTERNS.items():
+            if old := pattern.match(line.message, match.start("message")):
+                return message, {**old.groupdict(""), "is_old": "yes"}
+
     message = match["message"]
     if message.startswith(("Failed to ", "New leader", "Removed ", "Newer term", "Previous log", "Ignoring install")):
         message = message[0].lower() + message[1:]  # otherwise worded as in later versions
     return message, {key: value.strip('"') for key, value in FIELD.findall(match["fields"] or "")}
 
 
-def _value(value: Any) -> str:
+def _value(value: object) -> str:
     if isinstance(value, Mapping) and "Address" in value:
         return f"{{{'Nonvoter' if value.get('Suffrage') else 'Voter'} {value['Address']}}}"
     return str(value)
+
+
+def _normalized_fields(message: str, raw: Mapping[str, str]) -> dict[str, str]:
+    """Return the fields under the names that all versions share, with servers reduced to their addresses."""
+    fields = {"pre_vote": "yes"} if "pre-vote" in message else {}
+    for key, value in raw.items():
+        if writer := ME.search(value):
+            fields["me"] = writer["me"]
+        elif value != "{}":
+            text = value.split(" ")[-1].strip("{}") if key in ("target", "peer") else value
+            fields[key] = fields[FIELD_ALIASES.get(key, key)] = text
+    return fields
 
 
 def find(line: Line) -> tuple[str, Fields] | None:
@@ -136,29 +153,30 @@ def find(line: Line) -> tuple[str, Fields] | None:
     parts = _split_line(line)
     if parts is None:
         return None
+
     message, raw = parts
-    fields = {"pre_vote": "yes"} if "pre-vote" in message else {}
-    for key, value in raw.items():
-        if writer := ME.search(value):
-            fields["me"] = writer["me"]
-        elif value != "{}":
-            text = value.split(" ")[-1].strip("{}") if key in ("target", "peer") else value
-            fields[key] = fields[FIELD_ALIASES.get(key, key)] = text
+    fields = _normalized_fields(message, raw)
     if any(not fields[key].isdigit() for key in NUMBERS if key in fields):
         return None
+
     for name, (pattern, needed) in _PATTERNS.items():
-        if (match := pattern.match(message)) and all(key in fields for key in needed):
-            if name in ("replicate", "peer") and "Voter " not in raw.get("peer", ""):
-                return IRRELEVANT, {}
-            if name == "replicate":
-                fields["replica"] = fields.pop("target")
-            if name in ("ask", "granted", "denied"):  # these name a server by its ID, and all others by its address
-                fields["id"] = fields.pop("sender")
-            if name == "ask":
-                fields["target"] = fields["address"]
-            program = PROGRAM.search(line.fields.get("@module") or line.message)
-            fields |= {"group": GROUPS.get(program[1], program[1])} if program else {}
-            return name, fields | match.groupdict() | {"voters": " ".join(VOTER.findall(fields.get("servers", "")))}
+        match = pattern.match(message)
+        if not match or not all(key in fields for key in needed):
+            continue
+        if name in ("replicate", "peer") and "Voter " not in raw.get("peer", ""):
+            return IRRELEVANT, {}
+
+        if name == "replicate":
+            fields["replica"] = fields.pop("target")
+        if name in ("ask", "granted", "denied"):  # these name a server by its ID, and all others by its address
+            fields["id"] = fields.pop("sender")
+        if name == "ask":
+            fields["target"] = fields["address"]
+        if program := PROGRAM.search(line.fields.get("@module") or line.message):
+            fields["group"] = GROUPS.get(program[1], program[1])
+
+        voters = " ".join(VOTER.findall(fields.get("servers", "")))
+        return name, fields | match.groupdict() | {"voters": voters}
     return None
 
 

@@ -31,6 +31,7 @@ class _MongoParser(RaftParser):
 
     def read(self, entries: Sequence[LogEntry]) -> None:
         self.term = next((term for term in map(_term_at, entries, [*entries[1:], None]) if term is not None), 0)
+
         self.election_terms: dict[int, int] = {}
         """For each answer in a dry run, by ``id``, the term of the election that follows."""
         term = None
@@ -39,6 +40,7 @@ class _MongoParser(RaftParser):
                 self.election_terms[id(entry)] = term
             elif entry.name in ("run", "lose", "dry_run", "term", "start"):
                 term = entry.fields["term"] if entry.name == "run" else None
+
         super().read(entries)
 
     def join(self, **given: Any) -> None:
@@ -87,15 +89,20 @@ class _MongoParser(RaftParser):
         old = fields["old"]
         new = max(fields["term"], 0)
         self.join()
+
         if self.next_name == "stored_term" or (self.is_starting and old <= 0 and new < self.term):
             given = self.observe().given
-            given.update({} if new == self.term else {"term": new, "voted_for": None})
-            self.first_term = new if self.first_term == -1 and new else self.first_term
+            if new != self.term:
+                given.update(term=new, voted_for=None)
+            if self.first_term == -1 and new:
+                self.first_term = new
         elif new in (0, self.term):
             self.extend()
         else:
             self.follow_in_term(new)
-            self.before(**({} if self.is_starting else {"term": max(old, 0)}))
+            before = {} if self.is_starting else {"term": max(old, 0)}
+            self.before(**before)
+
         self.term = new
         self.is_starting = self.is_starting and not new
 
@@ -127,7 +134,8 @@ class _MongoParser(RaftParser):
         self.on_time_out(fields)
 
     def on_run(self, fields: Fields) -> None:
-        self.term = self.term if self.steps else fields["term"]
+        if not self.steps:
+            self.term = fields["term"]
         self.join(role="CANDIDATE", leader=None, voted_for=self.name, votes=[self.name])
         self.extend()
         self.term = fields["term"]
@@ -149,7 +157,10 @@ class _MongoParser(RaftParser):
         if not fields["granted"]:
             return
         if not self.steps:
-            self.join(role=role, leader=None, votes=[self.name], **({} if is_dry else {"voted_for": self.name}))
+            own_vote = {} if is_dry else {"voted_for": self.name}
+            self.join(role=role, leader=None, votes=[self.name], **own_vote)
+
+        # A dry run carries the old term, whereas a pre-vote of the model carries the next one.
         kind = "PRE_VOTE_RESP" if is_dry else "VOTE_RESP"
         event = self.receive(fields["sender"], kind, term + is_dry)
         event.given["voters"] = self.voters
@@ -163,11 +174,14 @@ class _MongoParser(RaftParser):
         if not fields["granted"]:
             return
         self.join()
+
         if fields["dry"]:
             event = self.receive(candidate, "PRE_VOTE", term + 1)
             event.sent = {"kind": "PRE_VOTE_RESP"}
-            event.step = event.step if term >= self.term else HEARD  # the line is written late
+            if term < self.term:
+                event.step = HEARD  # the line is written late
             return
+
         last = self.steps[-1]
         if last.message == {"kind": "APP_RESP", "term": term}:
             self.extend()
@@ -177,6 +191,7 @@ class _MongoParser(RaftParser):
             last.message = {"kind": "VOTE", "term": term}
         else:
             last = self.receive(candidate, "VOTE", term)
+
         last.sent = {"kind": "VOTE_RESP"}
         self.overwrite(term=term, voted_for=candidate)
 
@@ -272,7 +287,9 @@ def _voters(members: MemberLogs) -> int:
     )
     won = {(name, e.fields["term"], False) for name, log in members.entries.items() for e in log if e.name == "win"}
     max_granted = max((granted[key] for key in won), default=0)
-    return max_granted and 2 * max_granted + 1
+    if not max_granted:
+        return 0
+    return 2 * max_granted + 1  # with the winner's own vote, the granted ones are a bare majority
 
 
 def _read(by_address: MemberLogs) -> Logs:
@@ -280,10 +297,13 @@ def _read(by_address: MemberLogs) -> Logs:
     names = [*members.entries, *members.missing]
     voters = next((int(f["voters"]) for f in members.all_fields if "voters" in f), 0) or _voters(members) or len(names)
     parsers = parse_members(members, lambda name: _MongoParser(name, names, voters))
+
+    # A sender's log need not show a message of the term in which that log begins, or of an earlier one.
     first = {parser.name: parser.first_term for parser in parsers}
     for event, term in (receipt for member in parsers for receipt in member.heard):
         begins = first.get(event.sender)
         event.unlogged |= begins is None or term <= begins
+
     ambiguous = members.ambiguous | {name for name in members.missing if name.startswith(NUMBERED)}
     return build_logs(parsers, members.missing, {**RAFT, "prevote": True}, evidence(members, ambiguous))
 

@@ -67,6 +67,7 @@ def find(line: Line) -> tuple[str, Fields] | None:
     attrs = line.fields.get("attr", {})
     if not isinstance(number, int) or "ctx" not in line.fields or not isinstance(attrs, Mapping):
         return None
+
     by_prefix = (pattern for start, pattern in PREFIXES.items() if line.message.startswith(start))
     name = IDS.get(number) or next(by_prefix, IRRELEVANT)
     try:
@@ -76,6 +77,7 @@ def find(line: Line) -> tuple[str, Fields] | None:
 
 
 def is_relevant(line: Line) -> bool:
+    # Every line of MongoDB has the field ``ctx``. A truncated line has no parsed fields, so its text decides.
     is_ours = '"ctx"' in line.text if line.is_malformed else "ctx" in line.fields
     return is_ours and any(word in line.text for word in KEYWORDS)
 
@@ -121,10 +123,11 @@ def _parse_request(attrs: Mapping[str, Any]) -> Fields:
     response = _RESPONSE.search(attrs["response"])
     if request is None or response is None:
         raise ValueError
+
     status = attrs.get("replicaSetStatus", "")
     writer = _SELF.search(status)
     return {
-        "me": writer and writer["address"],
+        "me": writer["address"] if writer else None,
         "set": request["set"],
         "addresses": {int(number): address for number, address in _MEMBERS.findall(status)},
         "index": int(request["index"]),
@@ -138,12 +141,16 @@ def _parse_request(attrs: Mapping[str, Any]) -> Fields:
 def prepare(files: ByFile) -> ByFile:
     """Resolve member numbers to addresses, and set each entry's group to its replica set."""
     sets = {file: next((e.fields["set"] for e in log if e.fields.get("set")), None) for file, log in files.items()}
+
+    # Until a file lists the members itself, it relies on the first list of its replica set.
     first: dict[str | None, Mapping[int, str]] = {}
     for file, entries in files.items():
         configs = [entry for entry in entries if entry.fields.get("addresses")]
-        for entry in sorted(configs, key=lambda entry: entry.name != "config")[:1]:
-            first.setdefault(sets[file], entry.fields["addresses"])
-            first.setdefault(None, entry.fields["addresses"])
+        if configs:
+            best = min(configs, key=lambda entry: entry.name != "config")
+            first.setdefault(sets[file], best.fields["addresses"])
+            first.setdefault(None, best.fields["addresses"])
+
     return {file: _resolve_senders(entries, first.get(sets[file], {}), sets[file]) for file, entries in files.items()}
 
 
@@ -155,6 +162,7 @@ def _resolve_senders(entries: Sequence[LogEntry], addresses: Mapping[int, str], 
         fields = {**entry.fields, "group": group}
         if entry.name == "config" or (fields.get("addresses") and fields["addresses"] != addresses):
             addresses = fields["addresses"]
+
         ordered = dict(enumerate(addresses.values()))
         if entry.name == "request":
             fields["sender"] = ordered.get(fields["index"], f"{NUMBERED}{fields['index']}")
@@ -165,6 +173,7 @@ def _resolve_senders(entries: Sequence[LogEntry], addresses: Mapping[int, str], 
         elif entry.name == "start":
             same_port = [address for address in addresses.values() if address.endswith(f":{fields['port']}")]
             fields["me"] = same_port[0] if len(same_port) == 1 else None
+
         resolved.append(replace(entry, fields=fields))
     return resolved
 

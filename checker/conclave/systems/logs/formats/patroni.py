@@ -79,7 +79,8 @@ class _PatroniParser(EventParser):
             if entry.name in ("owner", *HOLDS):
                 self.saw_other = entry.name == "owner" and entry.fields["owner"] not in self.names
             self.dispatch(entry)
-            self.last = entry.line if entry.name in LOCK_PATTERNS else self.last
+            if entry.name in LOCK_PATTERNS:
+                self.last = entry.line
 
     def on_start(self, fields: Fields) -> None:
         if self.last is None:
@@ -133,6 +134,7 @@ class _PatroniParser(EventParser):
             if self.saw_other or self.entry.line.time - self.last.time > HANG_SECONDS:
                 self.stop("hang", "go_on")
             self.facts.append(Fact(FactKind.ENDS, self.name, self.last, why="stopped renewing its lock"))
+
         if self.recovery_step is not None or fields["leader"] != self.sees:
             self.recover()
             self.begin("look", message=None, given={"sees": None})
@@ -180,9 +182,10 @@ def _implied_takeovers(members: MemberLogs) -> dict[str, list[LogEntry]]:
         ((name, entry) for name, log in members.entries.items() for entry in log if entry.name in LOCK_PATTERNS),
         key=lambda pair: pair[1].line.time,
     )
+
     takeovers: dict[str, list[LogEntry]] = {}
     is_new = any("initialized a new cluster" in entry.line.message for _, entry in entries)
-    owner = "" if is_new else None
+    owner = "" if is_new else None  # in a new cluster nobody holds the lock; otherwise the holder is unknown
     for name, entry in entries:
         named = entry.fields["leader"] if entry.name == "follow" else name
         if entry.name in (*HOLDS, "follow") or owner is None:
@@ -190,7 +193,9 @@ def _implied_takeovers(members: MemberLogs) -> dict[str, list[LogEntry]]:
             implied = replace(entry, name="take", fields={"is_implied": entry.name not in (*HOLDS, "follow")})
             is_unlogged = named in members.missing or (owner is None and first not in HOLDS)
             if named != owner and is_unlogged:
-                takeovers.setdefault(named, []).extend([] if entry.name == "take" else [implied])
+                synthetic = takeovers.setdefault(named, [])
+                if entry.name != "take":
+                    synthetic.append(implied)
             owner = named
     return takeovers
 
@@ -198,7 +203,9 @@ def _implied_takeovers(members: MemberLogs) -> dict[str, list[LogEntry]]:
 def _clock_offset(members: MemberLogs, name: str, peer: str) -> float:
     """Return how far ``name``'s clock may be ahead of ``peer``'s, judging by the beginnings of their logs."""
     logs = members.entries
-    return max(logs[name][0].line.time - logs[peer][0].line.time, 0) if name in logs else 0
+    if name not in logs:
+        return 0
+    return max(logs[name][0].line.time - logs[peer][0].line.time, 0)
 
 
 def _is_overtaken(
@@ -228,9 +235,12 @@ def _read(members: MemberLogs) -> Logs:
     parsers = []
     implied = _implied_takeovers(members)
     takes = {name: [entry.line.time for entry in log if entry.name == "take"] for name, log in members.entries.items()}
+
     for name in (*members.entries, *members.missing):
         member = _PatroniParser(name, members.ids.get(name, name))
         member.read([*implied.get(name, ()), *members.entries.get(name, ())])
+
+        # No line shows a lock expire, so a holder that falls silent and is replaced is taken to have crashed.
         if member.last is not None and member.may_own and member.recovery_step is None:
             since = member.facts[-1].line.time
             last_takes = {peer: times[-1] for peer, times in takes.items() if times and peer != name}
@@ -238,6 +248,7 @@ def _read(members: MemberLogs) -> Logs:
             if name in members.missing or (is_replaced and not _is_overtaken(name, members, member.last, takes, since)):
                 member.stop("crash", "restart")
         parsers.append(member)
+
     parameters = {"hangs": UNLIMITED, "outages": UNLIMITED, "hand_overs": UNLIMITED}
     logs = build_logs(parsers, members.missing, parameters, evidence(members))
     return replace(logs, needs_order=True, hint=_describe_contention(members))

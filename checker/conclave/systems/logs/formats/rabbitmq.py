@@ -51,8 +51,11 @@ RELEVANT = re.compile(QUEUE + r".*(?:vote|candidate|leader|\bterm\b|election)", 
 
 def _find(line: Line) -> tuple[str, Fields] | None:
     match = _match(line)
-    if match is None or line.fields.get("level") == "debug":
-        return match and (IRRELEVANT, {})
+    if match is None:
+        return None
+    if line.fields.get("level") == "debug":
+        return IRRELEVANT, {}
+
     name, fields = match
     if name == "declare":
         vhost, _, queue = fields["cluster"].partition("_")
@@ -79,14 +82,17 @@ class _RabbitParser(RaftParser):
         self.term = self.cluster.first_terms[self.name]
         if "term" in first.fields and self.term == 0:
             self.add_fact(FactKind.STARTS)  # the queue is new
+
         is_leader = first.name in ("hand_over", "resume", "abdicate")
         named = next((entry.fields for entry in entries if entry.name == "leader"), None)
         if named is not None and (first.name == "leader" or self.cluster.names_stale_leader(self.name, named)):
             self.leader = named["sender"]
+
         event = self.observe()
         event.time = 0
         event.given.update(term=self.term, role="LEADER" if is_leader else "FOLLOWER", leader=None, voted_for=None)
         self.known.update(event.given)
+
         super().read(entries)
         self.infer_candidacies(inf)
 
@@ -98,6 +104,7 @@ class _RabbitParser(RaftParser):
         """Start an election in ``term``, only once. The node learned of skipped terms, or got no votes in them."""
         if term <= self.candidacy_term:
             return
+
         if self.term < term - 1:
             self.follow_in_term(term - 1)
             self.steps[-1].time = when
@@ -105,6 +112,7 @@ class _RabbitParser(RaftParser):
             self.time_out().time = when
             self.term += 1
             self.overwrite(role="CANDIDATE", term=self.term)
+
         self.candidacy_term = term
         self.add_fact(FactKind.SEEKS, term, "start" if term == 1 else "")
 
@@ -130,6 +138,7 @@ class _RabbitParser(RaftParser):
         self.infer_candidacies(old)
         if self.term < old:
             self.follow_in_term(old)
+
         self.receive(candidate, "VOTE", term, self.cluster.may_lack(candidate, term)).sent = {"kind": "VOTE_RESP"}
         self.before(term=old)
         self.overwrite(term=term, voted_for=candidate, role="FOLLOWER", leader=None)
@@ -148,11 +157,14 @@ class _RabbitParser(RaftParser):
         term = int(fields["term"])
         self.infer_candidacies(term)
         self.become_candidate(term, self.entry.line.time)
+
         votes = self.cluster.votes_for(self.name, term)
         for voter, is_logged in votes:
             self.receive(voter, "VOTE_RESP", term, unlogged=not is_logged)
         if not votes:
             self.extend()
+
+        # The number of voters has to be in place for the first step that counts a vote.
         self.steps[-max(len(votes), 1)].given["voters"] = self.cluster.voters(self.name, term)
         self.overwrite(role="LEADER", term=term)
         self.win(term)
@@ -199,9 +211,12 @@ class _RabbitParser(RaftParser):
         self.infer_candidacies(term - 1)
         if self.next_name != "lost":
             self.add_fact(FactKind.GIVES_UP, term)
-        if leader == (self.name if (leader, term) in self.cluster.won else self.leader):
+
+        stale_leader = self.name if (leader, term) in self.cluster.won else self.leader
+        if leader == stale_leader:
             self.observe(term=term)
             return
+
         self.receive(leader, "APP", term, unlogged=not self.cluster.must_log_win(leader, term))
         self.overwrite(term=term, leader=leader, role="FOLLOWER")
         self.leader = leader
@@ -218,6 +233,7 @@ class _Cluster:
         self.lost_leaders: dict[tuple[str, int], str] = {}
         """For each victory, the leader that the winner had just lost, and that is thus unlikely to have voted."""
         self.size = size
+
         for name, entries in members.entries.items():
             leader = previous = ""
             for entry in entries:
@@ -226,10 +242,12 @@ class _Cluster:
                     self.won[name, term] = entry.line.time
                     self.winners.setdefault(term, set()).add(name)
                     self.lost_leaders[name, term] = leader if previous == "lost" else ""
-                leader = entry.fields["sender"] if entry.name == "leader" else leader
+                elif entry.name == "leader":
+                    leader = entry.fields["sender"]
                 previous = entry.name
                 if entry.name == "vote":
                     self.votes.setdefault((entry.fields["sender"], term), {})[name] = entry.line.time
+
         self.first_terms = {name: self._first_term(entries) for name, entries in members.entries.items()}
         self.last_terms = {
             name: inf if log[-1].name == "stop" else max(int(entry.fields.get("term") or 0) for entry in log)
@@ -254,6 +272,8 @@ class _Cluster:
         silent = [(voter, False) for voter in self.names if voter != name and self._may_lack_support(voter, term, name)]
         silent = [vote for vote in silent if vote[0] != lost_leader or lost_leader in self.missing]
         fallback = [(voter, True) for voter in self.names if voter != name]
+
+        # Logged votes come first, then members whose logs may lack the vote. Any other member must show a line for it.
         votes: dict[str, bool] = {}
         for voter, is_logged in (*logged, *silent, *fallback):
             votes.setdefault(voter, is_logged)
@@ -261,7 +281,9 @@ class _Cluster:
 
     def voters(self, name: str, term: int) -> int:
         """Return the size of the queue's group in ``term``. It may start on one node and grow."""
-        return min(self.size or len(self.names), len(self.names)) if term == 1 else len(self.names)
+        if term == 1 and self.size:
+            return min(self.size, len(self.names))
+        return len(self.names)
 
     def names_stale_leader(self, name: str, fields: Fields) -> bool:
         """Return whether a node pairs the leader from before its log with a term that another node won."""
@@ -284,6 +306,7 @@ class _Cluster:
         """Return whether the node's log of ``term`` may be missing or incomplete."""
         if name in self.missing or term <= self.first_terms[name]:
             return True
+
         kills = self.kills[name]
         index = bisect_right(kills, term, key=lambda kill: kill.term_before) - 1
         if index < 0 or term > kills[index].term_after:
@@ -305,8 +328,10 @@ def _kills(entries: Sequence[LogEntry]) -> Iterator[_Kill]:
     last = "stop"
     up_at = None
     for entry in entries:
-        up_at = entry.line.time if entry.name == "start" and last != "stop" else up_at
+        if entry.name == "start" and last != "stop":
+            up_at = entry.line.time
         last = entry.name
+
         if "term" in entry.fields:
             if up_at is not None:
                 yield _Kill(term, int(entry.fields.get("old") or entry.fields["term"]), up_at)
@@ -325,9 +350,11 @@ def _only_queues(files: ByFile) -> ByFile:
 def _read(by_address: MemberLogs) -> Logs:
     members = resolve_addresses(by_address, lambda log: (e.fields["sender"] for e in log if e.fields.get("sender")))
     size = next((int(fields["size"]) for fields in members.all_fields if "size" in fields), 0)
+
     relevant = {name: [e for e in log if e.name not in ("node", "declare")] for name, log in members.entries.items()}
     steps = replace(members, entries={name: entries for name, entries in relevant.items() if entries})
     empty = [name for name in relevant if name not in steps.entries]
+
     cluster = _Cluster(replace(steps, missing=(*members.missing, *empty)), size)
     parsers = parse_members(steps, lambda name: _RabbitParser(name, cluster))
     logs = build_logs(parsers, cluster.missing, {**RAFT, "prevote": False}, evidence(members))

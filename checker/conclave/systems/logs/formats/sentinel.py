@@ -17,7 +17,7 @@ from typing import Any
 from conclave.language.network import Order
 from conclave.language.params import UNLIMITED
 from conclave.runs.trace_text import join_with_and
-from conclave.systems.logs.event import MAYBE_RESTART, FactKind, Logs
+from conclave.systems.logs.event import MAYBE_RESTART, FactKind, Line, Logs
 from conclave.systems.logs.event_parser import EventParser, build_logs, parse_members
 from conclave.systems.logs.format import IRRELEVANT, UNNAMED, ByFile, Fields, LogEntry, LogFormat, MemberLogs, finder
 from conclave.systems.logs.formats.sentinel_acts import evidence
@@ -70,6 +70,7 @@ def prepare(files: ByFile) -> ByFile:
     files = {file: _annotate(entries) for file, entries in files.items()}
     if len({entry.fields.get("group") for entries in files.values() for entry in entries} - {None}) < 2:
         return files
+
     requests: dict[tuple[str, str], set[str]] = {}
     for entries in files.values():
         for key, group in _vote_requests(entries):
@@ -79,7 +80,9 @@ def prepare(files: ByFile) -> ByFile:
         if e.name not in ("vote", "answer", "epoch") or e.fields.get("group"):
             return e
         groups = requests.get((e.fields.get("leader", ""), e.fields["epoch"]), ())
-        return replace(e, fields={**e.fields, **({"group": min(groups)} if len(groups) == 1 else {"is_shared": True})})
+        if len(groups) == 1:
+            return replace(e, fields={**e.fields, "group": min(groups)})
+        return replace(e, fields={**e.fields, "is_shared": True})
 
     return {file: list(map(with_group, entries)) for file, entries in files.items()}
 
@@ -94,6 +97,7 @@ def _annotate(entries: Sequence[LogEntry]) -> list[LogEntry]:
         origin = entry.line.origin
         fields = dict(entry.fields)
         key = origin, fields.get("group", "")
+
         if entry.name in ("manual", "odown"):
             causes[key] = entry.name == "manual"
         elif entry.name == "switch":
@@ -104,7 +108,9 @@ def _annotate(entries: Sequence[LogEntry]) -> list[LogEntry]:
                 del causes[key]
         elif entry.name == "vote" and origin in last and last[origin].name == "stand":
             fields["group"] = last[origin].fields["group"]
-            fields |= {} if is_named else {"me": fields["leader"]}
+            if not is_named:
+                fields["me"] = fields["leader"]
+
         last[origin] = entry
         annotated.append(replace(entry, fields=fields))
     return annotated
@@ -116,16 +122,24 @@ def _vote_requests(entries: Sequence[LogEntry]) -> Iterator[tuple[tuple[str, str
         log = [entry for entry in entries if entry.line.origin == origin]
         me = next((entry.fields["me"] for entry in log if entry.fields.get("me")), "")
         epoch = ""
+
+        # A failover was in progress when the log began if its first line is not the one that starts it.
         begun = {e.fields.get("group"): e.name for e in reversed(log) if e.name in ("stand", *UNDER_WAY)}
         groups = {group for group, name in begun.items() if group and name != "stand"}
+
         for entry in log:
             me = entry.fields.get("me") or me
-            epoch = entry.fields["epoch"] if entry.name == "epoch" else epoch
-            if entry.name == "stand":
+            if entry.name == "epoch":
+                epoch = entry.fields["epoch"]
+            elif entry.name == "stand":
                 groups.add(entry.fields["group"])
-            elif entry.name in ("abort", "no_replica", "switch", "start"):
-                groups = groups - {entry.fields["group"]} if entry.name != "start" else set()
-            yield from (((me, epoch), group) for group in groups if me)
+            elif entry.name == "start":
+                groups = set()
+            elif entry.name in ("abort", "no_replica", "switch"):
+                groups = groups - {entry.fields["group"]}
+
+            if me:
+                yield from (((me, epoch), group) for group in groups)
 
 
 UNDER_WAY = ("win", "abort", "promote", "no_replica")
@@ -136,6 +150,15 @@ IN_FAILOVER = ("start", "stand", "update", *UNDER_WAY)
 
 PROMOTED = ("promote", "switch")
 """The lines that name a new primary; all others name the current one."""
+
+
+def _won_without_answers(entries: Sequence[LogEntry]) -> Iterator[Line]:
+    """Yield the lines that start a failover which is won within three lines, and without any answer."""
+    for k, entry in enumerate(entries):
+        if entry.name == "stand":
+            names = [later.name for later in entries[k + 1 : k + 4]]
+            if "win" in names and "answer" not in names:
+                yield entry.line
 
 
 class _SentinelParser(EventParser):
@@ -153,11 +176,7 @@ class _SentinelParser(EventParser):
         """Whether it has votes that the model cannot count: from a later epoch, or from before the logs."""
 
     def read(self, entries: Sequence[LogEntry]) -> None:
-        self.won_at_once = {
-            entry.line
-            for entry, *later in (entries[k : k + 4] for k in range(len(entries)))
-            if entry.name == "stand" and "win" in (names := [line.name for line in later]) and "answer" not in names
-        }
+        self.won_at_once = set(_won_without_answers(entries))
         if entries[0].name != "start":
             self.join(entries)
         super().read(entries)
@@ -167,9 +186,11 @@ class _SentinelParser(EventParser):
         self.entry = entries[0]
         given = self.observe().given
         given["is_down"] = next((e.name for e in entries if e.name in ("down", "up", *IN_FAILOVER)), "up") != "down"
+
         server = next((entry for entry in entries if entry.fields.get("host")), None)
         if server is not None and server.name not in PROMOTED:
             given["primary"] = self.cluster.server(server.fields)
+
         first = next((entry for entry in entries if entry.fields.get("epoch")), None)
         index, step = next(((k, entry.name) for k, entry in enumerate(entries) if entry.name in IN_FAILOVER), (0, ""))
         if first is not None:
@@ -217,14 +238,20 @@ class _SentinelParser(EventParser):
     def on_stand(self, fields: Fields) -> None:
         """Handle the start of a failover. It rests on earlier answers, whose quorum ``rules.py`` checks."""
         is_manual = fields["is_manual"]
-        self.is_manual = self.entry.line in self.won_at_once if is_manual is None else is_manual
+        if is_manual is None:  # no line shows it, but only an operator's failover needs no answers
+            is_manual = self.entry.line in self.won_at_once
+        self.is_manual = is_manual
+
         event = self.begin("manual_failover" if self.is_manual else "rival", message=None)
-        event.given.update({} if self.is_manual else {"is_down": True}, primary=self.cluster.server(fields))
+        if not self.is_manual:
+            event.given["is_down"] = True
+        event.given["primary"] = self.cluster.server(fields)
         if self.cluster.may_see_down - {self.name}:
             event.overrides = {"quorum": 1}
         if self.epoch is not None:
             event.given["epoch"] = max(self.epoch - 1, 0)
             self.after(epoch=self.epoch)
+
         self.term = self.epoch or self.term + 1
         self.granted = set()
         self.has_other_votes = self.epoch is None
@@ -236,8 +263,11 @@ class _SentinelParser(EventParser):
         leader = fields["leader"]
         if fields.get("is_shared"):
             return
+
         if leader == self.name:
-            self.observe().given.update({} if self.epoch else {"epoch": epoch, "voted_in": epoch, "voted_for": leader})
+            given = self.observe().given
+            if not self.epoch:
+                given.update(epoch=epoch, voted_in=epoch, voted_for=leader)
         else:
             event = self.begin("on_ask", leader, {"kind": "ASK", "epoch": epoch}, unlogged=True)
             event.sent = {"kind": "VOTE", "candidate": leader}
@@ -249,6 +279,7 @@ class _SentinelParser(EventParser):
         sender = fields["sender"]
         is_mine = fields["leader"] == self.name
         is_logged = is_mine and not fields.get("is_shared") and self.cluster.must_log_vote(sender, epoch)
+
         message = {"kind": "VOTE", "epoch": epoch, "candidate": fields["leader"]}
         self.begin("on_vote", sender, message, unlogged=not is_logged)
         if is_mine:
@@ -310,6 +341,7 @@ class _Cluster:
         self.servers = {endpoint: number for number, endpoint in enumerate(endpoints)}
         """Server numbers by address. Server 0 is the initial primary."""
         self.size = max(len(self.servers), 2)
+
         self.is_complete = not members.missing and all(log[0].name == "start" for log in members.entries.values())
         self.epochs = {
             name: [int(entry.fields["epoch"]) for entry in log if entry.name == "epoch"]
@@ -322,14 +354,17 @@ class _Cluster:
             if entry.name == "epoch" and following.name == "stand"
         }
         self.first_begun = min(self.begun, default=None)
+
         self.promoted: dict[int, float] = {}
         for entry in sorted(entries, key=lambda entry: entry.line.time):
             if entry.name == "promote":
                 self.promoted.setdefault(self.server(entry.fields), entry.line.time)
+
         self.may_see_down = {*members.missing}
         for name, log in members.entries.items():
             if log[0].name != "start" or any(entry.name == "down" for entry in log):
                 self.may_see_down.add(name)
+
         addresses = {entry.fields["place"] for entry in entries if entry.fields.get("place")}
         self.may_have_aliases = not self.is_complete or 0 < len(addresses) < len(self.names)
         """Whether there may be more names than sentinels, since a replaced sentinel gets a new ID."""
@@ -363,6 +398,7 @@ def _read(by_id: MemberLogs) -> Logs:
     members = resolve_addresses(by_id, lambda entries: _peer_ids(entries, by_id.all_fields))
     cluster = _Cluster(members)
     parsers = parse_members(members, lambda name: _SentinelParser(name, cluster))
+
     parameters: dict[str, Any] = {
         "servers": cluster.size,
         "failures": 0,
@@ -375,10 +411,12 @@ def _read(by_id: MemberLogs) -> Logs:
     if quorums := [max(int(fields["quorum"]), 1) for fields in members.all_fields if fields.get("quorum")]:
         parameters["quorum"] = min(quorums)
     logs = replace(build_logs(parsers, members.missing, parameters, evidence(members)), term="epoch", needs_order=True)
+
     elected = [fact.term for fact in logs.facts if fact.kind is FactKind.LEADS and fact.term]
     if parameters["manual_failovers"] and len(set(elected)) < len(elected):
         note = "two sentinels act in one epoch: a failover that an operator asks for takes no votes"
         logs = replace(logs, notes=(note,))
+
     nameless = sorted(members.ambiguous - {name for fields in members.all_fields for name in fields.values()})
     if nameless and any(name not in members.down and not name.startswith(UNNAMED) for name in members.missing):
         noun, verb = ("logs", "are") if len(nameless) > 1 else ("log", "is")

@@ -55,6 +55,7 @@ def _acts(name: str, log: Sequence[LogEntry], logs_votes: bool, logs_failovers: 
         quorum = int(fields.get("quorum") or quorum)
         if fields.get("place"):
             peers.add(fields["place"])
+
         match entry.name:
             case "start":
                 yield Act(ActKind.START, line)

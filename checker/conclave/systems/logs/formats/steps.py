@@ -32,15 +32,18 @@ def _read(members: MemberLogs) -> Logs:
     for entry in members.all_entries:
         fields = entry.fields["step"]
         line = entry.line
+
         if unknown := [key for key in fields if key not in KEYS]:
             raise UsageError(f"{line.location}: {unknown[0]} is none of {', '.join(KEYS)}")
         for key in ("had", "has", "given"):
             if not isinstance(fields.get(key, {}), dict):
                 raise UsageError(f'{line.location}: {key} names variables: {{"term": 3}}')
+
         logged = {key: fields[key] for key in ("message", "sent", "had", "has", "given") if key in fields}
         time = _parse_time(fields.get("time", 0), line)
         event = Event(fields["node"], fields.get("step"), fields.get("from"), time=time, lines=[line], **logged)
         nodes.setdefault(event.node, []).append(event)
+
     return Logs(dict(sorted(nodes.items(), key=lambda item: str(item[0]))))
 
 

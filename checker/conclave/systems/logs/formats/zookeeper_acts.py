@@ -122,6 +122,7 @@ class _ElectionTracker:
         votes = None
         if is_countable and leader is not None:
             votes = len(self.supporters.get(leader, set()) | {self.name})
+
         act = Act(ActKind.WIN, entry.line, other=leader, votes=votes, needed=(len(self.voters) + 1) // 2)
         self.end()
         return act
