@@ -50,18 +50,22 @@ class Aliases:
         live: Expr = terms.false if box is None else self.context.heap.get(box, box.first).leaf
         if live.is_const or self.context.are_disjoint(self.context.path, live):
             return terms.bool(live is terms.true)
-        return terms.true if self.context.are_disjoint(self.context.path, terms.not_(live)) else live
+        if self.context.are_disjoint(self.context.path, terms.not_(live)):
+            return terms.true
+        return live
 
     def current_value(self, alias: Alias, node: Node) -> Value:
         """Return the value in the state if the alias is live, and its copy otherwise."""
         live = self.is_live(alias)
         if live is self.terms.false:
             return alias.copy
+
         # This load must stay out of a loop's footprint: the parts that are used are loaded separately.
         footprints = self.context.footprints
         self.context.footprints = []
         current = self.context.load(self.place(alias, node))
         self.context.footprints = footprints
+
         pairs = zip(current.leaves, alias.copy.leaves, strict=True)
         return Value(current.type, tuple(self.terms.ite(live, new, old) for new, old in pairs))
 
@@ -71,11 +75,14 @@ class Aliases:
         context = self.context
         if context.footprints:
             context.load(alias.place)
+
         first = alias
         while first.parent is not None:
             first = first.parent
         if len(context.history) == first.since or self.is_live(alias) is self.terms.true:
             return value, None
+
+        # Once an assignment has replaced the object, Python's variable would not see later changes either.
         reached = context.path
         for change, replaces in self._changes(alias):
             if context.are_disjoint(reached, change.path):
@@ -101,6 +108,7 @@ class Aliases:
         source = value.place if isinstance(value, Alias) else context.stored.get(value)
         if isinstance(value, Box):
             context.stored[value] = target
+
         if source is not None and source.rows != target.rows:
             since = len(context.history)
             empty = Value(target.type, ())
@@ -111,6 +119,7 @@ class Aliases:
         """Add a change to the history. Return a warning if Python would also change another variable."""
         context = self.context
         context.history.append(change)
+
         for *pair, path in self._shared:
             changes = [entry for side in pair for entry in self._changes(side)]
             is_replaced = any(replaces for _, replaces in changes)
@@ -129,6 +138,7 @@ class Aliases:
             chain.append(chain[-1].parent)
         if len(history) == chain[-1].since:
             return
+
         cells = {number for row in alias.place.rows for number in row}
         for k, change in enumerate(history[chain[-1].since :], start=chain[-1].since):
             if isinstance(change.target, Place) and any(not cells.isdisjoint(row) for row in change.target.rows):

@@ -43,6 +43,8 @@ from conclave.language.tables import Constants
 _MODEL_API = ("disconnect", "is_up", "forget_party", "wake_party")
 """The methods of ``Model`` that a rule may call."""
 
+_MAX_NAMES_SHOWN = 9
+
 _ABSENT = object()
 
 
@@ -56,18 +58,21 @@ def attribute(evaluator: Evaluator, base: Any, name: str, node: Node) -> Any:
         return _opaque_attribute(evaluator, base, name, node)
     if kind is Static and not isinstance(base.value, str | None):
         return _static_attribute(evaluator, base, name, node)
+
     if kind in (Place, Alias, Value) and is_instance_type(base.type):
         base = evaluator.rvalue(base, node)
     if type(evaluator.peek(base)) is Cases:
         return evaluator.map_objects(base, lambda case: attribute(evaluator, case, name, node), node)
     base = evaluator.not_none(base, f"None has no {name}", node)
     content = evaluator.peek(base)
+
     if has_type(content, types.RecordType) and name in content.type.names:
         record = evaluator.rvalue(base, node) if isinstance(base, Box) else base
         return parts.field(evaluator, record, content.type.names.index(name), node)
     cls = _class_of(content)
     if isinstance(content, Aggregate) and cls is not None and name in field_names(cls):
         return evaluator.rvalue(base, node).items[field_names(cls).index(name)]
+
     if has_type(content, types.EnumType):
         return _enum_attribute(evaluator, evaluator.rvalue(base, node), name, node)
     if cls is not None and (name not in methods_of(content) or name in user_attributes(cls)):
@@ -75,9 +80,12 @@ def attribute(evaluator: Evaluator, base: Any, name: str, node: Node) -> Any:
         if member is _ABSENT:
             raise missing_field(cls.__name__, name, field_names(cls), node)
         return _read_member(evaluator, member, name, evaluator.to_object(base, node), cls, node)
+
     if has_type(content, types.RecordType) and name != "copy":
         raise missing_field("a record", name, content.type.names, node)
-    return method_of(evaluator, evaluator.rvalue(base, node) if has_type(base, types.ScalarType) else base, name, node)
+    if has_type(base, types.ScalarType):
+        base = evaluator.rvalue(base, node)
+    return method_of(evaluator, base, name, node)
 
 
 def _class_of(value: Any) -> Any:
@@ -91,6 +99,7 @@ def _enum_attribute(evaluator: Evaluator, member: Value, name: str, node: Node) 
     assert isinstance(enum, types.EnumType)
     if name == "value" and all(type(entry.value) is int for entry in enum.members):
         return integer(evaluator.terms.pick(member.leaf, [evaluator.terms.int(entry.value) for entry in enum.members]))
+
     descriptor = inspect.getattr_static(enum.element_type, name, None)
     if isinstance(descriptor, FunctionType | property):
         return _read_member(evaluator, descriptor, name, member, enum.element_type, node)
@@ -102,19 +111,23 @@ def _enum_attribute(evaluator: Evaluator, member: Value, name: str, node: Node) 
 def _opaque_attribute(evaluator: Evaluator, constant: Opaque, name: str, node: Node) -> Any:
     """Inline user methods, use the compiler's own for the built-in base class, and let Python compute the rest."""
     value = constant.value
-    cls = type(constant.value)
+    cls = type(value)
     member = inspect.getattr_static(value, name, None)
     function: Any = member.fget if isinstance(member, property) else getattr(member, "__func__", member)
+
     if "__getattribute__" not in user_attributes(cls) and name not in getattr(value, "__dict__", ()):
         has_source = isinstance(function, FunctionType) and not function.__code__.co_filename.startswith("<frozen")
         if has_source and not is_foreign(function, type(evaluator.model)):
             return _read_member(evaluator, member, name, constant, cls, node)
         if name not in user_attributes(cls) and name in methods_of(constant.base):
             return attribute(evaluator, as_builtin(evaluator, constant, (), node), name, node)
+
     if not hasattr(value, name):
         raise node.would_raise(f"{describe(constant)} has no {name}", "use one of its attributes")
     part = getattr(value, name)
-    return Method(name, constant) if getattr(part, "__self__", None) is value else evaluator.from_python(part, node)
+    if getattr(part, "__self__", None) is value:  # a bound method
+        return Method(name, constant)
+    return evaluator.from_python(part, node)
 
 
 def _static_attribute(evaluator: Evaluator, base: Static, name: str, node: Node) -> Any:
@@ -122,13 +135,16 @@ def _static_attribute(evaluator: Evaluator, base: Static, name: str, node: Node)
     if isinstance(namespace, Model) and (parameters := evaluator.call_stack[0].function.parameters):
         problem = f"{node.text} reads the model from outside of the predicate, where it has no state"
         raise node.refuse(problem, f"use the predicate's own parameter: write {parameters[0]}.{name}")
+
     is_fixed = isinstance(namespace, ModuleType | type | Constants) or type(namespace).__module__ == "logging"
     if not is_fixed or not hasattr(namespace, name):
         names = [name for name in dir(namespace) if not name.startswith("_")] if isinstance(namespace, type) else []
-        remedy = (
-            f"it has {', '.join(names[:9])}" if names else "a model uses the language alone (conclave help language)"
-        )
+        if names:
+            remedy = f"it has {', '.join(names[:_MAX_NAMES_SHOWN])}"
+        else:
+            remedy = "a model uses the language alone (conclave help language)"
         raise node.refuse(f"{describe(base)} has no {name}", remedy)
+
     member = inspect.getattr_static(namespace, name, None)
     if isinstance(member, classmethod):
         return Method(name, base, member.__func__)
@@ -163,6 +179,7 @@ def _resolve_member(evaluator: Evaluator, base: SelfReference, name: str, node: 
     classes = type(model).__mro__
     if base.after is not None:
         classes = classes[classes.index(base.after) + 1 :]
+
     for owner in classes:
         if name in vars(owner):
             value = vars(owner)[name]
@@ -174,11 +191,13 @@ def _resolve_member(evaluator: Evaluator, base: SelfReference, name: str, node: 
                     problem = f"{name} holds unbounded counters, which cannot be listed"
                     raise node.refuse(problem, "compare the values that nodes have")
                 return Static(value_type)
+            # The class holds only the declaration. The variable or the parameter's value is found below.
             if isinstance(value, (Domain, Parameter)):
                 break
             if owner in Model.__mro__[:-1] and name not in _MODEL_API:
                 raise node.refuse(f"self.{name} belongs to the tool", "a model has its own variables only")
             return _bind_descriptor(evaluator, value, name, SelfReference(), type(model), node)
+
     if name in model.networks:
         return NetworkReference(name)
     if name in places:
@@ -211,14 +230,17 @@ def assign_attribute(evaluator: Evaluator, base: Any, name: str, value: Any, nod
         return
     base = evaluator.not_none(base, f"None has no {name}", node)
     content = evaluator.peek(base)
+
     if not has_type(content, types.RecordType) and _class_of(content) is None:
         raise node.refuse(
             f"an assignment to {node.text}, which is not part of the state", "assign to a variable through self"
         )
+
     target = evaluator.lvalue(base, node)
     names = field_names(content.cls) if isinstance(content, Aggregate) else content.type.names
     if name not in names:
         raise missing_field(describe(base), name, names, node)
+
     k = names.index(name)
     if isinstance(target, Place):
         evaluator.write(parts.field(evaluator, target, k, node), value, node, in_place=False)

@@ -47,6 +47,7 @@ def apply(evaluator: Evaluator, callee: Any, arguments: Sequence[Any], keywords:
         return consumers.call_consuming(evaluator, callee, name, arguments, node)
     if Stream in map(type, arguments) and consumers.consuming_method(evaluator, callee):
         arguments = [to_list(evaluator, arg, node) if isinstance(arg, Stream) else arg for arg in arguments]
+
     if isinstance(callee, Method):
         return _call_method(evaluator, callee, arguments, keywords, node)
     if isinstance(callee, Static):
@@ -66,6 +67,8 @@ def _call_method(
         return networks.operation(evaluator, method, values, node)
     if method.function is None:
         return call_method(evaluator, method, arguments, keywords, node)
+
+    # These methods of Model are built into the compiler. All others are inlined.
     if method.function is Model.disconnect:
         return networks.disconnect(evaluator, _positional(method.name, arguments, keywords, node), node)
     if method.function is Model.is_up:
@@ -77,6 +80,7 @@ def _call_method(
         if not isinstance(process, Value):
             raise node.refuse("is_up of nobody", "name a node or a party: self.is_up(self.store)")
         return truth(is_up(evaluator, process, node))
+
     return evaluator.call(method.function, [method.receiver, *arguments], keywords, node.position)
 
 
@@ -93,6 +97,7 @@ def _call_static(
 ) -> Any:
     if isinstance(function, FunctionType) and not is_foreign(function, type(evaluator.model)):
         return evaluator.call(function, arguments, keywords, node.position)
+
     if isinstance(function, types.RecordType):
         return records.make_record(evaluator, function, arguments, keywords, node)
     if isinstance(function, Record):
@@ -101,11 +106,15 @@ def _call_static(
         return records.make_instance(evaluator, function, arguments, keywords, node)
     if enum_of(Static(function)) is not None:
         return records.member_of_value(evaluator, function, arguments, keywords, node)
-    if function is timers.runs or function is timers.count_down:
-        return any_timer_running(evaluator, arguments) if function is timers.runs else count_down(evaluator, arguments)
+
+    if function is timers.runs:
+        return any_timer_running(evaluator, arguments)
+    if function is timers.count_down:
+        return count_down(evaluator, arguments)
     if function is look_up:
         key, field = (evaluator.number(arg, node) for arg in arguments[1:])
         return integer(table_field(evaluator.context, arguments[0].value, key, field.data, node.position))
+
     if is_tabulated(function):
         if function in (str, repr) and not all(is_enumerable(evaluator.snapshot(arg, node)) for arg in arguments):
             return Text()
@@ -119,12 +128,15 @@ def _call_library(
     """Call a library function that was passed as a value, as in ``key=len``."""
     at = node.at
     scope = evaluator.call_stack[-1].function
+
+    # The front end lowers calls of syntax, not of values. So make up a call whose arguments are temporaries.
     positional = tuple(core.Local(at, f"%argument{k}") for k in range(len(arguments)))
     keyword_nodes = tuple((name, core.Local(at, f"%named{name}")) for name in keywords)
     callee = node.callee if isinstance(node, core.Call) else core.Constant(at, None)
     lowered = lower_call(function, core.Call(at, callee, positional, keyword_nodes), scope)
     if lowered is None:
         raise foreign_call(function, callee.text if isinstance(node, core.Call) else describe(Static(function)), node)
+
     names = [arg.name for arg in (*positional, *(arg for _, arg in keyword_nodes))]
     variables = dict(zip(names, [*arguments, *keywords.values()], strict=True))
     return evaluator.evaluate(lowered, Frame(scope, variables, evaluator.context.path))
@@ -136,6 +148,7 @@ def table_field(context: Context, table: Table, key: Expr, field: int, position:
     if not table.is_total:
         # Machine code also evaluates unused keys, such as the head of an empty link. Python must not see them.
         key = terms.ite(terms.and_(context.enabled, context.path), key, terms.int(NO_KEY))
+
     column, shift = table.field_offsets[field]
     word = terms.entry(column, key)
     if not table.is_total:

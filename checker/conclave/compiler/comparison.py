@@ -74,9 +74,15 @@ def compare(evaluator: Evaluator, relation: str, a: Any, b: Any, node: Node) -> 
             if result is not NOTHING and not has_type(result, types.BoolType):
                 raise node.refuse(f"{node.text} gives {describe(result)}", "return a truth value from the method")
             return evaluator.truth(result, node)
-    if relation in ("==", "!="):
-        return equal(evaluator, a, b, node) if relation == "==" else evaluator.terms.not_(equal(evaluator, a, b, node))
-    return _less(evaluator, *((b, a) if relation[0] == ">" else (a, b)), len(relation) == 1, node)
+
+    if relation == "==":
+        return equal(evaluator, a, b, node)
+    if relation == "!=":
+        return evaluator.terms.not_(equal(evaluator, a, b, node))
+
+    if relation in (">", ">="):
+        a, b = b, a
+    return _less(evaluator, a, b, strict=relation in ("<", ">"), node=node)
 
 
 def entries_of(evaluator: Evaluator, value: Any) -> Entries:
@@ -97,6 +103,7 @@ def _identical(evaluator: Evaluator, a: Any, b: Any, node: Node) -> Expr:
         return evaluator.test_pairs(a, b, lambda x, y: _identical(evaluator, x, y, node), node)
     if is_none(a) or is_none(b) or all(isinstance(arg, Static) and isinstance(arg.value, type) for arg in (a, b)):
         return equal(evaluator, a, b, node)
+
     type_a, type_b = (base_type(arg) for arg in (a, b))
     if isinstance(type_a, types.EnumType | types.BoolType) and type_a == type_b:
         return equal(evaluator, a, b, node)
@@ -135,6 +142,7 @@ def _less(evaluator: Evaluator, a: Any, b: Any, strict: bool, node: Node) -> Exp
         result = _less_non_integer(evaluator, a, b, strict, node)
         if result is not None:
             return result
+
     if is_counter(a) or is_counter(b):
         x, y = comparable_pair(evaluator, a, b, node)
     else:
@@ -154,6 +162,7 @@ def _less_non_integer(evaluator: Evaluator, a: Any, b: Any, strict: bool, node: 
         return _less_with_float(evaluator, a, b, strict, node)
     if is_float(a) or (is_string(a) and is_string(b)):
         return evaluator.truth(tabulate(evaluator, operator.lt if strict else operator.le, [a, b], node), node)
+
     a, b = (to_instance(terms, arg) if has_type(arg, ClassType) else arg for arg in (a, b))
     are_records = all(isinstance(arg, Aggregate) and arg.kind == "record" for arg in (a, b))
     if are_records and (a.cls is not b.cls or not a.cls.__dataclass_params__.order):
@@ -166,7 +175,8 @@ def _less_non_integer(evaluator: Evaluator, a: Any, b: Any, strict: bool, node: 
         x = _dense_entries(evaluator, a, node)
         y = _dense_entries(evaluator, b, node)
         return _less_sequence(evaluator, x, y, strict, node)
-    if any(isinstance(value_type := base_type(arg), types.EnumType) and not is_int_enum(value_type) for arg in (a, b)):
+
+    if any(isinstance(side, types.EnumType) and not is_int_enum(side) for side in map(base_type, (a, b))):
         raise node.refuse("enum members have no order", "derive the enum from IntEnum, or compare their .value")
     return None
 
@@ -175,9 +185,13 @@ def _less_with_float(evaluator: Evaluator, a: Any, b: Any, strict: bool, node: N
     """Compare an integer with a float, by rounding the float in the direction that preserves the result."""
     terms = evaluator.terms
     float_is_left = is_float(a)
-    real, number = (a.value, evaluator.number(b, node)) if float_is_left else (b.value, evaluator.number(a, node))
+    real = a.value if float_is_left else b.value
+    number = evaluator.number(b if float_is_left else a, node)
     if not number.low <= real <= number.high:
         return terms.bool(real < number.low if float_is_left else number.high < real)
+
+    # For an integer k, 2.5 < k means 2 < k, and 2.5 <= k means 3 <= k. With the float on the right, it is the
+    # reverse.
     rounded = terms.int(math.floor(real) if float_is_left == strict else math.ceil(real))
     x, y = (rounded, number) if float_is_left else (number, rounded)
     return terms.lt(x, y) if strict else terms.le(x, y)
@@ -199,6 +213,8 @@ def _less_sequence(evaluator: Evaluator, a: Entries, b: Entries, strict: bool, n
             below = evaluator.test_under(decides, lambda x=x, y=y: less(evaluator, x, y, True, node))  # type: ignore[misc]
             result = terms.or_(result, terms.and_(decides, below))
         same_prefix = terms.and_(same_prefix, same)
+
+    # If one sequence is a prefix of the other, their lengths decide.
     at_end = (terms.lt if strict else terms.le)(count_present(terms, a), count_present(terms, b))
     return terms.or_(result, terms.and_(same_prefix, at_end))
 
@@ -209,9 +225,13 @@ def as_masks(evaluator: Evaluator, a: Any, b: Any, node: Node) -> tuple[Value, V
         common = set_type(evaluator.terms, evaluator.snapshot(a, node), evaluator.snapshot(b, node))
     except ConversionError:
         return None
-    (x, fits_a) = evaluator.try_convert(a, common, node)
-    (y, fits_b) = evaluator.try_convert(b, common, node)
-    return (x, y) if x is not None and y is not None and fits_a is fits_b is evaluator.terms.true else None
+
+    x, fits_a = evaluator.try_convert(a, common, node)
+    y, fits_b = evaluator.try_convert(b, common, node)
+    always_fit = fits_a is fits_b is evaluator.terms.true
+    if x is None or y is None or not always_fit:
+        return None
+    return x, y
 
 
 def is_subset(evaluator: Evaluator, a: Any, b: Any, strict: bool, node: Node) -> Expr:
@@ -221,6 +241,7 @@ def is_subset(evaluator: Evaluator, a: Any, b: Any, strict: bool, node: Node) ->
         entries = entries_of(evaluator, a)
         subset = terms.and_(*(terms.or_(terms.not_(has), contains(evaluator, b, item, node)) for item, has in entries))
         return terms.and_(subset, terms.not_(is_subset(evaluator, b, a, False, node))) if strict else subset
+
     x, y = (mask.leaf for mask in masks)
     subset = terms.eq(terms.bitand(x, y), x)
     return terms.and_(subset, terms.not_(terms.eq(x, y))) if strict else subset
@@ -240,10 +261,16 @@ def equal(evaluator: Evaluator, a: Any, b: Any, node: Node) -> Expr:
         return terms.eq(a.leaves[0], b.leaves[0])  # fast path
     if isinstance(a, Cases) or isinstance(b, Cases):
         return evaluator.test_pairs(a, b, lambda x, y: equal(evaluator, x, y, node), node)
+
+    # Equality is symmetric, so the tests below need to know only one order: None on the right, a Value on the left.
     if is_none(a) or (isinstance(b, Value) and not isinstance(a, Value)):
         a, b = b, a
     if is_none(b):
-        return terms.not_(unwrap(terms, a)[1]) if has_type(a, types.OptionalType) else terms.bool(is_none(a))
+        if not has_type(a, types.OptionalType):
+            return terms.bool(is_none(a))
+        _, present = unwrap(terms, a)
+        return terms.not_(present)
+
     for x, y in ((a, b), (b, a)):
         if has_type(x, types.OptionalType):
             inner, present = unwrap(terms, x)
@@ -253,12 +280,19 @@ def equal(evaluator: Evaluator, a: Any, b: Any, node: Node) -> Expr:
                 are_same = terms.and_(present, present_y, same)
                 return terms.or_(are_same, terms.and_(terms.not_(present), terms.not_(present_y)))
             return terms.and_(present, equal(evaluator, inner, y, node))
+
     if type(a) is type(b) is Opaque and type(a.value) is type(b.value):
         return terms.bool(a.value is b.value or bool(a.value == b.value))  # as a list compares its elements
     if not (type(a) is type(b) is Value and a.type == b.type):  # the members of one enum are distinct
         a, b = (evaluator.rvalue(as_builtin(evaluator, operand, ["__eq__"], node), node) for operand in (a, b))
     if type(a) is Opaque or type(b) is Opaque:
         return evaluator.truth(tabulate(evaluator, operator.eq, [a, b], node), node)
+    return _equal_builtins(evaluator, a, b, node)
+
+
+def _equal_builtins(evaluator: Evaluator, a: Any, b: Any, node: Node) -> Expr:
+    """Compare two values that are not optional and have no custom ``__eq__``."""
+    terms = evaluator.terms
     if isinstance(b, Value) and not isinstance(a, Value):
         a, b = b, a
     if is_set(a) and is_set(b):
@@ -287,6 +321,7 @@ def _equal_strings(evaluator: Evaluator, a: Value, b: Any, node: Node) -> Expr:
     if isinstance(b, Static) and not any(string == b.value for string in a.type.values()):
         choices = ", ".join(repr(str.__str__(string)) for string in a.type.values())
         raise node.refuse(f"{describe(a)} is never equal to {describe(b)}", f"its strings are {choices}")
+
     values_a = possible_values(evaluator, a, node)
     values_b = possible_values(evaluator, b, node)
     matches = (evaluator.terms.and_(is_x, is_y) for x, is_x in values_a for y, is_y in values_b if x == y)
@@ -295,17 +330,21 @@ def _equal_strings(evaluator: Evaluator, a: Value, b: Any, node: Node) -> Expr:
 
 def _equal_aggregate(evaluator: Evaluator, a: Any, b: Aggregate, node: Node) -> Expr:
     terms = evaluator.terms
-    a = to_instance(terms, a) if has_type(a, ClassType) else a
+    if has_type(a, ClassType):
+        a = to_instance(terms, a)
     if isinstance(a, Aggregate) and (a.kind != b.kind or (a.kind == "record" and a.cls is not b.cls)):
         return terms.false
+
     if is_dict(a) and a.cls is b.cls is Counter:
         a = _without_zeros(evaluator, a, node)
         b = _without_zeros(evaluator, b, node)
+    # The order of the keys matters only between two OrderedDicts, which are compared as sequences below.
     if is_dict(a) and not (a.cls is b.cls is OrderedDict):
         same = [terms.eq(a.length(terms), b.length(terms))]
         for pair, present in a.entries(terms):
             same.append(terms.or_(terms.not_(present), equals_any(evaluator, pair, b.entries(terms), node)))
         return terms.and_(*same)
+
     if isinstance(a, Aggregate) or (is_sequence(a) and is_sequence(b)):
         return _equal_sequences(evaluator, a, b, node)
     if has_type(a, (types.BagType, types.MapType)) and not is_set_literal(b):
@@ -329,6 +368,7 @@ def _equal_sequences(evaluator: Evaluator, a: Any, b: Any, node: Node) -> Expr:
     same = [terms.eq(x, y)]
     if same[0] is terms.false or 0 in (x.high, y.high):
         return same[0]
+
     entries_a = _dense_entries(evaluator, a, node)
     entries_b = _dense_entries(evaluator, b, node)
     for (item_a, has_a), (item_b, has_b) in zip(entries_a, entries_b, strict=False):
@@ -347,6 +387,7 @@ def _equal_values(evaluator: Evaluator, a: Value, b: Value, node: Node) -> Expr:
         return terms.eq(*comparable_pair(evaluator, a, b, node))
     if (type_a == type_b and not type_a.holds_queue) or (has_type(a, types.IntType) and has_type(b, types.IntType)):
         return _same_leaves(evaluator, a, b)
+
     if isinstance(type_a, ClassType) and isinstance(type_b, ClassType):
         return equal(evaluator, to_instance(terms, a), to_instance(terms, b), node)
     if type(type_a) is types.RecordType and type(type_b) is types.RecordType and type_a.names == type_b.names:
@@ -354,6 +395,7 @@ def _equal_values(evaluator: Evaluator, a: Value, b: Value, node: Node) -> Expr:
     if isinstance(type_a, types.MapType) and type_a == type_b:
         parts = zip(map_values(a), map_values(b), strict=True)
         return terms.and_(*(equal(evaluator, x, y, node) for x, y in parts))
+
     if all(isinstance(side, types.IntType) or is_int_enum(side) for side in (type_a, type_b)):
         return terms.eq(evaluator.number(a, node), evaluator.number(b, node))
     if is_string(a) and is_string(b):
@@ -386,11 +428,13 @@ def contains(evaluator: Evaluator, container: Any, element: Any, node: Node) -> 
     result = dispatch(evaluator, "in", [container, element], node, lambda a, b: truth(contains(evaluator, a, b, node)))
     if result is not None:
         return evaluator.truth(result, node)
+
     container = evaluator.rvalue(evaluator.not_none(container, "in None", node), node)
     if isinstance(container, Cases):
         return evaluator.test_cases(container, lambda case: contains(evaluator, case, element, node), node)
     if is_string(container):
         return evaluator.truth(tabulate(evaluator, operator.contains, [container, element], node), node)
+
     domain = container.value if isinstance(container, Static) else None
     if (members := enum_of(container)) is not None:
         domain = types.EnumType(members)
@@ -398,12 +442,15 @@ def contains(evaluator: Evaluator, container: Any, element: Any, node: Node) -> 
             return evaluator.truth(tabulate(evaluator, lambda value: value in members, [element], node), node)
     if not isinstance(container, Aggregate) and not _has_same_enum(evaluator, container, domain, element):
         as_builtin(evaluator, element, ["__eq__"], node)
+
     if has_type(container, types.MapType):
         return to_map_key(evaluator, container.type.domain, element, node)[1]
     if isinstance(domain, types.Type) and domain.is_scalar:
         return evaluator.try_convert(element, domain, node)[1]
     if isinstance(domain, range):
         return equals_any(evaluator, element, [(from_plain(terms, k), terms.true) for k in domain], node)
+
+    # Python hashes the element here, so what it cannot hash must be refused, although no hash is computed.
     if has_type(container, LocalSetType) or is_set_literal(container):
         require_hashable(evaluator, lookup_key(evaluator, element, node), "in a set", node)
         require_consistent_hash(evaluator, [element, *(item for item, _ in entries_of(evaluator, container))], node)
@@ -413,6 +460,7 @@ def contains(evaluator: Evaluator, container: Any, element: Any, node: Node) -> 
         return equals_any(evaluator, element, container.keys(terms), node)
     if has_type(container, types.SetType):
         return _in_set(evaluator, container, element, node)
+
     is_listed = isinstance(container, Aggregate) and container.kind != "record"
     if is_listed or has_type(container, (types.BagType, types.FifoType)):
         with terms.quantifying():
@@ -448,6 +496,7 @@ def _in_set(evaluator: Evaluator, container: Value, element: Any, node: Node) ->
         raise node.refuse(
             f"{describe(element)} in a set of {declared.element_type}", f"elements are of {declared.element_type}"
         )
+
     if isinstance(declared, WideSetType):
         hits = (terms.and_(matches, container.leaves[k]) for k, matches in possible_ordinals(terms, converted))
         return terms.and_(fits, terms.or_(*hits))

@@ -48,12 +48,14 @@ def call_consuming(evaluator: Evaluator, callee: Any, name: str, arguments: Sequ
         for argument in arguments:
             fill(evaluator, receiver, argument, lambda elements: call(name, elements), node)
         return NONE
+
     collections: list[Any] = []
 
     def is_decided(taken: Aggregate) -> Expr:
         if name in ("isdisjoint", "issuperset"):
             latest = taken.with_entries(taken.entries(evaluator.terms)[-1:])
             return evaluator.terms.not_(evaluator.truth(call(name, latest), node))
+
         remaining = call("intersection", *collections)
         is_covered = evaluator.map_cases(
             remaining, lambda case: evaluator.apply(Method("issubset", case), [taken], {}, node), node
@@ -72,6 +74,7 @@ def call_consuming(evaluator: Evaluator, callee: Any, name: str, arguments: Sequ
             else:
                 argument = to_list(evaluator, argument, node)
         collections.append(argument)
+
     if content() != before:
         problem = f"in {node.text}, a generator changes the set whose method consumes it"
         raise node.refuse(problem, "make a list of the generator on a line of its own: list(...)")
@@ -94,7 +97,7 @@ def _take_until(
     """Return the elements up to the first that decides, and whether one does. Later elements are arbitrary."""
     terms = evaluator.terms
     taken = LIST
-    decided = evaluator.terms.false
+    decided = terms.false
 
     def take(item: Any, is_present: Expr) -> None:
         nonlocal taken, decided
@@ -113,6 +116,7 @@ def fill(evaluator: Evaluator, receiver: Any, source: Any, add: Callable[[Any], 
     if not is_iterator(source):
         add(source)
         return
+
     context = evaluator.context
     writes = 0
     entries: list[tuple[Any, Expr]] = []
@@ -128,9 +132,10 @@ def fill(evaluator: Evaluator, receiver: Any, source: Any, add: Callable[[Any], 
         iterations.append((produced, dict(footprint)))
         footprint.clear()
         entries.append((item, is_present))
+
         # A generator over a set must have no side effects, but these changes belong to its consumer.
         evaluator.consumer_changes.update(range(first_change, len(context.history)))
-        writes = writes + context.writes - writes_before
+        writes += context.writes - writes_before
         context.writes = writes_before
 
     with context.commuting(None), recording(context) as footprint:
@@ -138,9 +143,12 @@ def fill(evaluator: Evaluator, receiver: Any, source: Any, add: Callable[[Any], 
     context.writes += writes
     if has_order or len(entries) < 2:
         return
+
+    # The elements came in an unknown order. That is harmless only if none of them affected how another was produced.
     pairs = permutations([*iterations, (footprint, {})], 2)
     if any(interferes(added, produced) for (_, added), (produced, _) in pairs):
         raise node.refuse(f"in {node.text}, a generator over a set reads the collection that it fills", SORT_REMEDY)
+
     elements = LIST.with_entries(entries, False)
     evaluator.map_objects(receiver, lambda case: _forget_order(evaluator, case, elements, node), node)
 

@@ -75,6 +75,7 @@ def choose(terms: Terms, condition: Expr, a: Any, b: Any) -> Any:
         return a if condition is terms.true else b
     if Cases not in (type(a), type(b)) and (joined := _merge_same_type(terms, condition, a, b)) is not None:
         return joined
+
     sides = (a, condition), (b, terms.not_(condition))
     cases = [(case, terms.and_(side, guard)) for value, side in sides for case, guard in cases_of(terms, value)]
     return merge_cases(terms, cases)
@@ -86,13 +87,17 @@ def merge_cases(terms: Terms, cases: Sequence[tuple[Any, Expr]]) -> Any:
     for value, outer in reversed(cases):
         for case, inner in reversed(cases_of(terms, value)):
             guard = terms.and_(outer, inner)
-            for k, (group, group_guard) in enumerate(groups if guard.high else ()):
+            if not guard.high:  # false in every state
+                continue
+
+            for k, (group, group_guard) in enumerate(groups):
                 joined = case if case is group or case == group else _merge_same_type(terms, guard, case, group)
                 if joined is not None:
                     groups[k] = joined, terms.or_(group_guard, guard)
                     break
             else:
-                groups += [(case, guard)] if guard.high else []
+                groups.append((case, guard))
+
     return from_cases(groups[::-1]) if groups else NOTHING
 
 
@@ -100,6 +105,7 @@ def _merge_same_type(terms: Terms, condition: Expr, a: Any, b: Any) -> Any:
     """Merge two values into one without ``Cases``. Return None if they have no common type."""
     if not isinstance(a, (Value, Aggregate)) and not isinstance(b, Value):
         return None
+
     are_aggregates = isinstance(a, Aggregate) and isinstance(b, Aggregate)
     if are_aggregates and (a.kind, a.cls, a.missing) != (b.kind, b.cls, b.missing):
         return None
@@ -111,6 +117,7 @@ def _merge_same_type(terms: Terms, condition: Expr, a: Any, b: Any) -> Any:
         b = convert(terms, b, to_type)
     except ConversionError:
         return _merge_itemwise(terms, condition, a, b) if are_aggregates else None
+
     leaves = tuple(terms.ite(condition, x, y) for x, y in zip(a.leaves, b.leaves, strict=True))
     return integer(leaves[0]) if isinstance(to_type, types.IntType) else Value(to_type, leaves)
 
@@ -127,7 +134,9 @@ def _are_local_sets(*values: Any) -> bool:
 
 def common_type(a: Any, b: Any) -> Type:
     """Return the smallest type that includes both values. Raise ``ConversionError`` if there is none."""
-    a, b = (b, a) if is_none(a) and isinstance(b, Value) else (a, b)
+    if is_none(a) and isinstance(b, Value):
+        a, b = b, a
+
     if isinstance(a, Value) and is_none(b):
         return a.type if isinstance(a.type, types.OptionalType) else types.OptionalType(a.type)
     if isinstance(a, Value) and isinstance(b, Value):
@@ -158,18 +167,22 @@ def to_bit_set(terms: Terms, items: Sequence[tuple[Any, Expr]]) -> Value:
     for item, _ in items:
         if not (isinstance(item, Value) and not isinstance(item.type, LiteralType)) and not is_none(item):
             raise ConversionError(f"a set of {describe(item)}")
+
     item_types = [item.type for item, _ in items if isinstance(item, Value)]
     if not item_types:
         raise ConversionError("a set of None alone")
     element_type = reduce(_join_types, item_types)
     if len(item_types) < len(items) and not isinstance(element_type, types.OptionalType):
         element_type = types.OptionalType(element_type)
+
     if not element_type.is_numbered or counters_in(element_type):
         raise ConversionError(f"a set of {element_type}")
     if element_type.size > types.MAX_PACKED_BITS:
         raise ConversionError(
             f"a set over {element_type.size} possible elements; at most {types.MAX_PACKED_BITS} are possible,"
         )
+
+    # Constant elements set fixed bits, which later operations can fold. Only the others need a shift.
     bits = [terms.false] * element_type.size
     mask = terms.int(0)
     for item, present in items:
@@ -178,6 +191,7 @@ def to_bit_set(terms: Terms, items: Sequence[tuple[Any, Expr]]) -> Value:
             bits[ordinal.data] = terms.or_(bits[ordinal.data], present)
         else:
             mask = terms.bitor(mask, terms.ite(present, terms.bit(ordinal), terms.int(0)))
+
     fixed_bits = terms.concat([(terms.number(bit), 1) for bit in bits])
     mask = fixed_bits if mask is terms.int(0) else terms.bitor(mask, fixed_bits)
     return Value(LocalSetType(element_type), (mask,))
@@ -216,10 +230,13 @@ def convert(terms: Terms, value: Any, to_type: Type, check: CheckCallback = _alw
         leaf = value.leaves[0] if type(value.type) is type(to_type) is types.IntType else None
         if leaf and isinstance(to_type, types.IntType) and to_type.least <= leaf.low and leaf.high <= to_type.most:
             return Value(to_type, value.leaves)
+
+    # An instance of a subclass of a built-in type is stored as that type, unless it redefines its contents.
     if isinstance(value, Opaque) and not user_attributes(type(value.value)) & {"__iter__", "__len__", "__getitem__"}:
         value = value.base or value
     elif isinstance(value, Opaque) and isinstance(value.value, int | str):
         value = value.base
+
     if isinstance(value, Cases):
         return _convert_cases(terms, value, to_type, check)
     if isinstance(to_type, types.OptionalType):
@@ -232,6 +249,11 @@ def convert(terms: Terms, value: Any, to_type: Type, check: CheckCallback = _alw
         return constant(terms, to_type, value.value)
     if not isinstance(value, Value):
         raise ConversionError(f"{describe(value)} is no value of {to_type}")
+    return _convert_typed(terms, value, to_type, check)
+
+
+def _convert_typed(terms: Terms, value: Value, to_type: Type, check: CheckCallback) -> Value:
+    """Convert a value that has a type to a different type."""
     if isinstance(value.type, types.SetType) and isinstance(to_type, types.SetType):
         return _convert_set(terms, value, to_type, check)
     if isinstance(value.type, types.OptionalType):
@@ -241,20 +263,22 @@ def convert(terms: Terms, value: Any, to_type: Type, check: CheckCallback = _alw
     if isinstance(value.type, LiteralType) and isinstance(to_type, LiteralType):
         strings = [(Static(string), terms.eq(value.leaf, terms.int(k))) for k, string in enumerate(value.type.strings)]
         return convert(terms, from_cases(strings), to_type, check)
+
     if is_int_enum(value.type) and isinstance(to_type, types.IntType):
         value = integer(member_number(terms, value))
     if isinstance(value.type, types.IntType) and isinstance(to_type, types.IntType):
         leaf = value.leaf
         in_range = terms.between(to_type.least, leaf, to_type.most)
-        subject = (
-            f"a number from {leaf.low} to {leaf.high} leaves" if leaf.low < leaf.high else f"{leaf.low} is outside"
-        )
-        check(in_range, f"{subject} {to_type}")
+        if leaf.low < leaf.high:
+            check(in_range, f"a number from {leaf.low} to {leaf.high} leaves {to_type}")
+        else:
+            check(in_range, f"{leaf.low} is outside {to_type}")
         return Value(to_type, (terms.narrow(leaf, to_type.least, to_type.most),))
     if isinstance(to_type, types.CounterType) and to_type.is_comparable_to(value.type):
         truncated = terms.narrow(value.leaf, 0, to_type.spread)
         check(terms.le(value.leaf, terms.int(to_type.spread)), SpreadExceeded(to_type, truncated))
         return Value(to_type, value.leaves)
+
     old = value.type
     new = to_type
     if isinstance(old, types.FifoType) and isinstance(new, types.FifoType) and old.element_type == new.element_type:
@@ -264,6 +288,7 @@ def convert(terms: Terms, value: Any, to_type: Type, check: CheckCallback = _alw
         return Value(new, (queue_of(terms, new.element_type.bits, new.capacity, entries),))
     if isinstance(value.type, types.FifoType | types.BagType) and isinstance(to_type, types.FifoType | types.BagType):
         return convert(terms, LIST.with_entries(elements_of(terms, value)), to_type, check)
+
     if type(value.type) is type(to_type) is types.RecordType and value.type.names == to_type.names:
         fields = (convert(terms, field_of(value, k), part, check) for k, part in enumerate(to_type.types))
         return Value(to_type, tuple(leaf for field in fields for leaf in field.leaves))
@@ -286,6 +311,7 @@ def elements_of(terms: Terms, value: Value) -> list[tuple[Any, Expr]]:
     element_type = value_type.element_type
     if not isinstance(value_type, types.SetType):
         return [(unpack(terms, element_type, packed), present) for packed, present in packed_elements(terms, value)]
+
     presence: Iterable[Expr] = value.leaves
     if not isinstance(value_type, WideSetType):
         ones, zeros = known_bits(value.leaf, {}) if isinstance(value_type, LocalSetType) else (0, 0)
@@ -326,6 +352,7 @@ def _convert_cases(terms: Terms, value: Cases, to_type: Type, check: CheckCallba
             continue
         pairs = zip(converted.leaves, (result or converted).leaves, strict=True)
         result = Value(to_type, tuple(terms.ite(guard, x, y) for x, y in pairs))
+
     if result is None and any(not is_none(case) for case, _ in value.cases):
         raise problems[-1][1]
     for guard, failure in problems:
@@ -338,6 +365,7 @@ def _convert_variant(terms: Terms, value: Any, to_type: UnionType, check: CheckC
     k = next((k for k, variant in enumerate(to_type.variants) if variant.cls is cls), None)
     if k is None:
         raise ConversionError(f"{describe(value)} is no value of {to_type}")
+
     variant_value = convert(terms, value, to_type.variants[k], check)
     parts = [Value(to_type.types[0], (terms.int(k),)), *(first_value(terms, part) for part in to_type.types[1:])]
     for at, position in enumerate(to_type.field_indices[k]):
@@ -350,10 +378,12 @@ def _convert_set(terms: Terms, value: Value, to_type: types.SetType, check: Chec
     new = to_type.element_type  # type: ignore[attr-defined]
     if old == new:
         return Value(to_type, value.leaves)
+
     is_mask = not isinstance(value.type, WideSetType) and not isinstance(to_type, WideSetType)
     if not (old.is_scalar and new.is_scalar and is_mask) or LiteralType in (type(old), type(new)):
         return convert(terms, SET.with_entries(elements_of(terms, value)), to_type, check)
     _join_types(old, new)  # raises if the types are incompatible
+
     moved = [terms.false] * new.size
     zeros = known_bits(value.leaf, {}).zeros if isinstance(value.type, LocalSetType) else 0
     for ordinal, element in enumerate(old.values()):
@@ -368,12 +398,20 @@ def _convert_set(terms: Terms, value: Value, to_type: types.SetType, check: Chec
 def _convert_optional(terms: Terms, value: Any, to_type: types.OptionalType, check: CheckCallback) -> Value:
     if is_none(value):
         return first_value(terms, to_type)
-    is_optional = isinstance(value, Value) and isinstance(value.type, types.OptionalType)
-    inner, present = unwrap(terms, value) if is_optional else (value, terms.true)
+
+    if isinstance(value, Value) and isinstance(value.type, types.OptionalType):
+        inner, present = unwrap(terms, value)
+    else:
+        inner = value
+        present = terms.true
     converted = convert(terms, inner, to_type.element_type, _guarded(terms, present, check))
+
+    # A scalar encodes None as 0, and every other value as its ordinal plus 1.
     if to_type.is_scalar:
         index = terms.add(scalar_index(terms, to_type.element_type, converted.leaf), terms.int(1))
         return Value(to_type, (terms.ite(present, index, terms.int(0)),))
+
+    # None has one encoding, so that equal states have equal leaves.
     blank = first_value(terms, to_type.element_type)
     leaves = [terms.ite(present, x, y) for x, y in zip(converted.leaves, blank.leaves, strict=True)]
     return Value(to_type, (present, *leaves))
@@ -391,6 +429,7 @@ def _convert_aggregate(terms: Terms, value: Aggregate, to_type: Type, check: Che
         for element, present in elements(to_type.element_type):
             result = with_element(terms, result, element, present)
         return result
+
     if is_listed and isinstance(to_type, types.BagType):
         bag = first_value(terms, to_type)
         for k, (element, present) in enumerate(elements(to_type.element_type)):
@@ -402,6 +441,8 @@ def _convert_aggregate(terms: Terms, value: Aggregate, to_type: Type, check: Che
                 )
             bag = choose(terms, present, grown, bag)
         return bag
+
+    # Sets and bags ignore the order of their elements. All other types depend on it.
     if is_listed and not value.is_ordered:
         raise ConversionError(NO_ORDER)
     if is_listed and isinstance(to_type, types.FifoType):
@@ -411,8 +452,10 @@ def _convert_aggregate(terms: Terms, value: Aggregate, to_type: Type, check: Che
             fits = terms.le(count_present(terms, entries), terms.int(to_type.capacity))
             check(fits, f"a queue of capacity {to_type.capacity} is full")
         return Value(to_type, (queue,))
+
     if value.kind == "dict" and isinstance(to_type, types.MapType):
         return _convert_dict(terms, value, to_type, check)
+
     parts: Sequence[Type] | None = None
     if is_listed and isinstance(to_type, types.MapType):
         parts = [to_type.element_type] * len(to_type.keys)
@@ -422,6 +465,7 @@ def _convert_aggregate(terms: Terms, value: Aggregate, to_type: Type, check: Che
         parts = to_type.types
     if parts is None or len(parts) != len(entries):
         raise ConversionError(f"{describe(value)} is no value of {to_type}")
+
     check(terms.and_(*(present for _, present in entries)), f"too few elements for {to_type}")
     converted = [convert(terms, item, part, check) for item, part in zip(value.items, parts, strict=True)]
     return Value(to_type, tuple(leaf for field in converted for leaf in field.leaves))
@@ -438,6 +482,7 @@ def _convert_dict(terms: Terms, value: Aggregate, to_type: types.MapType, check:
             leaves = tuple(terms.ite(hit, x, y) for x, y in zip(item.leaves, parts[k].leaves, strict=True))
             parts[k] = Value(to_type.element_type, leaves)
             has_key[k] = terms.or_(has_key[k], hit)
+
     check(terms.and_(*has_key), f"a dict lacks a key of {to_type}")
     return Value(to_type, tuple(leaf for part in parts for leaf in part.leaves))
 
@@ -447,6 +492,7 @@ def with_element(terms: Terms, container: Value, element: Value, present: Expr) 
     if not isinstance(container.type, WideSetType):
         bit = terms.ite(present, terms.bit(ordinal), terms.int(0))
         return Value(container.type, (terms.bitor(container.leaf, bit),))
+
     leaves = list(container.leaves)
     for k, matches in possible_ordinals(terms, element):
         leaves[k] = terms.or_(leaves[k], terms.and_(present, matches))
@@ -460,6 +506,7 @@ def possible_ordinals(terms: Terms, value: Value) -> list[tuple[int, Expr]]:
         ordinal = ordinal_of(terms, value)
         possible = range(max(ordinal.low, 0), min(ordinal.high + 1, value_type.size))
         return [(k, terms.eq(ordinal, terms.int(k))) for k in possible]
+
     ordinals = [(0, terms.true)]  # field by field, so that constant fields rule out most ordinals
     for k, part in enumerate(value_type.types):
         field_ordinals = possible_ordinals(terms, field_of(value, k))

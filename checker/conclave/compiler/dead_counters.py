@@ -46,6 +46,7 @@ class DeadCounters:
                 for k, node_cells in enumerate(self._by_node):
                     width = len(row) // len(keys)
                     node_cells.update(dict.fromkeys(row[k * width : (k + 1) * width], variable.name))
+
         self._substituted: dict[tuple[tuple[int, Expr], ...], dict[Expr, Expr]] = {}
         """A substitution cache for each assignment of cells."""
         self._support: dict[Expr, frozenset[int]] = {}
@@ -65,16 +66,20 @@ class DeadCounters:
             is_dead = self._is_dead(k)
             if is_dead is self._terms.false:
                 continue
+
             literals = dict(self._literals(is_dead))
             revived = [cell for cell in self._cells_in(is_dead) if cell in changes]
             expressions = (*observed, guard, *changes.values())
             if not revived and all(self._cells_in(expr).isdisjoint(node_cells) for expr in expressions):
                 continue
+
+            # Assume that the node is dead. A read of its counters that this does not simplify away is a dependence.
             dead_guard = self._substitute(guard, literals)
             for expr in (*observed, guard):
                 self._reject_reads(self._substitute(expr, literals), node_cells)
             if dead_guard is self._terms.false:
                 continue
+
             if any(self._substitute(changes[cell], literals) is not literals.get(cell) for cell in revived):
                 raise DeadCounterRead(next(iter(node_cells.values())))
             for cell, value in changes.items():
@@ -87,7 +92,10 @@ class DeadCounters:
 
     def _cells_in(self, root: Expr) -> frozenset[int]:
         cache = self._support
-        for expr in () if root in cache else postorder([root], cache):
+        if root in cache:
+            return cache[root]
+
+        for expr in postorder([root], cache):
             cell = cell_of(expr)
             parts = {cache[arg] for arg in expr.args} - {_NO_CELLS}
             if cell is not None:

@@ -45,7 +45,8 @@ def _key_matches(evaluator: Evaluator, table: Aggregate, key: Any, node: Node) -
 
 def _select_value(evaluator: Evaluator, table: Aggregate, matches: list[Expr], otherwise: Any) -> Any:
     for hit, pair in zip(reversed(matches), reversed(table.items), strict=True):
-        otherwise = otherwise if hit is evaluator.terms.false else evaluator.choose(hit, pair.items[1], otherwise)
+        if hit is not evaluator.terms.false:
+            otherwise = evaluator.choose(hit, pair.items[1], otherwise)
     return otherwise
 
 
@@ -61,6 +62,7 @@ def look_up(evaluator: Evaluator, base: Any, key: Any, node: Node) -> Any:
         present = evaluator.terms.or_(*_key_matches(evaluator, table, key, node))
         fresh = evaluator.apply_under(evaluator.terms.not_(present), table.missing, [], node)
         return _setdefault(evaluator, base, node, key, fresh)
+
     matches = _key_matches(evaluator, table, key, node)
     if table.cls is Counter:
         return _select_value(evaluator, table, matches, integer(evaluator.terms.int(0)))
@@ -73,6 +75,8 @@ def with_entry(evaluator: Evaluator, table: Aggregate, key: Any, value: Any, pre
     terms = evaluator.terms
     matches = _key_matches(evaluator, table, key, node)
     key = evaluator.snapshot(key, node)
+
+    # Which key matches may depend on the state, so each entry may get the value, and a new entry may be added.
     entries = [
         (Aggregate((pair.items[0], evaluator.choose(terms.and_(present, hit), value, pair.items[1]))), is_in)
         for (pair, is_in), hit in zip(table.entries(terms), matches, strict=True)
@@ -94,7 +98,9 @@ def assign(evaluator: Evaluator, base: Any, key: Any, value: Any, node: Node) ->
 
 def _as_dict(evaluator: Evaluator, source: Any, node: Node) -> Any:
     is_constant = type(source) is Opaque and hasattr(source.value, "keys")
-    return as_builtin(evaluator, source, [*SEQUENCE, "keys", "items"], node) if is_constant else source
+    if not is_constant:
+        return source
+    return as_builtin(evaluator, source, [*SEQUENCE, "keys", "items"], node)
 
 
 def with_pairs(evaluator: Evaluator, source: Any, node: Node, table: Aggregate = DICT) -> Aggregate:
@@ -102,8 +108,12 @@ def with_pairs(evaluator: Evaluator, source: Any, node: Node, table: Aggregate =
     if type(evaluator.peek(source)) is Cases:
         merged = evaluator.map_objects(source, lambda case: with_pairs(evaluator, case, node, table), node)
         return table if merged is NOTHING else merged
+
     source = _as_dict(evaluator, source, node)
-    pairs = to_list(evaluator, _items(evaluator, source, node) if is_mapping(evaluator.peek(source)) else source, node)
+    if is_mapping(evaluator.peek(source)):
+        source = _items(evaluator, source, node)
+    pairs = to_list(evaluator, source, node)
+
     keys = []
     for pair, present in pairs.entries(evaluator.terms):
         key_value = evaluator.rvalue(as_builtin(evaluator, pair, ["__iter__"], node), node)
@@ -113,9 +123,12 @@ def with_pairs(evaluator: Evaluator, source: Any, node: Node, table: Aggregate =
         key, value = key_value.items
         table = with_entry(evaluator, table, key, value, present, node)
         keys.append(key)
-    if not pairs.is_ordered and any(equal(evaluator, a, b, node).high for k, a in enumerate(keys) for b in keys[:k]):
+
+    if pairs.is_ordered:
+        return table
+    if any(equal(evaluator, a, b, node).high for k, a in enumerate(keys) for b in keys[:k]):
         raise node.refuse(f"in {node.text}, the order of a set decides which value a key gets", SORT_REMEDY)
-    return table if pairs.is_ordered else replace(table, is_ordered=False)
+    return replace(table, is_ordered=False)
 
 
 def require_mapping(evaluator: Evaluator, source: Any, node: Node) -> Any:
@@ -131,6 +144,7 @@ def make_counter(evaluator: Evaluator, collection: Any, node: Builtin) -> Aggreg
     table = replace(DICT, cls=Counter)
     if is_dict(evaluator.peek(_as_dict(evaluator, collection, node))):
         return with_pairs(evaluator, collection, node, table)
+
     reject_map(collection, node.arguments[0])
     elements = to_list(evaluator, collection, node)
     for item, present in elements.entries(terms):
@@ -210,6 +224,7 @@ def _get(evaluator: Evaluator, receiver: Any, node: Node, key: Any, default: Any
     if not has_type(receiver, types.MapType):
         table = _load_table(evaluator, receiver, key)
         return _select_value(evaluator, table, _key_matches(evaluator, table, key, node), default)
+
     converted, fits = to_map_key(evaluator, receiver.type.domain, key, node)
     if converted is None:
         return default
@@ -259,6 +274,8 @@ def _most_common(evaluator: Evaluator, receiver: Any, node: Node, count: Any = N
     ranked = sort_elements(evaluator, pairs, lambda pair: pair.items[1], evaluator.terms.true, node)
     if count is None or is_none(count):
         return evaluator.box(ranked)
+
+    # A negative count selects nothing, whereas a slice would count it from the end.
     limit = evaluator.number(count, node)
     zero = evaluator.terms.int(0)
     stop = evaluator.terms.ite(evaluator.terms.lt(limit, zero), zero, limit)

@@ -73,6 +73,7 @@ def execute_function(
         writes = evaluator.context.writes
         with nullcontext() if len(evaluator.call_stack) > 1 else deep_stack():
             result = Executor(evaluator, frame).result()
+
         if evaluator.mistakes is not None and function.refusals:
             return NOTHING  # the result is unknown, and must not cause further mistakes
         if not has_type(result, BoolType) and is_predicate(evaluator, callee):
@@ -103,11 +104,14 @@ class Executor:
         """Execute the body, and merge the values returned on all paths."""
         context = self.context
         frame = self.frame
-        path = self.context.path
+        path = context.path
+
         self.block(frame.function.body)
+        # A path that reaches the end of the body returns None.
         if context.path is not self.terms.false:
             self.returns.append((context.path, NONE, frame.names))
         context.path = path
+
         if not self.returns:
             return NOTHING if self.ended else NONE
         _, result, frame.names = self.returns[-1]
@@ -135,10 +139,12 @@ class Executor:
             except (TooLarge, ModelMistake, Disabled) as problem:
                 if isinstance(problem, TooLarge):
                     problem = statement.refuse("a number here may pass 2^62", "bound it: give variables smaller ranges")
+
                 if evaluator.mistakes is None:
                     raise problem from None
                 context.path = path
                 context.base = base
+                # Mistakes are being collected, so the statements after this one must stay reachable.
                 context.enabled = self.terms.true
                 if isinstance(problem, ModelMistake):
                     self._recover(statement, problem, evaluator.mistakes)
@@ -174,6 +180,7 @@ class Executor:
         if condition.is_const:
             self.block(node.then if condition.data else node.otherwise)
             return False
+
         absorbed = []
 
         def side(body: Block, opposite: Block) -> None:
@@ -193,7 +200,8 @@ class Executor:
         def side(execute: Callable[[], None]) -> None:
             frame.names = dict(before)
             execute()
-            live.extend([] if self.context.path is self.terms.false else [frame.names])
+            if self.context.path is not self.terms.false:
+                live.append(frame.names)
 
         self.context.branch(condition, lambda: side(then), lambda: side(otherwise))
         if len(live) == 2:
@@ -211,6 +219,7 @@ class Executor:
         frame = self.frame
         target = node.target
         base = evaluator.evaluate(target.base, frame)
+
         subscript: Any
         if isinstance(target, core.Slice):
             subscript = subscripts.bounds_of(evaluator, target, frame)
@@ -261,10 +270,20 @@ class Executor:
             unroll()
         finally:
             self.loops.pop()
-        outer_jumps = len(self.loops[-1].broken) + len(self.loops[-1].continued) if self.loops else 0
+
+        # A break or continue in the else block belongs to the enclosing loop.
+        outer_jumps = self._pending_jumps()
         self.block(otherwise)
-        has_jumped = self.loops and outer_jumps != len(self.loops[-1].broken) + len(self.loops[-1].continued)
-        self._rejoin(loop.broken, start if self.ended == ended and not has_jumped else None)
+
+        # If no path has left for good, those that remain add up to the one that entered: a much simpler condition.
+        all_paths_remain = self.ended == ended and self._pending_jumps() == outer_jumps
+        self._rejoin(loop.broken, start if all_paths_remain else None)
+
+    def _pending_jumps(self) -> int:
+        """Return the number of paths that wait to rejoin the innermost loop."""
+        if not self.loops:
+            return 0
+        return len(self.loops[-1].broken) + len(self.loops[-1].continued)
 
     def _iterate(self, body: Block) -> None:
         loop = self.loops[-1]
@@ -279,6 +298,7 @@ class Executor:
         frame = self.frame
         context = self.context
         terms = self.terms
+
         collection = evaluator.evaluate(node.over, frame)
         is_lazy = isinstance(collection, Stream) or is_iterator(collection)
         content = evaluator.rvalue(collection, node) if isinstance(collection, Cases) else collection
@@ -328,6 +348,7 @@ class Executor:
                     if not survivors.remain(condition) and done:  # as in a loop that empties a set or a queue
                         break
                     entered.append((context.fork(condition), frame.names))
+
                 frame.names = dict(frame.names)
                 if done == MAX_WHILE_ITERATIONS:
                     context.check(false, TOO_MANY_ITERATIONS, node.position)
@@ -338,10 +359,14 @@ class Executor:
                         self._iterate(node.body)
                     finally:
                         loops.leave()
+
             for fork, names in reversed(entered):
                 is_reachable = context.path is not false
                 context.join(fork, lambda: None)
-                frame.names = merge_names(self.evaluator, fork.condition, frame.names, names) if is_reachable else names
+                if is_reachable:
+                    frame.names = merge_names(self.evaluator, fork.condition, frame.names, names)
+                else:
+                    frame.names = names
 
         self._loop(unroll, node.otherwise)
 

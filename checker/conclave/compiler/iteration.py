@@ -102,9 +102,17 @@ def visit(
 
         orders = [evaluator.eval_under(guard, partial(visit_case, case, guard)) for case, guard in collection.cases]
         return False not in orders
+    return _visit_elements(evaluator, collection, node, on_item, wants_more)
+
+
+def _visit_elements(evaluator: Evaluator, collection: Any, node: Node, on_item: Visitor, wants_more: WantsMore) -> bool:
+    """Visit a collection that is no iterator. As in Python, the loop sees items that its own body assigns."""
+    context = evaluator.context
+    terms = evaluator.terms
     elements = to_list(evaluator, collection, node)
     since = len(context.history)
     entries = elements.entries(terms)
+
     evaluator.loop_limits.enter(len(entries))
     try:
         for k, (item, present) in enumerate(entries):
@@ -119,6 +127,7 @@ def visit(
             on_item(item, present)
     finally:
         evaluator.loop_limits.leave()
+
     if entries and has_item_writes(evaluator, collection, since, node) and is_dict(evaluator.peek(collection)):
         grown = terms.lt(count_present(terms, entries), evaluator.peek(collection).length(terms))
         evaluator.check(terms.not_(grown), "a dict gets a new key while a loop goes through it", node)
@@ -131,6 +140,7 @@ def scanning(evaluator: Evaluator, collection: Any, node: Node, is_quantified: b
     if not is_quantified or type(collection) is not Value or not isinstance(collection.type, types.FifoType):
         yield collection
         return
+
     context = evaluator.context
     since = len(context.history)
     writes = context.writes
@@ -138,6 +148,7 @@ def scanning(evaluator: Evaluator, collection: Any, node: Node, is_quantified: b
     with evaluator.terms.quantifying():
         elements = to_list(evaluator, collection, node)
     yield elements
+
     boxes = (change.target for change in context.history[since:] if isinstance(change.target, Box))
     if context.writes != writes or any(box.number < first_box for box in boxes):
         # Read the queue as usual, since the loop's side effects may depend on how many elements it has.
@@ -171,6 +182,7 @@ def has_item_writes(evaluator: Evaluator, collection: Any, since: int, node: Nod
     if isinstance(collection, (Static, Value, Aggregate)):
         return False
     context = evaluator.context
+
     has_writes = False
     objects = [case for case, _ in collection.cases] if isinstance(collection, Cases) else [collection]
     for change in context.history[since:]:
@@ -209,22 +221,28 @@ def to_list(evaluator: Evaluator, collection: Any, node: Node) -> Aggregate:
         return LIST.with_entries(entries, in_order)
     if isinstance(collection, Static) and collection.value is not None:
         return _static_elements(evaluator, collection, node)
+
     collection = evaluator.not_none(collection, "a loop over None", node)
     if type(collection) is Opaque and isinstance(collection.value, set | frozenset):
         collection = as_builtin(evaluator, collection, ["__iter__"], node)  # set(...) ignores that method
-    if (result := dispatch(evaluator, "iter", [collection], node, partial(to_list, evaluator, node=node))) is not None:
-        if (elements := evaluator.rvalue(result, node)) is NOTHING:
+    result = dispatch(evaluator, "iter", [collection], node, partial(to_list, evaluator, node=node))
+    if result is not None:
+        elements = evaluator.rvalue(result, node)
+        if elements is NOTHING:
             return LIST
         has_order = elements.is_ordered and is_ordered(evaluator, collection, node)
         return LIST.with_entries(elements.entries(terms), has_order)
     if has_type(collection, types.MapType):
         return _static_elements(evaluator, Static(collection.type.domain), node)
+
     value = evaluator.rvalue(collection, node)
     if isinstance(value, Cases):
         elements = evaluator.map_cases(value, lambda case: to_list(evaluator, case, node), node)
         return LIST if elements is NOTHING else elements
     if has_type(value, types.OptionalType):
         return to_list(evaluator, value, node)
+
+    # The items of a set literal may be equal, but a loop visits each element only once.
     if is_set_literal(value) and len(value.items) > 1:
         try:
             value = as_set(terms, evaluator.snapshot(value, node))
@@ -237,6 +255,7 @@ def to_list(evaluator: Evaluator, collection: Any, node: Node) -> Aggregate:
     if has_type(value, (types.SetType, types.BagType, types.FifoType)):
         objects = [(evaluator.to_object(item, node), present) for item, present in entries_of(evaluator, value)]
         return LIST.with_entries(objects, not isinstance(value.type, LocalSetType) or _is_singleton(evaluator, value))
+
     refuse = node.refuse if is_string(value) else node.would_raise
     raise refuse(f"a loop over {describe(value)}, which is no finite collection", _LOOP_REMEDY)
 
@@ -256,6 +275,7 @@ def _distinct(evaluator: Evaluator, entries: Entries, node: Node) -> Entries:
     for item, present in entries:
         presence[item] = terms.or_(presence.get(item, terms.false), present)
     entries = list(presence.items())
+
     distinct = []
     constants = [_as_constant(evaluator, item) for item in presence]
     for k, ((item, present), own) in enumerate(zip(entries, constants, strict=True)):
@@ -281,9 +301,12 @@ def _as_constant(evaluator: Evaluator, item: Any) -> _Constant | None:
         return _Constant(int if type(item.type) is types.IntType else item.type, item.leaves)
     if type(item) is not Aggregate or item.kind == "set" or item.presence is not None or not item.is_ordered:
         return None
+
     parts = [part for field in item.items if (part := _as_constant(evaluator, field))]
+    if len(parts) != len(item.items):
+        return None
     shape = item.cls, [part.shape for part in parts]
-    return _Constant(shape, [part.content for part in parts]) if len(parts) == len(item.items) else None
+    return _Constant(shape, [part.content for part in parts])
 
 
 def _static_elements(evaluator: Evaluator, container: Static, node: Node) -> Aggregate:
@@ -292,11 +315,13 @@ def _static_elements(evaluator: Evaluator, container: Static, node: Node) -> Agg
     members = enum_of(container)
     if members is not None:
         domain = types.EnumType(members)
+
     if not isinstance(domain, types.Type | range | str):
         raise node.refuse(f"a loop over {describe(container)}, which is no finite collection", _LOOP_REMEDY)
     if isinstance(domain, types.Type) and counters_in(domain):
         raise node.refuse(f"a loop over all of {domain}, which is unbounded", "loop over nodes")
     require_unrollable(domain.size if isinstance(domain, types.Type) else len(domain), node)
+
     if isinstance(domain, types.Type):
         cache = evaluator.context.cells.listings if type(domain) in (types.IntType, types.EnumType) else {}
         if (result := cache.get(domain)) is None:
@@ -323,7 +348,9 @@ def reject_map(collection: Any, node: Node) -> None:
 def generator(evaluator: Evaluator, node: core.Generator, frame: Frame) -> Stream:
     """Create a generator. As in Python, only its first iterable is evaluated immediately."""
     first = evaluator.evaluate(node.clauses[0].over, frame)
-    first = first if isinstance(first, (Static, Value)) else evaluator.to_object(first, node.clauses[0].over)
+    if not isinstance(first, (Static, Value)):
+        first = evaluator.to_object(first, node.clauses[0].over)
+
     frame.is_captured = True
     temporaries = {name: value for name, value in frame.names.items() if name[0] == "%"}  # such as map's function
     check_size = size_check(evaluator, first, node)
@@ -363,6 +390,7 @@ class _GeneratorUnroller:
             context.reach(node.element)
             self.on_item(evaluator.eval_object(node.element, frame), present)
             return self.in_order
+
         clause = node.clauses[k]
         collection = evaluator.evaluate(clause.over, frame) if k else first
         if self.is_all is not None and k + 1 == len(node.clauses) and not clause.conditions:
@@ -370,6 +398,7 @@ class _GeneratorUnroller:
             if quantified is not None:
                 self.on_item(truth(quantified), present)
                 return self.in_order
+
         has_order = is_ordered(evaluator, collection, clause.over) and not isinstance(collection, Stream)
         before = () if has_order else self._effects()
         first_box = next(BOX_NUMBERS)
@@ -428,6 +457,7 @@ class _GeneratorUnroller:
             return None
         terms = evaluator.terms
         context = evaluator.context
+
         container = evaluator.rvalue(collection, clause.over)
         slots = context.cells.packed_entries.get(container.leaves)
         if slots is None:
@@ -435,6 +465,7 @@ class _GeneratorUnroller:
                 slots = context.cells.packed_entries[container.leaves] = packed_elements(terms, container)
         if len(slots) < MIN_GENERIC_SCAN or slots[0][0].is_const:
             return None
+
         generic = terms.cell(GENERIC_ELEMENT, 0, max(packed.high for packed, _ in slots), Sort.INT)
         effects = context.effects
         checks = len(context.checks)
@@ -447,6 +478,7 @@ class _GeneratorUnroller:
         if (context.effects, len(context.checks)) != (effects, checks):  # unroll, to blame the right element
             del context.checks[checks:]
             return None
+
         context.record_element_read(container)
         result = context.cells.scans.get((holds, container.leaves, is_all))
         if result is None:

@@ -62,15 +62,20 @@ def _range(evaluator: Evaluator, node: Builtin, *bounds: Any) -> Any:
         raise node.refuse("range with a step of 0", "use another step")
     if start.is_const and stop.is_const:
         return Static(range(start.data, stop.data, step))
-    sign = 1 if step > 0 else -1
+
+    # Any number between the extreme bounds may occur, each under a condition of its own.
     numbers = range(start.low, stop.high) if step > 0 else range(start.high, stop.low, -1)
     require_unrollable(len(numbers), node)
     entries = []
     for k in map(terms.int, numbers):
-        in_range = (terms.le(start, k), terms.lt(k, stop)) if step > 0 else (terms.le(k, start), terms.lt(stop, k))
-        on_step = (
-            terms.true if step == sign else terms.eq(terms.mod(terms.sub(k, start), terms.int(abs(step))), terms.int(0))
-        )
+        if step > 0:
+            in_range = terms.le(start, k), terms.lt(k, stop)
+        else:
+            in_range = terms.le(k, start), terms.lt(stop, k)
+
+        on_step = terms.true
+        if abs(step) > 1:
+            on_step = terms.eq(terms.mod(terms.sub(k, start), terms.int(abs(step))), terms.int(0))
         entries.append((integer(k), terms.and_(*in_range, on_step)))
     return _stream_of(evaluator, LIST.with_entries(entries), node, is_view=True)
 
@@ -84,11 +89,12 @@ def _enumerate(evaluator: Evaluator, node: Builtin, collection: Any, start: Any)
 
     def produce(on_item: Visitor, wants_more: WantsMore, is_all: bool | None) -> bool:
         check_size()
-        index = [first]
+        index = first
 
         def numbered(item: Any, present: Expr) -> None:
-            pair = Aggregate((integer(index[0]), item))
-            index[0] = terms.add(index[0], terms.number(present))
+            nonlocal index
+            pair = Aggregate((integer(index), item))
+            index = terms.add(index, terms.number(present))
             on_item(pair, present)
 
         require_order(visit(evaluator, collection, over, numbered, wants_more), node)
@@ -111,6 +117,7 @@ def _prefetched(evaluator: Evaluator, sources: Sequence[Any], node: Node) -> Ite
 
     is_stream = [isinstance(source, Stream) or is_iterator(source) for source in sources]
     columns = {k: to_list(evaluator, source, node) for k, source in enumerate(sources) if not is_stream[k]}
+
     before = effects()
     evaluator.names_read = []
     with recording(context) as produced:
@@ -121,15 +128,19 @@ def _prefetched(evaluator: Evaluator, sources: Sequence[Any], node: Node) -> Ite
             evaluator.names_read = outer_names
     if outer_names is not None:
         outer_names += names_read
+
+    # Reading early is invisible only if it has no effects, and if the block changes nothing that was read.
     changed = (change.target for change in context.history[since:])
     if effects() != before or any(isinstance(box, Box) and box.number < first_box for box in changed):
         raise node.refuse(f"a generator in {node.text} may go wrong or change the state", remedy)
+
     if not any(map(is_iterator, sources)):  # a view of a map reads a copy
         produced = {location: uses for location, uses in produced.items() if isinstance(location, tuple)}
     names = [(frame, name, frame.names.get(name)) for frame, name in names_read if not frame.is_generator]
     with ExitStack() as stack:
         consumed = stack.enter_context(recording(context)) if produced else {}
         yield elements
+
     if interferes(consumed, produced) or any(frame.names.get(name) is not value for frame, name, value in names):
         raise node.refuse(f"an iterator in {node.text} reads something that changes meanwhile", remedy)
     if any(has_item_writes(evaluator, source, since, node) for source in sources):
@@ -144,6 +155,7 @@ def _zip(evaluator: Evaluator, node: Builtin, collections: Aggregate, strict: An
     is_fixed = collections.presence is None and collections.is_ordered
     if not is_fixed and all(is_sequence(case) or is_none(case) for case in cases):
         return _transpose(evaluator, collections, is_strict, node)
+
     sources = fixed_arguments(collections, node)
     for source in sources:
         reject_map(source, node)
@@ -162,6 +174,8 @@ def _zip(evaluator: Evaluator, node: Builtin, collections: Aggregate, strict: An
                 visit(evaluator, LIST.with_entries(rows), node, on_item, wants_more)
             else:
                 lengths.append(follow(lazy, columns, lengths, on_item, wants_more))
+
+        # A consumer that stops early never sees that the lengths differ.
         is_checked = terms.and_(is_strict, terms.true if wants_more is None else wants_more())
         are_equal = terms.and_(*(terms.eq(a, b) for a, b in itertools.pairwise(lengths)))
         evaluator.check(terms.or_(terms.not_(is_checked), are_equal), "zip of collections of different lengths", node)
@@ -208,6 +222,7 @@ def _transpose(evaluator: Evaluator, rows: Aggregate, is_strict: Expr, node: Nod
         columns = []
         fits = terms.true
         uneven = terms.false
+
         table = [[] if row is NOTHING else dense(evaluator, row, node) for row in read_rows()]
         for column in itertools.zip_longest(*table, fillvalue=(NOTHING, terms.false)):
             pairs = [(present, has_item) for present, (_, has_item) in zip(presence, column, strict=True)]
@@ -215,9 +230,11 @@ def _transpose(evaluator: Evaluator, rows: Aggregate, is_strict: Expr, node: Nod
             fits = terms.and_(fits, in_any, *(terms.or_(terms.not_(present), has_item) for present, has_item in pairs))
             uneven = terms.or_(uneven, terms.and_(in_any, terms.not_(fits)))
             columns.append((replace(rows, items=tuple(item for item, _ in column)), fits))
+
         visit(evaluator, LIST.with_entries(columns), node, on_item, wants_more)
         if any(has_item_writes(evaluator, row, since, node) for row in rows.items):
             raise node.refuse(f"a list changes while {node.text} goes through it", f"write list({node.text})")
+
         fails = terms.and_(is_strict, uneven, terms.true if wants_more is None else wants_more())
         evaluator.check(terms.not_(fails), "zip of collections of different lengths", node)
         return True
@@ -244,6 +261,7 @@ def _reversed(evaluator: Evaluator, node: Builtin, collection: Any) -> Stream:
         raise node.refuse(
             f"{node.arguments[0].text} cannot be reversed", "write sorted(..., reverse=True), or make a list of it"
         )
+
     created = len(evaluator.context.history)
 
     def produce(on_item: Visitor, wants_more: WantsMore, is_all: bool | None) -> bool:
@@ -294,10 +312,13 @@ def _selections(evaluator: Evaluator, node: Builtin, collection: Any, length: An
     terms = evaluator.terms
     elements = to_list(evaluator, collection, node)
     keeps_order = node.name == "combinations"
-    length = integer(elements.length(terms)) if is_none(length) and not keeps_order else length
+    if is_none(length) and not keeps_order:
+        length = integer(elements.length(terms))
+
     count = constant_int(evaluator, length, "a length", node)
     require_unrollable((math.comb if keeps_order else math.perm)(len(elements.items), max(count, 0)), node)
     evaluator.check(terms.bool(count >= 0), "a negative length", node)
+
     rows = _rows(evaluator, getattr(itertools, node.name)(elements.entries(terms), max(count, 0)))
     if keeps_order and not elements.is_ordered and count > 1:  # the order within each tuple is then unknown, too
         rows = [(replace(row, is_ordered=False), present) for row, present in rows]

@@ -26,6 +26,8 @@ from conclave.language.data.data_types import ClassType, LiteralType, UnionType
 from conclave.language.data.types import Type
 from conclave.transitions.expr import Expr, Terms
 
+_MAX_CASES_SHOWN = 4
+
 
 def has_type(value: Any, type_class: Any) -> bool:
     """Return whether ``value`` is a ``Value``, ``Place`` or ``Alias`` whose type is an instance of ``type_class``."""
@@ -52,7 +54,9 @@ def is_none(value: Any) -> bool:
 
 
 def is_set(value: Any) -> bool:
-    return isinstance(value.type, types.SetType) if isinstance(value, Value) else is_set_literal(value)
+    if isinstance(value, Value):
+        return isinstance(value.type, types.SetType)
+    return is_set_literal(value)
 
 
 def is_set_literal(value: Any) -> bool:
@@ -134,14 +138,19 @@ def describe(value: Any) -> str:
         return f"a {value.cls.__name__ if value.cls else value.kind}"
     if isinstance(value, Opaque):
         return f"a constant of class {type(value.value).__name__}"
-    if isinstance(value, Place | Alias):
-        return (value.place if isinstance(value, Alias) else value).text
+
+    if isinstance(value, Place):
+        return value.text
+    if isinstance(value, Alias):
+        return value.place.text
     if isinstance(value, Box):
         return describe(value.first)
     if isinstance(value, Cases):
-        return " or ".join(list(dict.fromkeys(describe(case) for case, _ in value.cases))[:4]) or "nothing"
+        distinct = list(dict.fromkeys(describe(case) for case, _ in value.cases))
+        return " or ".join(distinct[:_MAX_CASES_SHOWN]) or "nothing"
     if isinstance(value, Closure | Stream | Text):
         return {Closure: "a function", Stream: "an iterator", Text: "a formatted string"}[type(value)]
+
     if isinstance(value, Static) and isinstance(value.value, str):
         return f"the text {value.value!r}"
     if isinstance(value, Static) and isinstance(value.value, float):
@@ -149,9 +158,11 @@ def describe(value: Any) -> str:
     if isinstance(value, Static) and isinstance(value.value, types.Type):
         return f"the type {value.value}"
     if isinstance(value, Static):
+        # The default repr shows an address, which tells the reader nothing and differs between runs.
         has_repr = " at 0x" not in repr(value.value)
         shown = repr(value.value) if has_repr else f"an object of class {type(value.value).__name__}"
         return getattr(value.value, "__name__", None) or shown
+
     if isinstance(value, SelfReference):
         return "the model itself"
     if isinstance(value, NetworkReference):

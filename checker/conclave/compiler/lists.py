@@ -28,9 +28,12 @@ def _read(evaluator: Evaluator, receiver: Any, node: Node) -> tuple[Place | Box,
 def _write(evaluator: Evaluator, target: Place | Box, value: Aggregate, node: Node) -> Any:
     """Store a list. A boxed queue or deque keeps its class."""
     content = evaluator.peek(target)
-    value = replace(value, kind="deque") if is_deque(content) else value
+    if is_deque(content):
+        value = replace(value, kind="deque")
+
     is_queue = isinstance(target, Box) and not isinstance(content, Aggregate)
-    evaluator.write(target, evaluator.convert(value, content.type, node) if is_queue else value, node)
+    stored = evaluator.convert(value, content.type, node) if is_queue else value
+    evaluator.write(target, stored, node)
     return NONE
 
 
@@ -43,6 +46,7 @@ def extend(evaluator: Evaluator, receiver: Any, node: Node, more: Any, /) -> Any
     terms = evaluator.terms
     added = to_list(evaluator, more, node)
     target = evaluator.lvalue(receiver, node)
+
     loses_order = _is_local_list(target, evaluator) and evaluator.context.is_shared(target)
     with evaluator.context.commuting("append" if loses_order else None):
         old = to_list(evaluator, target, node)
@@ -61,19 +65,23 @@ def _insert(evaluator: Evaluator, receiver: Any, node: Node, index: Any, item: A
 
 def assign_slice(evaluator: Evaluator, receiver: Any, bounds: SliceBounds, value: Any, node: Node) -> Any:
     terms = evaluator.terms
-    (lower, _, step) = bounds
+    lower, _, step = bounds
     new = to_list(evaluator, value, node)
     if step != 1:
         raise node.refuse("an assignment to a slice with a step", "assign element by element in a loop")
+
     target, old = _read(evaluator, receiver, node)
     indices = ranks(evaluator, old, node)
     length = old.length(terms)
     ahead = sequences.in_slice(evaluator, (None, lower or terms.int(0), 1), length, indices)
     selected = sequences.in_slice(evaluator, bounds, length, indices)
+
     rows = list(zip(old.entries(terms), ahead, selected, strict=True))
     before = [(item, terms.and_(present, is_ahead)) for (item, present), is_ahead, _ in rows]
     after = [(item, terms.and_(has, terms.not_(is_ahead), terms.not_(is_in))) for (item, has), is_ahead, is_in in rows]
     joined = LIST.with_entries(before + new.entries(terms) + after, new.is_ordered)
+
+    # An old item can occur both before and after the new ones, though it is never present twice.
     max_length = len(old.items) + len(new.items)
     if len(joined.items) > max_length:
         joined = LIST.with_entries(dense(evaluator, joined, node)[:max_length])
@@ -88,6 +96,7 @@ def assign_element(evaluator: Evaluator, receiver: Any, index: Any, value: Any, 
         old = evaluator.context.load_box(target, constant_key(index))
     else:
         old = to_list(evaluator, target, node)
+
     k = checked_index(evaluator, old, index, node)
     indices = ranks(evaluator, old, node)
     items = tuple(evaluator.choose(terms.eq(k, at), value, item) for item, at in zip(old.items, indices, strict=True))
@@ -115,6 +124,8 @@ def pop(evaluator: Evaluator, receiver: Any, node: Node, index: Any = None, /) -
     k = checked_index(evaluator, old, integer(terms.int(-1)) if index is None else index, node)
     entries = dense(evaluator, old, node)
     taken = sequences.at_rank(evaluator, entries, [terms.int(i) for i in range(len(entries))], k)
+
+    # Items behind the index move up. Without an index the last item goes, and none moves.
     rest = [
         (item if index is None else evaluator.choose(terms.lt(terms.int(i), k), item, following), present)
         for i, ((item, _), (following, present)) in enumerate(pairwise(entries))
@@ -136,6 +147,7 @@ def _remove(evaluator: Evaluator, receiver: Any, node: Node, item: Any, /) -> An
     terms = evaluator.terms
     target, old = _read(evaluator, receiver, node)
     rest = old.with_entries(select_entries(terms, old.entries(terms), _find(evaluator, old, item, node), False))
+    # One element is surely gone, so the list needs one slot less. See ``pop``.
     if rest.is_ordered and len(rest.items) == len(old.items):
         rest = LIST.with_entries(dense(evaluator, rest, node)[:-1])
     return _write(evaluator, target, rest, node)

@@ -17,6 +17,8 @@ _GRACE_ITERATIONS = 3_000
 """Iterations unrolled before the limit applies, since many loops exit early or are rarely entered."""
 
 _MAX_STATES = 512
+"""Limit on the combinations of cell values that are enumerated."""
+
 _MAX_EVALUATIONS = 150_000
 """Limit on the expressions evaluated for one loop."""
 
@@ -68,10 +70,14 @@ class RunningStates:
         """Return whether some state may satisfy this iteration's condition and all earlier ones."""
         if self._budget <= 0:
             return True
+
         added = [self._add(part) for part in (condition.args if condition.op is Op.AND else (condition,))]
         if not any(added):
+            # Nothing was cheap enough to track, which is likely to repeat. Give up after a few such iterations.
             self._budget -= _MAX_EVALUATIONS // 4
             return True
+
+        # Expressions are numbered as they are created, so this order has arguments first.
         order = sorted(self._needed, key=lambda expr: expr.number)
         numbers = list(map(cell_of, self._cells))
         for values in product(*self._cells.values()):
@@ -96,10 +102,12 @@ class RunningStates:
             if expr not in new and expr not in self._needed:
                 new.add(expr)
                 worklist += expr.args[:1] if expr.op in (Op.PUSH, Op.PREPEND) else expr.args
+
         read = sorted((expr for expr in new if cell_of(expr) is not None), key=lambda expr: expr.number)
         cells = self._cells | {cell: _values(cell) for cell in read}
         if math.prod(map(len, cells.values())) > _MAX_STATES or len(set(map(cell_of, cells))) < len(cells):
             return False
+
         self._cells = cells
         self._needed |= new
         self._conditions.append(condition)

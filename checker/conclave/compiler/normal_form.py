@@ -45,9 +45,12 @@ def normalize_counters(evaluator: Evaluator) -> tuple[Expr, Mapping[int, Expr] |
     before = evaluator.with_context(Context(cells, writable=False))
     rows = (cells.places[variable.name].rows[0] for variable in evaluator.model.counting)
     dead = _dead_nodes(evaluator)
+
+    # The state before the step is normal, and stays so unless a counter changes or a node dies.
     if not any(number in context.changes for row in rows for number in row) and dead == _dead_nodes(before):
         context.used |= before.context.used
         return evaluator.terms.int(0), None
+
     raw_updates = context.updates()
     minima = _minima(evaluator.terms, _occurrences(evaluator, evaluator.model.counting, dead))
     return _shift_variables(evaluator, evaluator.model.counting, dead, minima), raw_updates
@@ -59,9 +62,12 @@ def build_normalizer(model: Model, cells: Cells) -> Normalizer:
     terms = evaluator.terms
     dead = _dead_nodes(evaluator)
     kinds = counter_types(model)
+
     queued = [name for name, links in model.networks.items() if isinstance(links.link, types.FifoType)]
     unqueued = [variable for variable in model.counting if variable.name not in queued]
     counters = list(_occurrences(evaluator, unqueued, dead))
+
+    # A state is normal if each kind has a live counter that is 0, and all dead counters are 0.
     zeros: dict[CounterType, list[Expr]] = {kind: [] for kind in kinds}
     dead_are_zero = []
     for counter, is_dead, present, number in counters:
@@ -69,10 +75,13 @@ def build_normalizer(model: Model, cells: Cells) -> Normalizer:
         zeros[counter].append(terms.and_(terms.not_(is_dead), present, is_zero))
         dead_are_zero.append(terms.or_(terms.not_(is_dead), terms.not_(present), is_zero))
     is_normal = terms.and_(*dead_are_zero, *(terms.or_(*tests) for tests in zeros.values()))
+
+    # The shifts are placeholders, since the minima also depend on the messages in the queues.
     shifts = {kind: _fresh_int(terms, k + 1, kind.spread.bit_length()) for k, kind in enumerate(kinds)}
     advances = _shift_variables(evaluator, unqueued, dead, shifts)
     names = [variable.name for variable in model.counting if variable.name in queued]
     links = tuple(_link_normalizer(evaluator, name, shifts) for name in names)
+
     minima = _minima_by_kind(terms, kinds, counters)
     return Normalizer(is_normal, minima, tuple(shifts.values()), evaluator.context.updates(), advances, links)
 
@@ -95,6 +104,7 @@ def _link_normalizer(evaluator: Evaluator, network: str, shifts: Mapping[Counter
     message = unpack(terms, carries, packed)
     counters = [_Occurrence(kind, terms.false, has, number) for kind, has, number in _counters_of(cells, message)]
     shifted = pack(terms, Value(carries, _map_counters(cells, message, partial(_shift, terms, shifts))))
+
     variable_cells = (cell for cell in cells.places[network].rows[0] if cell not in cells.constants)
     queues = tuple(map(evaluator.context.current, variable_cells))
     return LinkNormalizer(queues, packed, _minima_by_kind(terms, list(shifts), counters), shifted)
@@ -145,9 +155,11 @@ def _shift_variables(
                 zeroed = _map_counters(cells, value, lambda *_: terms.int(0))
                 shifted = tuple(map(partial(terms.ite, is_dead), zeroed, shifted))
             leaves += shifted
+
         for cell, leaf in zip(place.rows[0], leaves, strict=True):
             if leaf is not context.current(cell):
                 context.put(cell, leaf)
+
     context.shifts = tuple(minima[kind] for kind in counter_types(evaluator.model))
     return terms.concat([(terms.number(terms.lt(terms.int(0), number)), 1) for number in context.shifts])
 
@@ -159,6 +171,7 @@ def check_initial_counters(model: Model) -> None:
     """
     if not model.counting:
         return
+
     methods = reachable_names(type(model), ("never_returns", *model.initial_names))
     before = model.dump()
     try:
@@ -239,6 +252,7 @@ def _map_counters(cells: Cells, value: Value, change: Callable[[CounterType, Exp
         return value.leaves
     if isinstance(value_type, CounterType):
         return (change(value_type, value.leaf),)
+
     parts = [(Value(part.type, _map_counters(cells, part, change)), has) for part, has in _cached_parts(cells, value)]
     if isinstance(value_type, types.RecordType | types.MapType):
         return tuple(leaf for part, _ in parts for leaf in part.leaves)
@@ -247,7 +261,9 @@ def _map_counters(cells: Cells, value: Value, change: Callable[[CounterType, Exp
     if isinstance(value_type, types.FifoType):
         packed = ((pack(terms, part), has_part) for part, has_part in parts)
         return (queue_of(terms, value_type.element_type.bits, value_type.capacity, packed),)
-    (part, has_part) = parts[0]
+
+    # What remains is an optional value, whose only part is its payload.
+    part, has_part = parts[0]
     blank = first_value(terms, value_type)
     leaves = (terms.add(part.leaf, terms.int(1)),) if value_type.is_scalar else (terms.true, *part.leaves)
     return tuple(terms.ite(has_part, x, y) for x, y in zip(leaves, blank.leaves, strict=True))

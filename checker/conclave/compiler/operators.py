@@ -58,8 +58,13 @@ def unary(evaluator: Evaluator, symbol: str, value: Any, node: Node) -> Any:
         return tabulate(evaluator, _UNARY[symbol], [value], node)
     if symbol == "~" and has_type(value, types.BoolType | types.SetType):
         raise node.refuse(f"~ on {describe(value)}", "write not, or a difference of sets")
+
     number = evaluator.number(value, node)
-    return integer(number if symbol == "+" else terms.sub(terms.int(0 if symbol == "-" else -1), number))
+    if symbol == "+":
+        return integer(number)
+    if symbol == "-":
+        return integer(terms.sub(terms.int(0), number))
+    return integer(terms.sub(terms.int(-1), number))  # ~x is -1 - x
 
 
 def binary(evaluator: Evaluator, symbol: str, left: Any, right: Any, node: Node) -> Any:
@@ -68,6 +73,7 @@ def binary(evaluator: Evaluator, symbol: str, left: Any, right: Any, node: Node)
     b = evaluator.operand(right, node)
     if has_type(a, types.IntType) and has_type(b, types.IntType):  # fast path
         return _integer_operator(evaluator, symbol, a, b, node)
+
     if is_deque(a) or is_deque(b):
         raise node.refuse(f"{symbol} on a deque", "make a list of it: list(...)")
     if symbol in ("//", "%") and node.text.startswith("divmod("):  # lowered to two operators, but Python calls neither
@@ -75,22 +81,29 @@ def binary(evaluator: Evaluator, symbol: str, left: Any, right: Any, node: Node)
         as_builtin(evaluator, b, ["__rdivmod__", "__rfloordiv__", "__rmod__"], node)
     if symbol == "|" and any(type(arg) is Opaque and type(arg.value) is defaultdict for arg in (a, b)):
         return binary(evaluator, symbol, copy_object(evaluator, a, node), copy_object(evaluator, b, node), node)
+
     retry = partial(binary, evaluator, symbol, node=node)
     if (result := dispatch(evaluator, symbol, [left, right], node, retry)) is not None:
         return result
+
     if symbol == "%" and isinstance(a, Static) and is_string(a):
         return format_values(evaluator, operator.mod, [a, right], node)
     if isinstance(a, Text) or isinstance(b, Text) or (symbol == "%" and is_string(a)):
-        for arg in (a, b) if symbol == "+" else ():
-            evaluator.map_cases(arg, lambda case: require_string(case, node), node)
+        if symbol == "+":
+            for arg in (a, b):
+                evaluator.map_cases(arg, lambda case: require_string(case, node), node)
         return Text()
+
+    # Expressions have no floats or strings, so Python computes the result for each possible pair of operands.
     has_table = symbol in _BINARY and any(is_float(arg) or is_string(arg) for arg in (a, b))
     if has_table and is_enumerable(a) and is_enumerable(b):
         return tabulate(evaluator, _BINARY[symbol], [a, b], node)
+
     if isinstance(a, Cases):
         return evaluator.map_objects(left, lambda x: binary(evaluator, symbol, x, b, node), node)
     if isinstance(b, Cases):
         return evaluator.map_cases(b, lambda y: binary(evaluator, symbol, left, y, node), node)
+
     if is_set(a) and is_set(b):
         return sets.wrap_result(evaluator, left, sets.combine(evaluator, symbol, a, b, node))
     if is_set(a) or is_set(b):
@@ -102,9 +115,11 @@ def binary(evaluator: Evaluator, symbol: str, left: Any, right: Any, node: Node)
         if a.cls is a.missing is None and b.cls is not Counter:
             a = replace(a, cls=b.cls, missing=b.missing)
         return evaluator.box(dicts.with_pairs(evaluator, b, node, a))
+
     are_classes = all(isinstance(arg, Static) and isinstance(arg.value, type | UnionType | None) for arg in (a, b))
     if symbol == "|" and are_classes and (a.value, b.value) != (None, None):
         return Static(a.value | b.value)
+
     if symbol in "&|^" and has_type(a, types.BoolType) and has_type(b, types.BoolType):
         return truth(sets.combine_leaves(evaluator.terms, symbol, a.leaf, b.leaf))
     if is_counter(a) or is_counter(b):
@@ -122,16 +137,20 @@ def _integer_operator(evaluator: Evaluator, symbol: str, a: Any, b: Any, node: N
         return integer(terms.sub(x, y))
     if symbol == "*":
         return integer(terms.mul(x, y))
+
     if symbol == "**" and y.high > MAX_SHIFT:
         raise TooLarge
     if symbol in ("/", "**"):
         return tabulate(evaluator, _BINARY[symbol], [integer(x), integer(y)], node)
+
     if symbol in "&|^":
         return integer(bitwise(terms, symbol, x, y))
     if symbol in ("<<", ">>"):
         evaluator.check(terms.le(terms.int(0), y), "a negative shift count", node)
         return integer(shift(terms, symbol, x, y))
+
     evaluator.check(terms.not_(terms.eq(y, terms.int(0))), "division by zero", node)
+    # The check fails wherever this point is reached, so any divisor will do.
     if y.is_const and y.data == 0:
         y = terms.int(1)
     return integer(terms.floordiv(x, y) if symbol == "//" else terms.mod(x, y))
@@ -149,6 +168,7 @@ def _counter_operator(evaluator: Evaluator, op: str, a: Any, b: Any, node: Node)
         if increment.low >= 0:
             total = terms.add(counter.leaf, increment)
             return Value(counter.type.with_spread(total.high), (total,))
+
     kind = next(value.type for value in (a, b) if is_counter(value))
     raise node.refuse(
         f"{node.text}: a {kind} only grows", "add a number that is never negative, or take the difference of two"
@@ -160,6 +180,7 @@ def _sequence_operator(evaluator: Evaluator, symbol: str, a: Any, b: Any, node: 
     terms = evaluator.terms
     if symbol == "*" and not is_sequence(a):
         a, b = b, a
+
     kind = a.kind if isinstance(a, Aggregate) else "list"
     if symbol == "+" and is_sequence(a) and is_sequence(b) and (Value in (type(a), type(b)) or a.kind == b.kind):
         first = to_list(evaluator, a, node)
@@ -174,6 +195,7 @@ def _sequence_operator(evaluator: Evaluator, symbol: str, a: Any, b: Any, node: 
         entries = [(item, terms.and_(is_repeated, has)) for is_repeated in repeats for item, has in a.entries(terms)]
     else:
         raise node.would_raise(f"{describe(a)} {symbol} {describe(b)}", "join two lists or two tuples with +: xs + [x]")
+
     result = Aggregate((), kind).with_entries(entries, is_ordered)
     return evaluator.box(result) if kind == "list" else result
 
@@ -183,6 +205,8 @@ def bitwise(terms: Terms, op: str, a: Expr, b: Expr) -> Expr:
     operation = {"&": terms.bitand, "|": terms.bitor, "^": terms.bitxor}[op]
     if a.low >= 0 and b.low >= 0:
         return operation(a, b)
+
+    # Compute in two's complement, with a width that holds both operands and a sign bit.
     width = 1 + max(bound.bit_length() for operand in (a, b) for bound in (operand.low, operand.high))
     if width > MAX_SHIFT:
         raise TooLarge
@@ -190,6 +214,8 @@ def bitwise(terms: Terms, op: str, a: Expr, b: Expr) -> Expr:
     half = 1 << width - 1
     is_negative = terms.le(terms.int(half), result)
     result = terms.narrow(terms.ite(is_negative, terms.sub(result, terms.int(2 * half)), result), -half, half - 1)
+
+    # A non-negative operand of & bounds the result.
     masks = [operand.high for operand in (a, b) if operand.low >= 0]
     return terms.narrow(result, 0, masks[0]) if masks and op == "&" else result
 

@@ -52,6 +52,7 @@ def make_record(
     for name in keywords:
         if name not in record_type.names:
             raise missing_field("a record", name, record_type.names, node)
+
     leaves: list[Expr] = []
     for name, part in record_type.fields:
         if name not in keywords and counters_in(part) and not isinstance(part, types.OptionalType):
@@ -73,10 +74,12 @@ def make_instance(evaluator: Evaluator, cls: type, positional: Any, keywords: di
         raise node.would_raise(
             f"{cls.__name__}(...): {problem}", f"its fields are {', '.join(field_names(cls))}"
         ) from None
+
     for name, default in field_defaults(cls).items():
         if name not in fields:  # all named tuples share their defaults
             is_shared = issubclass(cls, tuple)
             fields[name] = evaluator.from_python(default, node) if is_shared else new_object(evaluator, default)
+
     record = instance(cls, tuple(fields[name] for name in field_names(cls)))
     return record if is_frozen(cls) else evaluator.box(record)
 
@@ -87,7 +90,9 @@ def new_object(evaluator: Evaluator, plain: Any) -> Any:
     if type(plain) is defaultdict:
         factory = plain.default_factory and Static(plain.default_factory)
         value = replace(to_builtin(evaluator.terms, plain, describe(value)), missing=factory)
-    return evaluator.box(value) if isinstance(plain, list | set | dict) and type(value) is not Opaque else value
+
+    is_mutable = isinstance(plain, list | set | dict) and type(value) is not Opaque
+    return evaluator.box(value) if is_mutable else value
 
 
 def replace_fields(evaluator: Evaluator, record: Any, fields: dict[str, Any], node: Node) -> Any:
@@ -97,6 +102,7 @@ def replace_fields(evaluator: Evaluator, record: Any, fields: dict[str, Any], no
             raise node.would_raise(f"{node.text} on None", "test for None first: if ... is not None")
         remedy = "change a copy: new = copy.deepcopy(old), then new.field = ..."
         raise node.refuse(f"{node.text} on {describe(old)}", remedy)
+
     keywords = dict(zip(field_names(old.cls), old.items, strict=True)) | fields
     if old.kind == "tuple" and len(keywords) == len(old.items):  # _replace does not call __new__
         as_builtin(evaluator, old, ["__iter__", "_make"], node)
@@ -112,13 +118,17 @@ def member_of_value(
     enum = types.EnumType(members)
     if len(positional) != 1 or keywords:
         raise node.refuse(f"{node.text} makes no {enum}", f"write a member: {enum}.{enum.members[0].name}")
+
     value = evaluator.rvalue(positional[0], node)
     if isinstance(value, Value) and value.type == enum:
         return value
+
+    # Unless each member has exactly one integer, and the lookup is the usual one, let Python find the member.
     by_number = {member.value: member for member in enum.members if type(member.value) is int}
     has_own_lookup = "_missing_" in user_attributes(members) or type(members) is not EnumMeta
     if has_own_lookup or len(by_number) < enum.size or by_number != members._value2member_map_:
         return tabulate(evaluator, members, [value], node)
+
     number = evaluator.number(value, node)
     hits = [terms.eq(number, terms.int(member.value)) for member in enum.members]
     evaluator.check(terms.or_(*hits), f"no {enum} has this value", node)
@@ -133,44 +143,54 @@ def copy_object(evaluator: Evaluator, obj: Any, node: Node, is_deep: bool = Fals
     if type(obj) is Opaque and type(obj.value) is defaultdict:
         as_builtin(evaluator, obj, (), node)
         return new_object(evaluator, obj.value)
+
     is_record = any(map(is_record_class, classes_of(evaluator, obj)))
     as_builtin(evaluator, obj, _COPY_HOOKS if is_record else _COPY_HOOKS[:2], node)
     if has_type(obj, types.OptionalType) and not obj.type.is_scalar:
         inner, present = unwrap(evaluator.terms, evaluator.rvalue(obj, node))
         return evaluator.choose(present, copy_object(evaluator, inner, node, is_deep), Static(None))
+
     if has_type(evaluator.peek(obj), types.MapType):
         value: Any = dicts.with_pairs(evaluator, obj, node)
     elif has_type(evaluator.peek(obj), types.FifoType):
         value = to_list(evaluator, obj, node)
     else:
         value = evaluator.rvalue(obj, node)
+
     if is_deep and isinstance(value, Aggregate) and value.kind != "set":
         copy_deeply = partial(copy_object, evaluator, node=node, is_deep=True)
         copies = (evaluator.map_objects(item, copy_deeply, node) for item in value.items)
         value = replace(value, items=tuple(copies))
+
     is_mutable = isinstance(obj, (Box, Place, Alias)) or (isinstance(obj, Value) and not has_type(obj, LocalSetType))
-    return evaluator.box(value) if is_mutable and not (isinstance(value, Value) and value.type.is_scalar) else value
+    is_scalar = isinstance(value, Value) and value.type.is_scalar
+    return evaluator.box(value) if is_mutable and not is_scalar else value
 
 
 def class_of(evaluator: Evaluator, obj: Any, node: Node) -> Any:
     """Evaluate ``type(obj)``."""
     value = evaluator.peek(obj)
-    if isinstance(value, (Place, Alias)):
-        value = evaluator.rvalue(value, node) if value.type.is_scalar or has_type(value, types.OptionalType) else value
+    # The class of an optional value depends on the state, so it has to be read.
+    if isinstance(value, (Place, Alias)) and (value.type.is_scalar or has_type(value, types.OptionalType)):
+        value = evaluator.rvalue(value, node)
     if has_type(value, types.OptionalType):
         inner, present = unwrap(evaluator.terms, value)
         return evaluator.choose(present, class_of(evaluator, inner, node), Static(type(None)))
     if isinstance(value, Cases):
         return evaluator.map_cases(value, lambda case: class_of(evaluator, case, node), node)
+
     if isinstance(value, Static | Opaque):
         return Static(type(value.value))
     if isinstance(value, Aggregate) and value.missing is not None:
         return Static(defaultdict)
     if isinstance(value, Aggregate) and value.kind != "set":
         return Static(value.cls or {"tuple": tuple, "list": list, "dict": dict, "deque": deque}[value.kind])
+
     value_type = getattr(value, "type", None)
-    if isinstance(value_type, ClassType | types.EnumType):
-        return Static(value_type.cls if isinstance(value_type, ClassType) else value_type.element_type)
+    if isinstance(value_type, ClassType):
+        return Static(value_type.cls)
+    if isinstance(value_type, types.EnumType):
+        return Static(value_type.element_type)
     for kind, cls in ((types.BoolType, bool), (types.IntType | types.CounterType, int), (LiteralType, str)):
         if isinstance(value_type, kind):
             return Static(cls)
@@ -181,9 +201,11 @@ def is_instance(evaluator: Evaluator, obj: Any, classes: Any, node: Node) -> Exp
     candidates = classes.items if isinstance(classes, Aggregate) else (classes,)
     if not all(isinstance(cls, Static) and isinstance(cls.value, type | UnionType) for cls in candidates):
         raise node.refuse(f"isinstance with {describe(classes)}, which is no class", "name a dataclass or an enum")
+
     wanted = tuple(candidate.value for candidate in candidates)
     for cls in (cls for candidate in wanted for cls in get_args(candidate) or [candidate]):
         if getattr(type(cls).__instancecheck__, "__module__", "abc") not in ("abc", "typing"):
             raise unsupported(f"{type(cls).__name__}.__instancecheck__", node)
+
     actual = class_of(evaluator, obj, node)
     return evaluator.test_cases(actual, lambda cls: evaluator.terms.bool(issubclass(cls.value, wanted)), node)

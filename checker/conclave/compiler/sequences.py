@@ -50,7 +50,7 @@ def arranged(
 ) -> list[tuple[Any, Expr]]:
     """Return the entries reordered so that each item is at its index."""
     terms = evaluator.terms
-    length = count_present(evaluator.terms, entries)
+    length = count_present(terms, entries)
     positions = map(terms.int, range(len(entries)))
     return [(at_rank(evaluator, entries, indices, k), terms.lt(k, length)) for k in positions]
 
@@ -59,7 +59,9 @@ def dense(evaluator: Evaluator, sequence: Aggregate, node: Node) -> list[tuple[A
     """Return the entries without gaps: the present items come first."""
     require_order(sequence.is_ordered, node)
     entries = sequence.entries(evaluator.terms)
-    return entries if sequence.presence is None else arranged(evaluator, entries, ranks(evaluator, sequence, node))
+    if sequence.presence is None:
+        return entries
+    return arranged(evaluator, entries, ranks(evaluator, sequence, node))
 
 
 def from_end(evaluator: Evaluator, index: Expr, length: Expr) -> Expr:
@@ -93,30 +95,35 @@ SliceBounds = tuple[Expr | None, Expr | None, int]
 def in_slice(evaluator: Evaluator, bounds: SliceBounds, length: Expr, indices: Sequence[Expr]) -> list[Expr]:
     """Return, for each of ``indices``, the condition that the slice selects it."""
     terms = evaluator.terms
-    (lower, upper, step) = bounds
+    lower, upper, step = bounds
     last = terms.sub(length, terms.int(1))
-    if lower is None:
-        if step > 0:
-            start = terms.int(0)
-        else:
-            start = last
-    else:
+
+    if lower is not None:
         start = from_end(evaluator, lower, length)
-    if upper is None:
-        if step > 0:
-            end = length
-        else:
-            end = terms.int(-1)
+    elif step > 0:
+        start = terms.int(0)
     else:
+        start = last
+
+    if upper is not None:
         end = from_end(evaluator, upper, length)
+    elif step > 0:
+        end = length
+    else:
+        end = terms.int(-1)
+
     if step > 0:
         selected = [terms.and_(terms.le(start, k), terms.lt(k, end)) for k in indices]
     else:
         selected = [terms.and_(terms.le(k, start), terms.lt(end, k)) for k in indices]
     if abs(step) == 1:
         return selected
-    is_outside, edge = (terms.lt(start, terms.int(0)), terms.int(0)) if step > 0 else (terms.lt(last, start), last)
-    first = terms.ite(is_outside, edge, start)
+
+    # Python moves a start outside the sequence to its edge, and counts the steps from there.
+    if step > 0:
+        first = terms.ite(terms.lt(start, terms.int(0)), terms.int(0), start)
+    else:
+        first = terms.ite(terms.lt(last, start), last, start)
     on_step = (terms.eq(terms.mod(terms.sub(k, first), terms.int(abs(step))), terms.int(0)) for k in indices)
     return [terms.and_(*pair) for pair in zip(selected, on_step, strict=True)]
 
@@ -126,9 +133,13 @@ def sliced(
 ) -> Aggregate:
     """Return the items inside a slice, or those outside it."""
     terms = evaluator.terms
-    entries = sequence.entries(evaluator.terms)
+    entries = sequence.entries(terms)
+    _, _, step = bounds
+
+    # The slice [:] needs no ranks, so it also works on a list without an order.
     is_whole = bounds == (None, None, 1)
     selected = in_slice(evaluator, bounds, sequence.length(terms), [] if is_whole else ranks(evaluator, sequence, node))
     kept = select_entries(terms, entries, selected or [terms.true] * len(entries), is_inside)
-    kept = kept[::-1] if is_inside and bounds[2] < 0 else kept
+    if is_inside and step < 0:
+        kept = kept[::-1]
     return Aggregate((), sequence.kind).with_entries(kept, sequence.is_ordered)

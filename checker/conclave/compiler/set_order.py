@@ -8,6 +8,7 @@ from collections import Counter
 from collections.abc import Iterator
 from contextlib import contextmanager
 from functools import lru_cache
+from itertools import product
 from typing import Any
 
 from conclave.compiler.context import READ, WRITE, Footprint
@@ -15,6 +16,9 @@ from conclave.compiler.evaluator import Evaluator
 from conclave.compiler.kinds import is_set
 from conclave.compiler.symbolic_values import BOX_NUMBERS, Aggregate, Cases, Frame, Poison
 from conclave.frontend import core
+
+_COMMUTING_OPERATORS = ("+", "-", "*", "|", "&", "^")
+"""Two updates ``x op= a`` and ``x op= b`` with one of these operators have the same result in either order."""
 
 
 class OrderCheck:
@@ -35,6 +39,7 @@ class OrderCheck:
         context = self.evaluator.context
         self._poison_locals()
         self.footprints.append({})
+
         before = context.footprints, context.loop_start
         context.footprints = [*context.footprints, self.footprints[-1]]
         context.loop_start = self.first_box
@@ -60,13 +65,15 @@ class OrderCheck:
             for location, kinds in footprint.items():
                 owner, part = location if isinstance(location, tuple) else (location, None)
                 uses.setdefault(owner, []).append((i, part, kinds))
-        return any(
-            i != j and (part == part_j or None in (part, part_j)) and (WRITE in kinds or len(kinds | kinds_j) > 1)
-            for accesses in uses.values()
-            if any(kinds != {READ} for _, _, kinds in accesses)
-            for i, part, kinds in accesses
-            for j, part_j, kinds_j in accesses
-        )
+
+        for accesses in uses.values():
+            if all(kinds == {READ} for _, _, kinds in accesses):
+                continue
+            for (i, part, kinds), (j, other_part, other_kinds) in product(accesses, repeat=2):
+                overlap = part == other_part or None in (part, other_part)  # None stands for the whole object
+                if i != j and overlap and (WRITE in kinds or len(kinds | other_kinds) > 1):
+                    return True
+        return False
 
     def _accumulators_commute(self) -> bool:
         """Accumulating integers, Booleans or sets commutes. Accumulating sequences does not."""
@@ -84,8 +91,10 @@ class OrderCheck:
         if not exits:
             return True
         context = self.evaluator.context
+
         written = (target for footprint in self.footprints for target, kinds in footprint.items() if kinds != {READ})
         is_read_only = not any(isinstance(target, tuple) and target[0].number < self.first_box for target in written)
+
         has_constant_exit = len(exits) == 1 and all(map(_is_constant, exits[0]))
         writes = (node for node in core.walk(*self.loop.body) if isinstance(node, core.Assign | core.Update))
         assigned = {name for node in writes if node not in exits[0] for name in core.assigned(node)}
@@ -116,13 +125,19 @@ def _accumulators(loop: core.For, function: core.Function) -> frozenset[str]:
     nodes = list(core.walk(loop.target, *loop.body))
     inner = (child for node in function.nodes if isinstance(node, core.Lambda) for child in core.walk(node))
     other_uses = Counter(child.name for child in (*nodes, *inner) if isinstance(child, core.Local | core.Let))
+
     kinds: dict[str, set[Any]] = {}
     extremes = dict(filter(None, map(_match_min_max, nodes)))
     for node in nodes:
         if isinstance(node, core.Assign | core.Update) and isinstance(node.target, core.Local):
-            kind, mentions = (extremes[node], 2) if node in extremes else _classify_update(node, node.target.name)
+            if node in extremes:
+                kind = extremes[node]
+                mentions = 2  # in the test, and as the target
+            else:
+                kind, mentions = _classify_update(node, node.target.name)
             kinds.setdefault(node.target.name, set()).add(kind)
             other_uses[node.target.name] -= mentions
+
     commuting = (name for name, classes in kinds.items() if len(classes) == 1 and None not in classes)
     return frozenset(name for name in commuting if not other_uses[name])
 
@@ -141,13 +156,15 @@ def _classify_update(node: core.Assign | core.Update, name: str) -> tuple[Any, i
     """Return the commutation class of an update (None if it may not commute), and how often it mentions ``name``."""
     value = node.value
     if isinstance(node, core.Update):
-        return node.operator if node.operator in ("+", "-", "*", "|", "&", "^") else None, 1
+        return (node.operator if node.operator in _COMMUTING_OPERATORS else None), 1
     if isinstance(value, core.Constant):
         return ("=", repr(value.value)), 1
+
     kind: Any = None
     operands: tuple[core.Expression, ...] = ()
-    if isinstance(value, core.Binary) and value.operator in ("+", "-", "*", "|", "&", "^"):
+    if isinstance(value, core.Binary) and value.operator in _COMMUTING_OPERATORS:
         kind = value.operator
+        # x = x - y commutes, but x = y - x does not.
         operands = (value.left,) if value.operator == "-" else (value.left, value.right)
     elif isinstance(value, core.Reduce) and value.kind in ("min", "max") and value.key is None:
         kind = value.kind
@@ -156,4 +173,6 @@ def _classify_update(node: core.Assign | core.Update, name: str) -> tuple[Any, i
         is_call_free = not any(isinstance(child, core.Call) for child in core.walk(value))
         kind = ("and", value.is_and) if is_call_free else None
         operands = value.operands
-    return kind if any(isinstance(operand, core.Local) and operand.name == name for operand in operands) else None, 2
+
+    reads_itself = any(isinstance(operand, core.Local) and operand.name == name for operand in operands)
+    return (kind if reads_itself else None), 2

@@ -56,14 +56,17 @@ def compile_limits(model: Model, trial: Callable[[Model], object], deadline: Dea
             remedy = _remedy(model, lambda small: all(_count_instances(small, r) <= MAX_INSTANCES for r in small.rules))
             problem = f"the rule {rule.name} has {format_count(steps)} choices of its parameters, too many to compile"
             raise UsageError(f"{problem}; {remedy}")
+
     if _state_size(model) > MAX_STATE_SIZE:
         remedy = _remedy(model, lambda resized: _state_size(resized) <= MAX_STATE_SIZE)
         raise UsageError(
             f"a state has room for more than {format_count(MAX_STATE_SIZE)} numbers, too many to compile; {remedy}"
         )
+
     if deadline.seconds is not None:
         yield
         return
+
     if sum(len(value_type.leaves) for value_type in model.variables.values()) > _MANY_CELLS:
         _check_estimate(model, trial, _ESTIMATES[0])
     with interruptible(_CompileDeadline(model=model, trial=trial)):
@@ -79,8 +82,11 @@ def too_many_initial(model: Model, with_remedy: bool = True) -> str:
     """Return a message with a remedy if the initial states are too many to enumerate, else an empty string."""
     if count_initial(model) <= MAX_INITIAL:
         return ""
-    remedy = f"; {_remedy(model, lambda resized: count_initial(resized) <= MAX_INITIAL)}" if with_remedy else ""
-    return f"there are more than ten million initial states, too many to search one by one{remedy}"
+
+    problem = "there are more than ten million initial states, too many to search one by one"
+    if not with_remedy:
+        return problem
+    return f"{problem}; {_remedy(model, lambda resized: count_initial(resized) <= MAX_INITIAL)}"
 
 
 @dataclass
@@ -100,12 +106,14 @@ class _CompileDeadline(Deadline):
         if self.elapsed < self._next_check:
             return
         self._next_check = self.elapsed + _ESTIMATE_AFTER_SECONDS / 4
+
         cpu_seconds = time.thread_time() - self._started
         is_due = self._estimates and cpu_seconds > self._estimates[0].start * _ESTIMATE_AFTER_SECONDS
         if is_due and not self._is_estimating:
             self._is_estimating = True  # the trial compilations also call this method
             _check_estimate(self.model, self.trial, self._estimates.pop(0))
             self._is_estimating = False
+
         if cpu_seconds > MAX_COMPILE_SECONDS:
             raise UsageError(
                 f"the model has not been compiled within {MAX_COMPILE_SECONDS:.0f} seconds: choose smaller parameters, "
@@ -119,6 +127,7 @@ def _check_estimate(model: Model, trial: Callable[[Model], object], estimate: _E
     name = "n" if "n" in names else max(names, key=lambda name: model.parameters[name], default=None)
     if name is None:
         return
+
     tried: list[tuple[int, float]] = []
     for size in _TRIAL_SIZES:
         if size >= model.parameters[name] or sum(seconds for _, seconds in tried) > estimate.trial_seconds:
@@ -131,6 +140,8 @@ def _check_estimate(model: Model, trial: Callable[[Model], object], estimate: _E
         tried.append((size, time.thread_time() - started))
     if len(tried) < 2:
         return
+
+    # Extrapolate from the two largest trials. The ratio must exceed 1, since its logarithm is a divisor.
     (small, small_time), (large, large_time) = tried[-2:]
     ratio = max(1.01, large_time / small_time)
     wanted = model.parameters[name]
@@ -163,7 +174,11 @@ def _remedy(model: Model, fits: Callable[[Model], bool]) -> str:
                 is_small = fits(_resized(model, name, middle))
             except ConclaveError:
                 is_small = False
-            low, high = (middle, high) if is_small else (low, middle)
+            if is_small:
+                low = middle
+            else:
+                high = middle
+
         if low:
             return f"the largest {name} that would do is {name}={low}"
     return "choose smaller parameters"
@@ -182,6 +197,7 @@ def _count_instances(model: Model, rule: Rule) -> int:
     choices = math.prod(parameter.type.size for parameter in rule.parameters)
     if rule.network is None:
         return choices
+
     links = model.networks[rule.network]
     link: Any = links.link
     if isinstance(link, SentSetType):

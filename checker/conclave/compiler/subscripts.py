@@ -40,6 +40,7 @@ def element(evaluator: Evaluator, base: Any, key: Any, node: Index) -> Any:
         return dicts.map_entry(evaluator, base, key, node)
     if (result := dispatch(evaluator, "[]", [base, key], node, partial(element, evaluator, node=node))) is not None:
         return result
+
     if isinstance(base, (Place, Alias, Value)) and is_instance_type(base.type):
         base = evaluator.rvalue(base, node)
     if type(evaluator.peek(base)) is Cases:
@@ -53,10 +54,12 @@ def element(evaluator: Evaluator, base: Any, key: Any, node: Index) -> Any:
     if is_dict(content):
         return dicts.look_up(evaluator, base, key, node)
     if is_sequence(content) or is_deque(content):
-        sequence = evaluator.context.load_box(base, lists.constant_key(key)) if isinstance(base, Box) else content
-        return sequences.element(evaluator, sequence, key, node)
+        if isinstance(base, Box):
+            content = evaluator.context.load_box(base, lists.constant_key(key))
+        return sequences.element(evaluator, content, key, node)
     if isinstance(base, Static) and isinstance(base.value, range):
         return sequences.element(evaluator, to_list(evaluator, base, node), key, node)
+
     if is_string(content):
         return tabulate(evaluator, operator.getitem, [base, key], node)
     if enum_of(base):
@@ -71,6 +74,7 @@ def _not_indexable(base: Any, node: Index | Slice) -> Exception:
         if base.value.is_scalar:
             remedy = f"for its values by index, write list({node.base.text})"
         return node.refuse(f"{node.base.text} is a type, not a variable", remedy)
+
     remedy = "index a map, a queue, a list, a tuple or a dict; make a list of others: list(...)"
     if isinstance(base, Method):
         remedy = f"call it; if {base.name} is a variable too, one of the two needs another name"
@@ -82,6 +86,7 @@ def assign(evaluator: Evaluator, base: Any, key: Any, value: Any, node: Index) -
     content = evaluator.peek(base)
     if isinstance(base, Opaque) or (isinstance(base, Static) and isinstance(base.value, types.Type)):
         raise constant_changed(node.base.text, node.base)
+
     if has_type(content, types.MapType):
         store(evaluator, dicts.map_entry(evaluator, evaluator.lvalue(base, node), key, node), value, node)
     elif is_dict(content):
@@ -107,8 +112,11 @@ def bounds_of(evaluator: Evaluator, node: Slice, frame: Frame) -> SliceBounds:
         if end is not None and has_type(value, types.OptionalType):
             raise end.refuse(f"{end.text}, which may be None, in a slice", f"write {end.text} or 0")
         bounds.append(None if is_none(value) else value)
-    lower, upper = (None if bound is None else evaluator.number(bound, node) for bound in bounds[:2])
-    step = 1 if bounds[2] is None else constant_int(evaluator, bounds[2], "a step of a slice", node)
+
+    start, stop, stride = bounds
+    lower = None if start is None else evaluator.number(start, node)
+    upper = None if stop is None else evaluator.number(stop, node)
+    step = 1 if stride is None else constant_int(evaluator, stride, "a step of a slice", node)
     if step == 0:
         raise node.refuse("a slice with a step of 0", "use another step")
     return lower, upper, step
@@ -118,12 +126,14 @@ def get_slice(evaluator: Evaluator, base: Any, bounds: SliceBounds, node: Slice)
     value = evaluator.rvalue(evaluator.not_none(base, "None cannot be indexed", node), node)
     if isinstance(value, Cases):
         return evaluator.map_cases(value, lambda case: get_slice(evaluator, case, bounds, node), node)
+
     value = evaluator.rvalue(as_builtin(evaluator, value, ["__getitem__"], node), node)
     if has_type(value, types.FifoType):
         return evaluator.box(queues.sliced(evaluator, value, bounds))
     if not is_sequence(value):
         elements = f"{node.base.text}.values()" if has_type(value, types.MapType) else node.base.text
         raise node.refuse(f"a slice of {describe(base)}", f"make a list of its elements first: list({elements})")
+
     result = sequences.sliced(evaluator, value, bounds, node)
     return evaluator.box(result) if result.kind == "list" else result
 
@@ -133,6 +143,7 @@ def delete(evaluator: Evaluator, base: Any, subscript: Any, node: Index | Slice)
     base = evaluator.not_none(base, "None cannot be indexed", node)
     content = evaluator.peek(base)
     is_slice = isinstance(node, Slice)
+
     if has_type(content, types.FifoType):
         target = evaluator.lvalue(base, node)
         if is_slice:
@@ -145,7 +156,8 @@ def delete(evaluator: Evaluator, base: Any, subscript: Any, node: Index | Slice)
     elif is_sequence(content) or (is_deque(content) and not is_slice):
         lists.pop(evaluator, base, node, subscript)
     elif is_dict(content) and not is_slice:
-        dicts.pop(evaluator, base, node, subscript, NONE if content.cls is Counter else None)  # may lack the key
+        default = NONE if content.cls is Counter else None  # a Counter allows deleting a key that it lacks
+        dicts.pop(evaluator, base, node, subscript, default)
     else:
         remedy = "use discard, remove or clear"
         if has_type(content, types.MapType):

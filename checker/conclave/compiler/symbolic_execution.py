@@ -51,11 +51,12 @@ class SymbolicExecution(Evaluator):
 
     def call(self, function: Any, arguments: Sequence[Any], keywords: dict[str, Any], position: Position | None) -> Any:
         context = self.context
-        cache = self.context.cells.pure_calls
-        impure = self.context.cells.impure
+        cache = context.cells.pure_calls
+        impure = context.cells.impure
         call = function, arguments, keywords, position
         if type(function) is Closure or function in impure or self.mistakes is not None:
             return execute_function(self, *call)
+
         passed = (*arguments, *keywords.values())
         values = [arg if type(arg) in _IMMUTABLE else self._memo_key(arg) for arg in passed]
         key = (function, *values, *keywords)
@@ -66,6 +67,7 @@ class SymbolicExecution(Evaluator):
             has_key = False
         if not has_key:
             return execute_function(self, *call)
+
         if memo is None or not context.reads_match(memo.reads):
             by_value = values[: len(arguments)], dict(zip(keywords, values[len(arguments) :], strict=True))
             memo = cache[key] = self._try_pure_call(function, *by_value, position)
@@ -73,12 +75,16 @@ class SymbolicExecution(Evaluator):
                 impure.add(function)
                 return execute_function(self, *call)
             context.reads_match(memo.reads)  # records these reads in the caller's context
+
         if not memo.is_new and any(map(is_not, values, passed)):
             is_atomic = isinstance(memo.value, Static) or (isinstance(memo.value, Value) and memo.value.type.is_scalar)
             if not is_atomic:  # the result may alias a part of an argument
                 return execute_function(self, *call)
-        for number in memo.reads if context.footprints else ():
-            context.record_access(number, READ)
+
+        # The memo was made without a path condition, so its reads and checks are repeated under the caller's.
+        if context.footprints:
+            for number in memo.reads:
+                context.record_access(number, READ)
         for check in memo.checks:
             context.check(check.holds, check.problem, check.position, check.path, check.is_assertion)
         context.log.append(ReachedCall(memo.log, context.path, context.enabled))
@@ -103,9 +109,11 @@ class SymbolicExecution(Evaluator):
             result = execute_function(evaluator, *call)
         except (ModelMistake, Disabled):
             return None
+
         objects = [case for case, _ in result.cases] if isinstance(result, Cases) else [result]
         is_new = bool(objects) and all(isinstance(obj, Box) and obj.constant is None for obj in objects)
         value = evaluator.rvalue(result, lower(call[0])) if is_new else result
+
         is_pure = context.writes == 0 and context.enabled is context.terms.true and not context.horizon
         if not is_pure or not _is_immutable(value):
             return None

@@ -41,6 +41,7 @@ def is_predicate(evaluator: Evaluator, callee: Any) -> bool:
     """Return whether Conclave itself uses the result of a function as a truth value."""
     if not isinstance(callee, FunctionType):
         return False
+
     name = callee.__name__
     bases = type(evaluator.model).__mro__
     if name in _PREDICATE_NAMES and any(vars(base).get(name) is callee for base in bases):
@@ -60,9 +61,11 @@ def check_result(evaluator: Evaluator, function: core.Function, result: Any) -> 
     values = [node for node in returns if not (isinstance(node.value, core.Constant) and node.value.value is None)]
     if result is NO_RESULT or (is_none(result) and not values):
         raise NoTruthValue(f"{function.name} always returns None", "did you forget return?", function.position)
-    if mistake := _diagnose(evaluator, result, function):
+
+    if diagnosis := _diagnose(evaluator, result, function):
+        description, remedy = diagnosis
         place = values[0] if len(values) == 1 else function
-        raise NoTruthValue(f"{function.name} returns {mistake[0]}, not a truth value", mistake[1], place.position)
+        raise NoTruthValue(f"{function.name} returns {description}, not a truth value", remedy, place.position)
 
 
 def check_condition(evaluator: Evaluator, value: Any, node: core.Node) -> None:
@@ -73,29 +76,37 @@ def check_condition(evaluator: Evaluator, value: Any, node: core.Node) -> None:
         raise NoTruthValue(
             f"{node.text} tests a function that always returns None", "did you forget return?", node.position
         )
+
     name = node.name if isinstance(node, core.Local) and isinstance(value, Box) else None
     if name is not None and name in evaluator.call_stack[-1].function.source.mutated_names:
         return  # a work list is tested for emptiness
-    if not isinstance(value, Stream | Method | Closure) and (mistake := _diagnose(evaluator, value, node)):
-        raise NoTruthValue(f"{mistake[0]} used as a truth value", mistake[1], node.position)
+    if isinstance(value, Stream | Method | Closure):
+        return
+
+    if diagnosis := _diagnose(evaluator, value, node):
+        description, remedy = diagnosis
+        raise NoTruthValue(f"{description} used as a truth value", remedy, node.position)
 
 
 def _diagnose(evaluator: Evaluator, obj: Any, node: core.Node) -> tuple[str, str] | None:
     """Return a description and a remedy if a value cannot be meant as a truth value."""
     value = evaluator.rvalue(obj, node) if isinstance(obj, Box) else obj
     value_type = getattr(value, "type", None)
+
     holds_bools = isinstance(getattr(value_type, "element_type", None), types.BoolType)
     if holds_bools and isinstance(value_type, types.MapType) and not isinstance(value_type, SentSetType):
         return "a Map of truth values", "index it, or write all(...) or any(...) over its keys"
     if holds_bools and isinstance(value_type, LocalSetType):
         holds_false = contains(evaluator, value, truth(evaluator.terms.false), node)
         return None if holds_false is evaluator.terms.false else ("a set of truth values", FORGOT_ALL)
+
     if isinstance(value, Cases):
         return next(filter(None, (_diagnose(evaluator, case, node) for case, _ in value.cases)), None)
     if isinstance(value, Stream) and not value.is_view:
         return "an iterator", FORGOT_ALL.replace("list(...)", f"list({node.text})")
     if isinstance(value, Method | Closure):
         return describe(value), "call it"
+
     is_plain = isinstance(value, Aggregate) and value.cls is None and value.kind != "dict"
     if is_plain and _hides_false(evaluator, value, node):
         return f"a {value.kind} of truth values", FORGOT_ALL
@@ -105,10 +116,11 @@ def _diagnose(evaluator: Evaluator, obj: Any, node: core.Node) -> tuple[str, str
 def _hides_false(evaluator: Evaluator, collection: Aggregate, node: core.Node) -> bool:
     """Return whether a collection may contain False, which does not make the collection false."""
     terms = evaluator.terms
-    entries = collection.entries(evaluator.terms)
+    entries = collection.entries(terms)
     may_be_empty = not any(present.low for _, present in entries)
     if may_be_empty and any(map(_has_bool_collection, evaluator.model.variables.values())):
         return False  # it may be the content of a link or a bag, which is tested for emptiness
+
     for item, present in entries:
         if has_type(item, types.BoolType):
             value = evaluator.rvalue(item, node)

@@ -91,6 +91,7 @@ def from_plain(terms: Terms, value: Any, name: str | None = None) -> Any:
         return integer(terms.int(value))
     if cls is bool:
         return truth(terms.bool(value))
+
     content: Any = None
     if isinstance(value, Enum):
         enum = _enum_type(cls)
@@ -105,6 +106,8 @@ def from_plain(terms: Terms, value: Any, name: str | None = None) -> Any:
         content = to_builtin(terms, value, name) or Static(value)
     elif not isinstance(value, Collection | Number) or isinstance(value, type | range | bytes | complex):
         return Static(value)
+
+    # No symbolic value behaves like this object, so it stays a Python object.
     if content is None:
         return Opaque(value, to_builtin(terms, value))
     is_mutable = isinstance(value, (list, set, dict)) or (is_record_class(cls) and not is_frozen(cls))
@@ -116,11 +119,16 @@ def to_builtin(terms: Terms, value: Any, name: str | None = None) -> Any:
     base: Any = next((base for base in BUILTIN_CLASSES if isinstance(value, base)), None)
     if base is None:
         return None
+
     if base is int:
         return integer(terms.int(int.__int__(value)))
-    if base in (str, float):
-        return Static(str.__str__(value) if base is str else float.__float__(value))
+    if base is str:
+        return Static(str.__str__(value))
+    if base is float:
+        return Static(float.__float__(value))
+
     if base in (set, frozenset):
+        # The order of a set can differ between processes, and the compiled system must not.
         items = sorted(base.__iter__(value), key=repr)
         return SET.with_entries([(from_plain(terms, item), terms.true) for item in items])
     parts = dict.items(value) if base is dict else base.__iter__(value)
@@ -134,13 +142,17 @@ def has_distinct_members(cls: Any) -> bool:
 
 
 def instance(cls: type, fields: tuple[Any, ...]) -> Aggregate:
-    return Aggregate(fields, "tuple" if issubclass(cls, tuple) else "record", cls=None if cls is tuple else cls)
+    if cls is tuple:
+        return Aggregate(fields, "tuple", cls=None)
+    return Aggregate(fields, "tuple" if issubclass(cls, tuple) else "record", cls=cls)
 
 
 def scalar_index(terms: Terms, value_type: Type, leaf: Expr) -> Expr:
     """Return the zero-based ordinal of a scalar in its type."""
     number = terms.number(leaf)
-    return terms.sub(number, terms.int(value_type.low)) if isinstance(value_type, types.IntType) else number
+    if isinstance(value_type, types.IntType):
+        return terms.sub(number, terms.int(value_type.low))
+    return number
 
 
 def ordinal_of(terms: Terms, value: Value) -> Expr:
@@ -153,11 +165,14 @@ def ordinal_of(terms: Terms, value: Value) -> Expr:
             ordinal = terms.ite(matches, terms.add(ordinal_of(terms, variant), terms.int(before)), ordinal)
             before += variant.type.size
         return ordinal
+
     if isinstance(value_type, types.RecordType):
+        # The fields are the digits of a mixed-radix number, the first being the most significant.
         ordinal = terms.int(0)
         for k, part in enumerate(value_type.types):
             ordinal = terms.add(terms.mul(ordinal, terms.int(part.size)), ordinal_of(terms, field_of(value, k)))
         return ordinal
+
     if isinstance(value_type, types.OptionalType) and not value_type.is_scalar:
         inner, present = unwrap(terms, value)
         return terms.ite(present, terms.add(ordinal_of(terms, inner), terms.int(1)), terms.int(0))
@@ -168,7 +183,9 @@ def from_index(terms: Terms, value_type: Type, index: Expr) -> Expr:
     """The inverse of ``scalar_index``."""
     if isinstance(value_type, types.BoolType):
         return terms.truth(index)
-    return terms.add(index, terms.int(value_type.low)) if isinstance(value_type, types.IntType) else index
+    if isinstance(value_type, types.IntType):
+        return terms.add(index, terms.int(value_type.low))
+    return index
 
 
 def unwrap(terms: Terms, value: Value) -> tuple[Value, Expr]:
@@ -177,6 +194,8 @@ def unwrap(terms: Terms, value: Value) -> tuple[Value, Expr]:
     assert isinstance(value_type, types.OptionalType)
     if not value_type.is_scalar:
         return Value(value_type.element_type, value.leaves[1:]), value.leaves[0]
+
+    # A scalar encodes None as 0, and every other value as its ordinal plus 1.
     present = terms.not_(terms.eq(value.leaf, terms.int(0)))
     index = terms.narrow(terms.sub(value.leaf, terms.int(1)), 0, max(value.leaf.high, value_type.element_type.size) - 1)
     return Value(value_type.element_type, (from_index(terms, value_type.element_type, index),)), present
@@ -198,6 +217,7 @@ def variants_of(terms: Terms, value: Value) -> list[tuple[Value, Expr]]:
     """Return a union value as each of its variants, with the condition that it is that variant."""
     value_type = value.type
     assert isinstance(value_type, UnionType)
+
     variants = []
     for k, (variant, places) in enumerate(zip(value_type.variants, value_type.field_indices, strict=True)):
         parts = (field_of(value, index) for index in places)
@@ -227,4 +247,6 @@ def to_instance(terms: Terms, value: Value) -> Any:
 
 def as_rule_value(terms: Terms, value: Value) -> Any:
     """Return a value as rules see it: immutable instances are expanded by ``to_instance``."""
-    return to_instance(terms, value) if isinstance(value.type, _COMPOUND) and is_instance_type(value.type) else value
+    if isinstance(value.type, _COMPOUND) and is_instance_type(value.type):
+        return to_instance(terms, value)
+    return value

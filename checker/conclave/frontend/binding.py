@@ -26,6 +26,7 @@ def bind(
     bound = dict(zip(names[: function.positional], arguments, strict=False))
     if len(bound) == len(names) == len(arguments) and not keywords and function.rest is None:
         return bound
+
     remedy = "give each parameter one value"
     position = position or function.position
     signature = f"{function.name}({', '.join(names)})"
@@ -34,18 +35,26 @@ def bind(
             problem = f"{signature} has no parameter {name}{did_you_mean(name, names)} left to give"
             raise ModelMistake(problem, remedy, position)
         bound[name] = value
+
     extra = arguments[function.positional :]
-    if (extra and function.rest is None) or any(name not in bound and name not in function.optional for name in names):
+    is_one_missing = any(name not in bound and name not in function.optional for name in names)
+    if is_one_missing or (extra and function.rest is None):
         count = len(arguments) + len(keywords)
         problem = f"a call with {plural(count, 'argument')} of {signature}, which takes {len(names)}"
-        raise ModelMistake(problem + (" (self is one of them)" if names[:1] == ("self",) else ""), remedy, position)
+        if names[:1] == ("self",):
+            problem += " (self is one of them)"
+        raise ModelMistake(problem, remedy, position)
+
     bound |= {name: default(name) for name in names if name not in bound}
-    return bound if function.rest is None else bound | {function.rest: collect(extra)}
+    if function.rest is not None:
+        bound[function.rest] = collect(extra)
+    return bound
 
 
 def default_of(function: Function, name: str) -> Any:
     """Return the default value of a parameter. The function must not be an inner function."""
     python = function.source.function
     names = function.parameters[: function.positional]
+    # The defaults belong to the last positional parameters.
     positional = zip(reversed(names), reversed(python.__defaults__ or ()), strict=False)
     return (dict(positional) | (python.__kwdefaults__ or {}))[name]

@@ -27,6 +27,7 @@ def defined_twice(cls: type) -> Iterator[ModelMistake]:
             names = [target.id for target in node.targets if isinstance(target, ast.Name)]
         elif isinstance(node, ast.AnnAssign) and node.value is not None and isinstance(node.target, ast.Name):
             names = [node.target.id]
+
         for name in names:
             if name in seen:
                 yield ModelMistake(
@@ -78,8 +79,11 @@ def _unused_methods(model: type[Model]) -> Iterator[tuple[ast.FunctionDef, str]]
     bodies = [(cls, *body_of(cls)) for cls in model.__mro__ if cls not in Model.__mro__]
     files = {file for _, _, file in bodies} | {getattr(sys.modules.get(model.__module__), "__file__", None) or ""}
     text = "".join(line for file in files for line in linecache.getlines(file))
+
     for cls, body, file in bodies:
-        for node in body if cls.__module__ == model.__module__ else ():
+        if cls.__module__ != model.__module__:
+            continue
+        for node in body:
             if not isinstance(node, ast.FunctionDef) or node.decorator_list or f".{node.name}" in text:
                 continue
             if sum(node.name in vars(base) for base in model.__mro__) == 1:

@@ -62,6 +62,7 @@ _RELATIONS: dict[type[ast.cmpop], core.Relation] = {
     ast.Is: "is",
     ast.IsNot: "is",
 }
+_COLLECTIONS: dict[type[ast.expr], core.Collection] = {ast.Tuple: "tuple", ast.List: "list", ast.Set: "set"}
 _UNKNOWN = object()
 
 _Parts = tuple[list[Expression], list[Expression]]
@@ -127,21 +128,39 @@ class _Lowering:
         positional = [arg.arg for arg in (*args.posonlyargs, *args.args)]
         names = (*positional, *(arg.arg for arg in args.kwonlyargs))
         rest = args.vararg.arg if args.vararg else None
-        body = tree.body if isinstance(tree, ast.FunctionDef) else [ast.copy_location(ast.Return(tree.body), tree.body)]
+
+        if isinstance(tree, ast.FunctionDef):
+            body = tree.body
+        else:
+            body = [ast.copy_location(ast.Return(tree.body), tree.body)]
+
         local = frozenset((*names, *([rest] if rest else []), *_bound_names(body))) - _nonlocal_names(body)
         name = getattr(tree, "name", "<lambda>")
         optional = frozenset(_defaults(args))
         unnamed = len(args.posonlyargs)
         function = core.Function(
-            self.at(tree), name, names, len(positional), unnamed, rest, optional, local, (), self.source
+            at=self.at(tree),
+            name=name,
+            parameters=names,
+            positional=len(positional),
+            unnamed=unnamed,
+            rest=rest,
+            optional=optional,
+            local_names=local,
+            body=(),
+            source=self.source,
         )
+
         if not is_inner:
             self.scope = function
         with self.binding(local):
             function.body = self.block(body)
+
         if args.kwarg:
             refused = self.refuse(tree, f"**{args.kwarg.arg}", "name each parameter, with a default if it is optional")
             function.body = self.statement_of(refused) + function.body
+
+        # A method that begins by raising NotImplementedError is one that the model was meant to override.
         first = function.body[0] if function.body else None
         if not is_inner and isinstance(first, core.Fail) and "NotImplementedError" in first.text:
             problem = f"{name} is not written yet: {self.source.function.__qualname__} leaves it to the model"
@@ -206,6 +225,8 @@ class _Lowering:
         value = self.expression(node.value)
         if len(node.targets) == 1:
             return (core.Assign(at, value, self.target(node.targets[0])),)
+
+        # In a = b = value, the value is evaluated once.
         temporary = self.temporary(node.value)
         copies = (core.Assign(at, temporary, self.target(target)) for target in node.targets)
         return core.Assign(at, value, temporary), *copies
@@ -243,6 +264,8 @@ class _Lowering:
     def _Match(self, node: ast.Match) -> Block:
         subject = self.temporary(node.subject)
         rest: Block = ()
+
+        # Each case becomes the else branch of the one before it, so the chain is built from its end.
         for case in reversed(node.cases):
             guards = [self.condition(case.guard)] if case.guard else []
             matches = self.matches(case.pattern, subject, *guards)
@@ -270,10 +293,12 @@ class _Lowering:
         if not __debug__:
             remedy = "run Python without -O, and without PYTHONOPTIMIZE"
             return self.statement_of(self.refuse(node, "assert under python -O, which skips it,", remedy))
+
         message_nodes = core.walk(self.expression(node.msg)) if node.msg else ()
         if any(isinstance(part, core.Call) and not is_tabulated(self.resolve(part.callee)) for part in message_nodes):
             remedy = 'name values only: assert self.x < 3, f"x is {self.x}"'
             return self.statement_of(self.refuse(node, "a call of a method in the words of an assertion", remedy))
+
         if isinstance(node.test, ast.Constant) and not node.test.value:
             return (core.Fail(self.at(node), "an assertion fails"),)
         return (core.Assert(self.at(node), self.condition(node.test)),)
@@ -283,6 +308,7 @@ class _Lowering:
             star = next((k for k, element in enumerate(node.elts) if isinstance(element, ast.Starred)), None)
             parts = (self.target(part.value if isinstance(part, ast.Starred) else part) for part in node.elts)
             return core.Unpack(self.at(node), tuple(parts), star)
+
         target = self.expression(node)
         if isinstance(target, core.Outer):  # declared nonlocal, which is rejected
             return Local(target.at, target.name)
@@ -298,8 +324,10 @@ class _Lowering:
         tests, captures = self.pattern_parts(pattern, subject)
         parts = (*tests, *captures, *guards)
         at = self.at(pattern)
-        if len(parts) < 2:
-            return parts[0] if parts else Constant(at, True)
+        if not parts:
+            return Constant(at, True)
+        if len(parts) == 1:
+            return parts[0]
         return core.Junction(at, True, parts, True)
 
     def pattern_parts(self, pattern: ast.pattern, subject: Expression) -> _Parts:
@@ -332,9 +360,13 @@ class _Lowering:
         count = len(items)
         star = next((k for k, item in enumerate(items) if isinstance(item, ast.MatchStar)), count)
         length = Builtin(at, "len", (subject,))
-        fits = Compare(at, "==" if star == count else ">=", length, Constant(at, count - (star < count)))
+        if star == count:  # there is none
+            fits = Compare(at, "==", length, Constant(at, count))
+        else:
+            fits = Compare(at, ">=", length, Constant(at, count - 1))
 
         def part(k: int) -> Expression:
+            # Items after the star are counted from the end.
             if k != star:
                 return core.Index(at, subject, Constant(at, k if k < star else k - count))
             return core.Slice(at, subject, Constant(at, k), Constant(at, k + 1 - count or None), None)
@@ -346,8 +378,10 @@ class _Lowering:
         at = self.at(pattern)
         cls = self.expression(pattern.cls)
         is_instance = core.Truth(at, Builtin(at, "isinstance", (subject, cls)))
+        # For these classes, Python matches a single positional pattern against the subject itself.
         if self.resolve(cls) in (bool, int, str) and len(pattern.patterns) == 1:
             return self.all_parts([is_instance], [(pattern.patterns[0], subject)])
+
         indices = (Constant(at, k) for k in range(len(pattern.patterns)))
         fields: list[Expression] = [Builtin(at, "match_argument", (subject, cls, index)) for index in indices]
         fields += [core.Attribute(at, subject, name) for name in pattern.kwd_attrs]
@@ -391,7 +425,7 @@ class _Lowering:
         return core.Spread(self.at(node), self.expression(node.value))
 
     def literal(self, node: ast.Tuple | ast.List | ast.Set) -> Expression:
-        kind: core.Collection = "tuple" if type(node) is ast.Tuple else "list" if type(node) is ast.List else "set"
+        kind = _COLLECTIONS[type(node)]
         return core.CollectionLiteral(self.at(node), kind, tuple(map(self.expression, node.elts)))
 
     _Tuple = _List = _Set = literal
@@ -416,7 +450,8 @@ class _Lowering:
             values.append(self.expression(part.value))
             parts = part.format_spec.values if isinstance(part.format_spec, ast.JoinedStr) else []
             spec = "".join(field(p) if isinstance(p, ast.FormattedValue) else ast.literal_eval(p) for p in parts)
-            return f"{{{index}{'' if part.conversion < 0 else '!' + chr(part.conversion)}:{spec}}}"
+            conversion = "" if part.conversion < 0 else f"!{chr(part.conversion)}"
+            return f"{{{index}{conversion}:{spec}}}"
 
         fields = [field(part) for part in node.values if isinstance(part, ast.FormattedValue)]
         formats = "".join(part for part in fields if not part.endswith(":}"))
@@ -470,6 +505,7 @@ class _Lowering:
         return parts[0] if len(parts) == 1 else core.Junction(at, True, tuple(parts), True)
 
     def generator(self, node: ast.AST, loops: list[ast.comprehension], element: Callable[[], Expression]) -> Expression:
+        # Python evaluates the first iterable in the enclosing scope, where the loop variables are not bound.
         first = self.expression(loops[0].iter)
         clauses = []
         with self.binding(frozenset(_bound_names([loop.target for loop in loops]))):
@@ -500,9 +536,12 @@ class _Lowering:
             return self.super_call(node)
         if any(keyword.arg is None for keyword in node.keywords):
             return self.refuse(node, "** in a call", "write the arguments one by one")
+
         keywords = tuple((str(keyword.arg), self.expression(keyword.value)) for keyword in node.keywords)
         call = core.Call(self.at(node), callee, tuple(map(self.expression, node.args)), keywords)
-        return call if function is _UNKNOWN else lower_call(function, call, self.scope) or call
+        if function is _UNKNOWN:
+            return call
+        return lower_call(function, call, self.scope) or call
 
     def super_call(self, node: ast.Call) -> Expression:
         if node.args:
@@ -557,4 +596,6 @@ def _may_have_effect(node: ast.expr) -> bool:
         return _may_have_effect(node.values[-1])
     if isinstance(node, ast.IfExp):
         return _may_have_effect(node.body) or _may_have_effect(node.orelse)
-    return _may_have_effect(node.elt) if isinstance(node, ast.ListComp) else isinstance(node, ast.Call | ast.NamedExpr)
+    if isinstance(node, ast.ListComp):
+        return _may_have_effect(node.elt)
+    return isinstance(node, ast.Call | ast.NamedExpr)

@@ -46,9 +46,12 @@ def name_mistakes(function: Function, model: Model, is_method: bool) -> Iterator
             yield _undefined_name(node, function, model, self_name)
         elif isinstance(node, Attribute):
             yield from _attribute_mistakes(node, function, model, self_name)
-        elif isinstance(node, core.Call) and _is_foreign(callee := _resolve(node.callee, function), model):
-            yield foreign_call(callee, node.callee.text, node)
+        elif isinstance(node, core.Call):
+            callee = _resolve(node.callee, function)
+            if _is_foreign(callee, model):
+                yield foreign_call(callee, node.callee.text, node)
         elif isinstance(node, core.Assign) and isinstance(node.target, Local) and node.target.name in model.variables:
+            # A local that is named like a variable, and never read, most likely lacks its "self.".
             name = node.target.name
             targets = {assign.target for assign in function.nodes if isinstance(assign, core.Assign)}
             if not any(isinstance(use, Local) and use.name == name and use not in targets for use in function.nodes):
@@ -82,6 +85,7 @@ def _attribute_mistakes(
         if not hasattr(type(model), name) and name not in model.variables:
             yield missing_member(model, name, node)
         return
+
     owner = _resolve(node.base, function) if isinstance(node.base, Outer) else None
     if isinstance(owner, type) and issubclass(owner, Enum) and not hasattr(owner, name):
         members = [member.name for member in owner]
@@ -98,10 +102,13 @@ def missing_member(model: Model, name: str, node: core.Node) -> ModelMistake:
     if any(name in own_annotations(base) for base in cls.__mro__):
         remedy = f"write {name} = Map(...), not {name}: Map(...), in the body of the class"
         return node.refuse(f"{name} is annotated, but not declared", remedy)
+
     word = name.removeprefix("is_").removeprefix("has_")
     if isinstance(model, Crashes) and word in _ALIVE_BY_WORD:
-        remedy = f"for whether node i is {word}, write {'' if _ALIVE_BY_WORD[word] else 'not '}self.alive[i]"
+        test = "self.alive[i]" if _ALIVE_BY_WORD[word] else "not self.alive[i]"
+        remedy = f"for whether node i is {word}, write {test}"
         return node.refuse(f"{cls.__name__} has no {name}", remedy)
+
     candidates = [*model.variables, *model.parameters, *(member for member in dir(cls) if not member.startswith("_"))]
     return node.refuse(f"{cls.__name__} has no {name}{did_you_mean(name, candidates)}", remedy)
 
@@ -110,6 +117,7 @@ def _undefined_name(node: Outer, function: Function, model: Model, self_name: st
     name = node.name
     if hasattr(type(model), name) or name in model.variables:
         return node.refuse(f"{name} is not defined here", f"write {self_name or 'self'}.{name}")
+
     attributes = [*model.variables, *(n for n in dir(type(model)) if not n.startswith("_"))]
     candidates = [*function.local_names, *function.source.function.__globals__, *attributes]
     remedy = "define it at the top of the file, or give it a value before it is used"
@@ -135,11 +143,13 @@ def _resolve_method(name: str, model: type, after: type | None) -> Iterator[tupl
     bases = list(model.__mro__)
     if after is not None:
         bases = bases[bases.index(after) + 1 :] if after in bases else []
+
     base = next((base for base in bases if name in vars(base)), Model)
     value: Any = vars(base).get(name)
     if isinstance(value, staticmethod) and isinstance(value.__func__, FunctionType):
         yield value.__func__, False
-    value = value.fget if isinstance(value, property) else value
+    if isinstance(value, property):
+        value = value.fget
     if base is not Model and isinstance(value, FunctionType):
         yield value, True
 

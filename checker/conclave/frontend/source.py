@@ -114,6 +114,7 @@ class FunctionSource:
                 node = callee
             elif not isinstance(node, ast.Attribute | ast.Subscript) or isinstance(node.ctx, ast.Load):
                 continue
+
             while isinstance(node, ast.Attribute | ast.Subscript):
                 node = node.value
             if isinstance(node, ast.Name):
@@ -132,6 +133,7 @@ class FunctionSource:
                 return cell.cell_contents
             except ValueError:
                 raise KeyError(name) from None
+
         scope = self.function.__globals__
         return global_value(scope, name) if name in scope else vars(builtins)[name]
 
@@ -141,7 +143,8 @@ def covers_line(node: ast.stmt | ast.expr, line: int) -> bool:
 
 
 def node_position(node: ast.AST, file: str) -> Position:
-    node = node.target if isinstance(node, ast.comprehension) else node  # a comprehension has no position
+    if isinstance(node, ast.comprehension):  # it has no position of its own
+        node = node.target
     return Position(file, getattr(node, "lineno", 1), getattr(node, "col_offset", 0) + 1)
 
 
@@ -151,22 +154,35 @@ def source_of(function: Callable[..., Any]) -> FunctionSource:
     if not isinstance(function, FunctionType):
         problem = f"{function!r} is not a Python function"
         raise ModelMistake(problem, "call methods of the model or functions of its module")
+
     with CODE_LOCK:
         code = function.__code__
     file = code.co_filename
     position = Position(file, code.co_firstlineno, 1)
+
     if iscoroutinefunction(function):
         raise ModelMistake(f"{function.__name__} is async", "write def: a rule is one atomic step", position)
     if hasattr(function, "__wrapped__"):
         problem = f"{function.__name__} has a decorator that changes it"
         raise ModelMistake(problem, "keep to the decorators of the language", position)
+
     if hasattr(function, GUARDED_TREE):
         return FunctionSource(function, getattr(function, GUARDED_TREE), file)
+
+    tree = _find_tree(function, code, position)
+    _check_depth(tree, file)
+    return FunctionSource(function, tree, file)
+
+
+def _find_tree(function: FunctionType, code: CodeType, position: Position) -> ast.FunctionDef | ast.Lambda:
+    """Return the tree from which ``code`` was compiled. Raise ``ModelMistake`` if its file is gone or has changed."""
+    file = code.co_filename
     linecache.checkcache(file)
     text = "".join(linecache.getlines(file, function.__globals__))
     if not text:
         problem = f"the source of {function.__qualname__} cannot be read"
         raise ModelMistake(problem, "keep the model in a file", position)
+
     try:
         trees = _trees(text, file, code.co_name == "<lambda>").get(code.co_firstlineno, [])
         # Compiling the text again is slow, and needless for the files that come with Conclave and all models share.
@@ -174,16 +190,17 @@ def source_of(function: Callable[..., Any]) -> FunctionSource:
     except SyntaxError:
         trees = []
         codes = []
+
     matches = [tree for tree in trees if _is_tree_of(tree, code)]
-    if len(matches) > 1:
+    if len(matches) > 1:  # several lambdas on one line
         matches = [tree for tree in matches if _spans(tree, code)]
+
     is_rewritten = "@pytest_ar" in code.co_names  # pytest rewrites the assertions of test modules
     is_current = is_rewritten or any(_is_same_code(code, compiled) for compiled in codes)
     if len(matches) != 1 or not is_current:
         problem = f"{function.__qualname__} is not what stands in its file now"
         raise ModelMistake(problem, "the file has changed: load it again", position)
-    _check_depth(matches[0], file)
-    return FunctionSource(function, matches[0], file)
+    return matches[0]
 
 
 MAX_SYNTAX_DEPTH = 350
@@ -314,6 +331,8 @@ def is_foreign(function: FunctionType, model: type) -> bool:
         return True
     if not file.startswith(LIBRARY_DIRS) or file.startswith((*SHIPPED_DIRS, "<")):
         return False
+
+    # An installed package is the author's own if it defines the model or one of its base classes.
     packages = {base.__module__.split(".")[0] for base in model.__mro__ if base is not object}
     return (function.__module__ or "").split(".")[0] not in packages
 
@@ -333,6 +352,7 @@ def body_of(cls: type) -> tuple[list[ast.stmt], str]:
             syntax = _statements("".join(linecache.getlines(file)), file)
         except SyntaxError:
             continue
+
         for node in syntax:
             if isinstance(node, ast.ClassDef) and node.name == cls.__name__ and covers_line(node, line):
                 return node.body, file

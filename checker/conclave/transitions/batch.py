@@ -128,9 +128,14 @@ def _scalar(expr: Expr, args: list[Any]) -> Any:
     return _OPERATORS[expr.op](*args)
 
 
+_CHOOSE_LIMIT = 32
+"""``np.choose`` accepts only a limited number of arrays."""
+
+
 def _pick(index: Column, *items: Any) -> Any:
-    if len(items) < 32:  # the limit of np.choose
+    if len(items) < _CHOOSE_LIMIT:
         return np.choose(np.clip(index, 0, len(items) - 1), items)
+
     picked = items[0]
     for k, item in enumerate(items[1:], start=1):
         picked = np.where(index == k, item, picked)
@@ -178,17 +183,20 @@ def _queue(expr: Expr, args: list[Any], count: int) -> QueueColumn:
             np.where(condition, args[1].length, args[2].length),
             np.where(condition[:, None], args[1].items, args[2].items),
         )
+
     queue: QueueColumn = args[0]
     items = np.zeros_like(queue.items)
     if op is Op.POP:
         items[:, :-1] = queue.items[:, 1:]
         return QueueColumn(np.maximum(queue.length - 1, 0), items)
+
     if op is Op.PREPEND:
         items[:, 1:] = queue.items[:, :-1]
         items[:, 0] = args[1]
     else:
         assert op is Op.PUSH
         items[:] = queue.items
+        # A full queue has no slot for the element, and stays as it is.
         is_open = queue.length < items.shape[1]
         items[is_open, queue.length[is_open]] = np.broadcast_to(args[1], count)[is_open]
     return QueueColumn(np.minimum(queue.length + 1, items.shape[1]), items)

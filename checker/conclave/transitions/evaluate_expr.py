@@ -6,6 +6,7 @@ from typing import Any
 from conclave.transitions.expr import Expr, Op, postorder
 from conclave.transitions.system import CellState, Instance, TransitionSystem
 
+# Every operator is total: both branches of an ITE are evaluated, also where one of them would divide by zero.
 _OPERATORS: dict[Op, Callable[..., Any]] = {
     Op.NOT: lambda a: not a,
     Op.AND: lambda *parts: all(parts),
@@ -53,14 +54,17 @@ def value_of(expr: Expr, args: list[Any], cells: Sequence[Any]) -> Any:
     op = expr.op
     if op in _OPERATORS:
         return _OPERATORS[op](*args)
+
     if op is Op.CONST:
         return expr.data
     if op is Op.CELL:
         return cells[expr.data]
     if op is Op.FIFO_CELL:
         return cells[expr.data[0]]
+
     if op is Op.PICK:
-        return args[1 + args[0]] if 0 <= args[0] < len(args) - 1 else args[1]
+        index, *items = args
+        return items[index] if 0 <= index < len(items) else items[0]
     if op is Op.EXTRACT:
         shift, width = expr.data
         return args[0] >> shift & ((1 << width) - 1)
@@ -91,7 +95,10 @@ class StepEvaluator:
         """Yield the instance, label and successor of each enabled step. The successor is None for a model error."""
         values = _values(self._steps, cells)
         for instance in self.system.instances:
-            label = instance.label + (0 if instance.message_code is None else values[instance.message_code])
+            label = instance.label
+            if instance.message_code is not None:
+                label += values[instance.message_code]
+
             if values[instance.error]:
                 yield instance, label, None
             elif values[instance.guard]:

@@ -20,11 +20,13 @@ class StateFormulas:
             case Literal(Atom() as atom, positive):
                 if atom not in self.predicates:
                     self.predicates[atom] = self.system.compile_predicate(atom.name, atom.predicate, atom.arguments)
-                return self.predicates[atom].value if positive else self.terms.not_(self.predicates[atom].value)
+                holds = self.predicates[atom].value
+                return holds if positive else self.terms.not_(holds)
             case NnfAnd(parts):
                 return self.terms.and_(*map(self.value, sorted_operands(parts)))
             case NnfOr(parts):
                 return self.terms.or_(*map(self.value, sorted_operands(parts)))
+
         assert isinstance(formula, NnfConstant)
         return self.terms.bool(formula.value)
 

@@ -26,6 +26,7 @@ def substitute_each(terms: Terms, root: Expr, cell: int, values: Iterable[Expr])
     for expr in postorder([root]):
         if cell_of(expr) == cell or any(arg in depends for arg in expr.args):
             depends[expr] = None
+
     for value in values:
         replaced: dict[Expr, Expr] = {}
         for expr in depends:
@@ -35,6 +36,7 @@ def substitute_each(terms: Terms, root: Expr, cell: int, values: Iterable[Expr])
 
 
 def with_args(terms: Terms, expr: Expr, args: list[Expr]) -> Expr:
+    """Rebuild an expression with other arguments. Going through ``terms`` simplifies the result."""
     op = expr.op
     data = expr.data
     if op is Op.CONST:
@@ -51,5 +53,7 @@ def with_args(terms: Terms, expr: Expr, args: list[Expr]) -> Expr:
         return terms.entry(data, args[0])
     if op is Op.NARROW:
         return terms.narrow(args[0], expr.low, expr.high)
+
+    # The remaining operators need nothing but their arguments.
     make: Callable[..., Expr] = getattr(terms, _METHODS.get(op, op.value))
     return make(*args)
