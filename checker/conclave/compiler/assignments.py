@@ -83,6 +83,7 @@ def _accessors(evaluator: Evaluator, target: Target, frame: Frame) -> _Accessors
         if not isinstance(record, types.RecordType) or is_instance_type(record) or target.name not in record.names:
             return of_part(attribute, assign_attribute, target.name)
         place = attribute(evaluator, base, target.name, target)
+
     return lambda: place, lambda new, in_place: subscripts.store(evaluator, place, new, target, in_place)
 
 
@@ -117,6 +118,7 @@ def _unpack(evaluator: Evaluator, target: core.Unpack, value: Any) -> list[Any]:
     fits_exactly = is_tuple and star is None and len(value.items) == count
     if fits_exactly and (value.cls is None or custom_method(evaluator, value, ["__iter__"]) is None):
         return list(value.items)  # fast path
+
     elements = to_list(evaluator, value, target)
     length = elements.length(terms)
     fits = terms.eq(length, terms.int(count)) if star is None else terms.le(terms.int(count - 1), length)
@@ -124,6 +126,7 @@ def _unpack(evaluator: Evaluator, target: core.Unpack, value: Any) -> list[Any]:
         problem = f"{describe(value)} of {len(value.items)} cannot be taken apart into {plural(count, 'name')}"
         raise target.refuse(problem, "write a name for each element")
     evaluator.check(fits, f"not as many elements as {target.text} has names", target)
+
     if count == 1 and star is None:
         elements = Aggregate(elements.items, "list", elements.presence)  # one element has an order
     entries = elements.entries(terms)
@@ -131,8 +134,12 @@ def _unpack(evaluator: Evaluator, target: core.Unpack, value: Any) -> list[Any]:
 
     def part(k: int) -> Any:
         if k == star:
-            bounds = terms.int(k), terms.int(k + 1 - count) if k + 1 < count else None, 1
+            start = terms.int(k)
+            stop = terms.int(k + 1 - count) if k + 1 < count else None
+            bounds = start, stop, 1
             return evaluator.box(sequences.sliced(evaluator, elements, bounds, target))
+
+        # Targets after the star are counted from the end.
         index = terms.int(k) if star is None or k < star else terms.add(length, terms.int(k - count))
         return sequences.at_rank(evaluator, entries, indices, index)
 
@@ -148,17 +155,20 @@ def update(evaluator: Evaluator, node: core.Update, frame: Frame) -> None:
         operand = evaluator.eval_object(node.value, frame)
         bind(evaluator, target.name, _apply_operator(evaluator, node, old, operand), frame)
         return
+
     read, write = _accessors(evaluator, target, frame)
     with context.commuting(_COMMUTATION_CLASSES.get(node.operator)):
         obj = read()
         old = evaluator.to_object(obj, target)
     _reject_custom_update(evaluator, node, old)
+
     if isinstance(obj, Place) and obj.optional:
         value = evaluator.eval_pure(node.value, "what is assigned", frame)
     else:
         value = evaluator.eval_object(node.value, frame)
     if context.footprints:  # reading the operand is not part of the commuting update
         evaluator.snapshot(value, node)
+
     with context.commuting(_commutation_class(evaluator, node.operator, value)):
         if isinstance(old, Alias) and has_type(old, types.FifoType):
             _apply_operator(evaluator, node, old, value)
@@ -167,6 +177,7 @@ def update(evaluator: Evaluator, node: core.Update, frame: Frame) -> None:
             new = operators.binary(evaluator, node.operator, old, value, node)
         else:
             new = _apply_operator(evaluator, node, old, value)
+
         if isinstance(old, Alias) and not isinstance(obj, Place):  # a set inside an aliased record or map
             evaluator.write(evaluator.lvalue(old, target), new, target)
         elif new is not old or not isinstance(old, Box):
@@ -215,6 +226,7 @@ def _update_in_place(evaluator: Evaluator, node: core.Update, old: Box | Alias, 
     symbol = node.operator
     content = evaluator.peek(old)
     name = node.target.text
+
     is_builtin = isinstance(content, Aggregate) or has_type(content, LocalSetType)
     if is_builtin and (is_declared(evaluator.peek(value)) or has_type(evaluator.peek(value), types.FifoType)):
         # A built-in list or set defers to the state variable's reflected operator, which creates a new object.
@@ -225,6 +237,7 @@ def _update_in_place(evaluator: Evaluator, node: core.Update, old: Box | Alias, 
                 "alias", f"{node.text} makes a new object, so other names for {name} miss the change", remedy, node
             )
         return operators.binary(evaluator, symbol, old, value, node)
+
     if is_list and symbol == "+":
         if isinstance(old, Alias):
             evaluator.aliases.make_live(old)

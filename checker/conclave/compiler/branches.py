@@ -91,6 +91,7 @@ class BranchFinder:
         for index, execution in executions:
             if len(occurrences) > _MAX_DISABLED_BRANCHES:
                 break
+
             assumed = dict(self._literals(execution.guard))
             for (enabled, path), branches in self.paths_in(execution.log).items():
                 if enabled is execution.guard:
@@ -113,10 +114,12 @@ class BranchFinder:
         """Return the user code's branches in a log, keyed by the preceding guards and the path condition."""
         if (cached := self._paths.get(id(log))) is not None:
             return cached
+
         paths = self._paths[id(log)] = defaultdict(list)
         for entry in log:
             if isinstance(entry, Reached) and (isinstance(entry.node, Junction | Not) and entry.value is not None):
                 continue  # the branches of its operands cover it
+
             prefix = self._literals(entry.path)
             if isinstance(entry, ReachedCall):
                 for (_, path), branches in self.paths_in(entry.log).items():
@@ -140,7 +143,9 @@ _is_environment = cache(is_environment_file)
 def _literal(condition: Expr) -> Literal:
     """Return a condition as a literal. A condition and its negation share the expression."""
     opposite = condition.opposite
-    return (opposite, False) if opposite is not None and opposite.number < condition.number else (condition, True)
+    if opposite is not None and opposite.number < condition.number:
+        return opposite, False
+    return condition, True
 
 
 def _literals(condition: Expr) -> Path:
@@ -154,8 +159,10 @@ def _simplify(path: Path, assumed: dict[Expr, bool]) -> Path | None:
     """Drop repeated and assumed literals from a path. Return None if the path is contradictory."""
     rest: dict[Expr, bool] = {}
     for condition, value in path:
-        assumed_value = assumed.get(condition)
-        if (rest.setdefault(condition, value) if assumed_value is None else assumed_value) is not value:
+        known = assumed.get(condition)
+        if known is None:
+            known = rest.setdefault(condition, value)
+        if known is not value:
             return None
     return tuple(rest.items())
 
@@ -166,14 +173,18 @@ def _build_groups(occurrences: Sequence[tuple[int, Path, Sequence[Branch]]]) -> 
     for index, path, branches in occurrences:
         for branch in branches:
             sites_of[branch][index, path] = None
+
+    # Branches that occur at the same sites are always taken together, so they can share a bit.
     by_sites: defaultdict[frozenset[tuple[int, Path]], list[Branch]] = defaultdict(list)
     for branch, sites in sites_of.items():
         by_sites[frozenset(sites)].append(branch)
+
     groups = []
     classes = list(by_sites.values())
     for members in (classes[start : start + BITS] for start in range(0, len(classes), BITS)):
         trees: defaultdict[int, DecisionTree] = defaultdict(DecisionTree)
         for bit, branches in enumerate(members):
+            # Short paths come first, since they make their extensions needless.
             for index, path in sorted(sites_of[branches[0]], key=lambda site: len(site[1])):
                 trees[index].add(path, 1 << bit)
         groups.append(BranchGroup(members, dict(trees)))

@@ -27,7 +27,11 @@ def mistakes_in_source(model: Model) -> list[ModelMistake]:
     functions = [rule.function for rule in model.rules if rule.action is RuleAction.METHOD and rule.function]
     names = (*model.invariant_names, *model.initial_names, "is_alive")
     functions += [getattr(type(model), name) for name in names if hasattr(type(model), name)]
-    duplicates = [mistake for cls in type(model).__mro__ if cls not in Model.__mro__ for mistake in defined_twice(cls)]
+
+    duplicates: list[ModelMistake] = []
+    for cls in type(model).__mro__:
+        if cls not in Model.__mro__:
+            duplicates += defined_twice(cls)
     return [*duplicates, *never_called(type(model)), *mistakes_in(model, functions)]
 
 
@@ -37,11 +41,13 @@ def mistakes_in(model: Model, functions: Iterable[Callable[..., Any]]) -> list[M
     worklist = [(function, True) for function in functions]
     seen: set[Callable[..., Any]] = {when, within}
     collected: list[ModelMistake] = []
+
     while worklist:
         function, is_method = worklist.pop(0)
         if function in seen:
             continue
         seen.add(function)
+
         if (function, is_method) not in cache:
             cache[function, is_method] = _check_function(function, is_method, model)
         mistakes, callees = cache[function, is_method]
@@ -69,6 +75,7 @@ def _check_function(
             return [], []
     except ModelMistake as mistake:
         return [mistake], []
+
     lowered = lower(function)
     mistakes = [*lowered.refusals, *name_mistakes(lowered, model, is_method)]
     mistakes.sort(key=lambda mistake: (mistake.position.line, mistake.position.column) if mistake.position else (0, 0))
@@ -85,6 +92,7 @@ def blame_model(model: Model) -> Iterator[None]:
         model_position = class_position(type(model))
         if position is None or model_position is None or not is_environment_file(position.file):
             raise
+
         expression = expression_at(position)
         location = f", in {expression} (line {position.line} of {Path(position.file).name})" if expression else ""
         raise ModelMistake(mistake.problem + location, mistake.remedy, model_position) from None
@@ -95,6 +103,7 @@ def check_some_node_is_up(system: TransitionSystem) -> None:
     model = system.model
     if not isinstance(model, Crashes) or type(model).is_alive is not Crashes.is_alive:
         return
+
     _, cells = system.places["alive"]
     if all(system.constants.get(cell, True) == 0 for cell in cells):
         raise ModelMistake(

@@ -374,8 +374,9 @@ def _convert_variant(terms: Terms, value: Any, to_type: UnionType, check: CheckC
 
 
 def _convert_set(terms: Terms, value: Value, to_type: types.SetType, check: CheckCallback) -> Value:
+    assert isinstance(value.type, types.SetType)
     old = value.type.element_type
-    new = to_type.element_type  # type: ignore[attr-defined]
+    new = to_type.element_type
     if old == new:
         return Value(to_type, value.leaves)
 

@@ -26,6 +26,8 @@ def is_up(evaluator: Evaluator, process: Value, node: Node | None = None) -> Exp
     terms = evaluator.terms
     if party_type is None or not isinstance(process.type, types.IntType):
         return _call_hook(evaluator, "is_alive", [process], node)
+
+    # Whether the number means a party or a node may depend on the state. Ask each only about its own numbers.
     is_party = in_range(evaluator, party_type, process)
     as_party = terms.narrow(process.leaf, party_type.least, party_type.most)
     party_up = evaluator.test_under(is_party, lambda: _party_is_up(evaluator, party_type, as_party))
@@ -47,7 +49,9 @@ def never_returns(evaluator: Evaluator, process: Value) -> Expr:
 
 def is_stalled(evaluator: Evaluator, process: Value, may_hang: bool) -> Expr:
     """Return the condition that a node is paused or, for a rule that ``may_hang``, hung."""
-    names = [name for name in ("is_paused", *(["is_hung"] if may_hang else [])) if hasattr(type(evaluator.model), name)]
+    hooks = ("is_paused", "is_hung") if may_hang else ("is_paused",)
+    # A missing hook would count as true.
+    names = [name for name in hooks if hasattr(type(evaluator.model), name)]
     return evaluator.terms.or_(*(_call_hook(evaluator, name, [process]) for name in names))
 
 
@@ -62,9 +66,11 @@ def _call_hook(evaluator: Evaluator, name: str, args: list[Value], node: Node | 
     function = getattr(type(evaluator.model), name, None)
     if function is None:
         return evaluator.terms.true
+
     position = None if node is None else node.position
     effects = evaluator.context.effects
     result = evaluator.call(function, [SelfReference(), *args], {}, position)
+
     if evaluator.context.effects != effects:
         problem = f"{name} may change the state or disable the step"
         raise lower(function).refuse(problem, "the environment calls it: compute without assigning")

@@ -87,6 +87,7 @@ def _collection_literal(evaluator: Evaluator, node: core.CollectionLiteral, fram
                 source = Aggregate((source,))
             table = dicts.with_pairs(evaluator, source, item, table)
         return evaluator.box(table)
+
     literal = _items(evaluator, node.items, node.kind, frame)
     if node.kind == "set":
         literal = sets.literal(evaluator, literal.entries(evaluator.terms), node)
@@ -101,13 +102,16 @@ def _binary(evaluator: Evaluator, node: core.Binary, frame: Frame) -> Any:
 def _compare(evaluator: Evaluator, node: core.Compare, frame: Frame) -> Value:
     left = evaluator.eval_object(node.left, frame)
     right = evaluator.eval_object(node.right, frame)
+
     if node.is_negated:
         return truth(evaluator.terms.not_(comparison.compare(evaluator, "!=", left, right, node)))
     if node.relation != "in":
         return truth(comparison.compare(evaluator, node.relation, left, right, node))
+
     if is_iterator(right):
         return truth(consumers.occurs_in(evaluator, left, right, node.right))
-    right = to_list(evaluator, right, node.right) if isinstance(right, Stream) else right
+    if isinstance(right, Stream):
+        right = to_list(evaluator, right, node.right)
     return truth(comparison.contains(evaluator, right, left, node))
 
 
@@ -117,6 +121,7 @@ def _truth(evaluator: Evaluator, node: core.Truth, frame: Frame) -> Value:
     if isinstance(inner, types.IntType) and inner.contains(0) and not isinstance(node.value, core.Local):
         remedy = f"write {node.text} is not None; if 0 is to count as false, write {node.text} not in (None, 0)"
         evaluator.warn("truth", f"{node.text} is false for 0 as well as for None", remedy, node)
+
     check_condition(evaluator, obj, node.value)
     return truth(_truth_value(evaluator, obj, node))
 
@@ -136,9 +141,11 @@ def _junction(evaluator: Evaluator, node: core.Junction, frame: Frame) -> Any:
             return evaluator.condition(part, frame)
         value = evaluator.eval_object(part, frame)
         is_last = part is node.operands[-1] and not has_type(value, types.BoolType)
-        values.append((value, terms.true if is_last else _truth_value(evaluator, value, part)))
-        evaluator.context.reach(part, values[-1][1])
-        return values[-1][1]
+        # Python returns the last operand without testing it.
+        is_true = terms.true if is_last else _truth_value(evaluator, value, part)
+        values.append((value, is_true))
+        evaluator.context.reach(part, is_true)
+        return is_true
 
     for part in node.operands:
         reached = result if node.is_and else terms.not_(result)
@@ -146,8 +153,11 @@ def _junction(evaluator: Evaluator, node: core.Junction, frame: Frame) -> Any:
             break
         holds = evaluator.test_under(reached, lambda part=part: operand(part))  # type: ignore[misc]
         result = terms.and_(result, holds) if node.is_and else terms.or_(result, holds)
+
     if all(isinstance(value, Value) and isinstance(value.type, types.BoolType) for value, _ in values):
         return truth(result)
+
+    # As in Python, the result is the first operand that decides, not its truth value.
     selected = values[-1][0]
     for value, holds in reversed(values[:-1]):
         if isinstance(value, Value) and isinstance(value.type, types.BoolType):
@@ -194,6 +204,7 @@ def _record_type(evaluator: Evaluator, callee: core.Outer, frame: Frame) -> Stat
 def _call(evaluator: Evaluator, node: core.Call, frame: Frame) -> Any:
     callee: Any = _record_type(evaluator, node.callee, frame) if type(node.callee) is core.Outer else None
     callee = callee or evaluator.evaluate(node.callee, frame)
+
     if isinstance(callee, Method) and isinstance(callee.receiver, Place) and callee.receiver.optional:
         arguments: Sequence[Any] = [evaluator.eval_pure(arg, "an argument that", frame) for arg in node.arguments]
     elif core.Spread in map(type, node.arguments):
@@ -201,6 +212,7 @@ def _call(evaluator: Evaluator, node: core.Call, frame: Frame) -> Any:
         arguments = fixed_arguments(unpacked, node)
     else:
         arguments = [evaluator.eval_object(arg, frame) for arg in node.arguments]
+
     keywords = {name: evaluator.eval_object(value, frame) for name, value in node.keywords} if node.keywords else {}
     return evaluator.apply(callee, arguments, keywords, node)
 

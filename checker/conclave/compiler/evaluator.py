@@ -121,7 +121,9 @@ class Evaluator(ABC):
         if kind is Place:
             if obj.type.is_scalar:
                 return self.context.load(obj)
-            return self.rvalue(obj, node) if is_instance_type(obj.type) else self.aliases.create(obj)
+            if is_instance_type(obj.type):  # immutable, so a copy is as good as an alias
+                return self.rvalue(obj, node)
+            return self.aliases.create(obj)
         if kind is Value:
             return obj if type(obj.type) in _SIMPLE_TYPES else as_rule_value(self.terms, obj)
         if kind is Alias and (obj.type.is_scalar or is_instance_type(obj.type)):
@@ -137,11 +139,13 @@ class Evaluator(ABC):
             return as_rule_value(self.terms, self.context.load(obj))
         if kind is Box:
             return self.rvalue(self.context.load_box(obj), node)
+
         if kind is Alias:
             value, warning = self.aliases.read(obj, node)
             if warning is not None:
                 warn(self.model, warning)
             return as_rule_value(self.terms, value)
+
         if kind is Cases and any(isinstance(case, (Box, Alias, Value)) for case, _ in obj.cases):
             cases = [(self._rvalue_under(case, guard, node), guard) for case, guard in obj.cases]
             return merge_cases(self.terms, cases)
@@ -215,6 +219,7 @@ class Evaluator(ABC):
         if type(obj) is not Cases:
             return compute(obj)
         context = self.context
+
         failures = []
 
         def attempt(case: Any) -> Any:
@@ -229,6 +234,7 @@ class Evaluator(ABC):
                 return NOTHING
 
         results = [(self.eval_under(guard, lambda case=case: attempt(case)), guard) for case, guard in obj.cases]  # type: ignore[misc]
+        # A case that Python would reject is a model error under its guard. If all are, the model is invalid.
         if failures and len(failures) == len(results):
             raise failures[-1]
         return merge_cases(self.terms, results)
@@ -270,43 +276,54 @@ class Evaluator(ABC):
         value = self.rvalue(obj, node)
         if isinstance(value_type, types.IntType) and type(value) is Cases:
             value = self.map_cases(value, lambda case: self._as_number(case, value_type, node), node)
+
         source_type = without_optional(value.type) if isinstance(value, Value) else None
         if not isinstance(value_type, types.IntType) or source_type is None:
             return self.convert(value, value_type, node)
         if is_int_enum(source_type):
             value = integer(self.number(value, node))
             source_type = value.type
+
         if not context.keeps_numbers or not isinstance(source_type, types.IntType):
             before = len(context.checks)
             result = self.convert(value, value_type, node)
             context.may_overflow |= len(context.checks) > before
             return result
+
+        # Keep the exact number. Like an assertion, the check counts only if no later guard disables the step.
         leaf = self.convert(value, source_type, node).leaf
         holds = self.terms.between(value_type.least, leaf, value_type.most)
         context.check(holds, f"a number leaves {value_type}", node.position, is_assertion=True)
         return Value(value_type, (leaf,))
 
     def _as_number(self, value: Any, value_type: types.Type, node: Node) -> Value:
-        value = value.base or value if isinstance(value, Opaque) else value
+        if isinstance(value, Opaque):
+            value = value.base or value
         if not isinstance(value, Value) or isinstance(value.type, types.BoolType):
             raise node.would_raise(f"{describe(value)} is no value of {value_type}", self.type_remedy(value_type))
         return integer(self.number(value, node))
 
     def type_remedy(self, wanted: types.Type) -> str:
         inner = without_optional(wanted)
-        inner = inner.variants[0] if isinstance(inner, UnionType) else inner
+        if isinstance(inner, UnionType):
+            inner = inner.variants[0]
+
         if isinstance(inner, types.EnumType):
             return f"write a member: {inner}.{inner.members[0].name}"
         if isinstance(inner, ClassType):
-            return f"make one: {'' if inner.cls is tuple else inner}({', '.join(['...'] * len(inner.names))})"
+            constructor = "" if inner.cls is tuple else f"{inner}"
+            return f"make one: {constructor}({', '.join('...' for _ in inner.names)})"
         if isinstance(inner, types.RecordType):
             names = [name for name in dir(type(self.model)) if self._declares(name, inner)]
             fields = ", ".join(f"{field}=..." for field in inner.names)
             return f"make one: self.{names[0] if names else '...'}({fields})"
+
         needed = f"a value of {wanted} is needed here"
         if isinstance(inner, types.IntType):
             return f"{needed}; // divides whole numbers, and int(...) makes one of a truth value"
-        return f"{needed}; the empty one is set()" if isinstance(inner, types.SetType) else needed
+        if isinstance(inner, types.SetType):
+            return f"{needed}; the empty one is set()"
+        return needed
 
     def _declares(self, name: str, value_type: types.Type) -> bool:
         value = inspect.getattr_static(type(self.model), name, None)
@@ -333,6 +350,7 @@ class Evaluator(ABC):
             raise node.would_raise(problem, "ask for None before: if ... is not None")
         if not has_type(base, types.OptionalType) or is_instance_type(base.type):
             return base
+
         inner: Any
         if isinstance(base, Value) or base.type.is_scalar:
             inner, present = unwrap(self.terms, self.rvalue(base, node))
@@ -347,6 +365,7 @@ class Evaluator(ABC):
             else:
                 inner = payload
                 present = self.context.load(place.part(types.BoolType(), 0, place.text)).leaf
+
         self.check(present, problem, node)
         return inner
 
@@ -362,20 +381,25 @@ class Evaluator(ABC):
         if type(obj) is Value and type(obj.type) is types.IntType:  # fast path
             return obj.leaves[0]
         value = self.rvalue(obj, node)
+
         if type(value) is Cases:
             result = self.map_cases(value, lambda case: integer(self.number(case, node)), node)
             return self.terms.int(0) if result is NOTHING else result.leaves[0]
         if isinstance(value, Opaque) and isinstance(value.value, int):
             value = value.base
+
         remedy = "compute with numbers only"
         if isinstance(value, Value):
             value_type = without_optional(value.type)
             if isinstance(value_type, (types.IntType, types.BoolType)) or is_int_enum(value_type):
                 if value_type is not value.type:
                     value = self.not_none(value, "None where a number is needed", node)
-                return member_number(self.terms, value) if is_int_enum(value.type) else self.terms.number(value.leaf)
+                if is_int_enum(value.type):
+                    return member_number(self.terms, value)
+                return self.terms.number(value.leaf)
             if isinstance(value_type, types.CounterType):
                 remedy = f"it is known by its distance from others only: compare two of {value.type}"
+
         refuse = node.would_raise if is_none(value) else node.refuse
         raise refuse(f"{describe(value)} where a number is needed", remedy)
 
@@ -383,6 +407,7 @@ class Evaluator(ABC):
         """Return the truth value of an object, with Python's semantics."""
         if type(obj) is Value and type(obj.type) is types.BoolType:  # fast path
             return obj.leaves[0]
+
         value_type = obj.type if isinstance(obj, Alias) else None
         if isinstance(value_type, types.OptionalType) and isinstance(value_type.element_type, types.RecordType):
             obj = self.aliases.current_value(obj, node)  # mutation cannot turn a record into None
@@ -390,6 +415,7 @@ class Evaluator(ABC):
         value = self.rvalue(obj, node)
         if isinstance(value, Cases):
             return self.test_cases(value, lambda case: self.truth(case, node), node)
+
         value = self.custom_truth(value, node) or value
         if isinstance(value, Value):
             return self._truth_of_value(value, node)
@@ -399,6 +425,7 @@ class Evaluator(ABC):
             return terms.true if value.kind == "record" else terms.lt(terms.int(0), value.length(terms))
         if isinstance(value, Static) and isinstance(value.value, str | float | range | None):
             return terms.bool(bool(value.value))
+
         remedy = f"call it: {node.text}(...)" if isinstance(value, Method) else "write a condition"
         if isinstance(value, Stream):
             remedy = f"did you forget all(...) or any(...)? To test for elements, write len(list({node.text})) > 0"
@@ -417,6 +444,7 @@ class Evaluator(ABC):
             return terms.lt(terms.int(0), terms.length(value.leaf))
         if isinstance(value_type, (types.RecordType, types.MapType)):
             return terms.true
+
         inner, present = unwrap(terms, value) if isinstance(value_type, types.OptionalType) else (value, None)
         if isinstance(inner.type, (types.EnumType, LiteralType)):
             truths = [terms.bool(bool(member)) for member in inner.type.values()]
@@ -424,6 +452,7 @@ class Evaluator(ABC):
                 return terms.and_(present or terms.true, terms.pick(inner.leaf, truths))
         elif present is not None:
             return terms.and_(present, self._truth_of_value(inner, node))
+
         is_enum = isinstance(value_type, types.EnumType)
         remedy = "compare it with a member" if is_enum else "compare it: with None, or with a value"
         raise node.refuse(f"{describe(value)} used as a truth value", remedy)
@@ -438,9 +467,12 @@ class Evaluator(ABC):
             return obj
         if not isinstance(obj, Box):
             remedy = "change a copy, and assign that: new = copy.deepcopy(old)"
-            if isinstance(obj, Aggregate) and obj.kind in ("tuple", "record"):
-                remedy = "make a new one" + (": dataclasses.replace(old, field=...)" if obj.kind == "record" else "")
+            if isinstance(obj, Aggregate) and obj.kind == "tuple":
+                remedy = "make a new one"
+            elif isinstance(obj, Aggregate) and obj.kind == "record":
+                remedy = "make a new one: dataclasses.replace(old, field=...)"
             raise node.refuse(f"{node.text} changes {describe(obj)} that cannot change", remedy)
+
         if obj.constant is not None:
             raise constant_changed(obj.constant, node)
         if obj in self.context.stored:
@@ -479,8 +511,10 @@ class Evaluator(ABC):
         content = self.peek(collection)
         if isinstance(content, Aggregate):
             self.write(target, content.with_entries([]), node)
+        elif has_type(content, LocalSetType):
+            self.write(target, SET, node)
         else:
-            self.write(target, SET if has_type(content, LocalSetType) else first_value(self.terms, content.type), node)
+            self.write(target, first_value(self.terms, content.type), node)
         return NONE
 
     def store_item(self, box: Box, content: Any, part: Any) -> None:
@@ -534,10 +568,13 @@ def _self_remedy(cls: type, declaration: Parameter | Domain[Any], written: str) 
     for name in dir(cls):
         if inspect.getattr_static(cls, name, None) is declaration:
             return f"write self.{name}"
+
     name = written.rpartition(".")[2]
     if not name.isidentifier():
         return "declare it in the body of the class, and read it through self"
-    name = name[0].upper() + name[1:] if isinstance(declaration, Domain) else name
+
+    if isinstance(declaration, Domain):  # a capital letter declares a type
+        name = name[0].upper() + name[1:]
     while hasattr(cls, name):
         name += "_"
     return f"add the line {name} = {written} to the body of the class, and write self.{name}"

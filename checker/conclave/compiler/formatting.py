@@ -67,17 +67,22 @@ def _stand_ins(evaluator: Evaluator, obj: Any) -> Rows:
     if isinstance(value, Value) and isinstance(value.type, types.OptionalType):
         payload, present = unwrap(terms, value)
         return _stand_ins(evaluator, Cases(((payload, present), (Static(None), terms.not_(present)))))
+
     if isinstance(value, Static | Opaque):
         return [(value.value, terms.true)]
     if isinstance(value, Value) and value.type.is_scalar:
-        return [(1 if isinstance(value.type, types.IntType) else value.type.at(0), terms.true)]
+        example = 1 if isinstance(value.type, types.IntType) else value.type.at(0)
+        return [(example, terms.true)]
     if custom_method(evaluator, value, ["__format__", "__int__", "__index__", "__float__"]):
         return [(_Part(), terms.true)]
+
     if isinstance(value, Aggregate) and value.kind == "tuple":
         if value.presence is None:
             return [(_Tuple(row), guard) for row, guard in _rows(evaluator, value.items)]
+        # Whether % succeeds depends on the length of the tuple, so each length needs a stand-in.
         length = value.length(terms)
         return [(_Tuple([_Part()] * k), terms.eq(length, terms.int(k))) for k in range(len(value.items) + 1)]
+
     is_indexed = is_sequence(value) or is_deque(value) or is_dict(value) or has_type(value, types.MapType)
     if is_indexed or custom_method(evaluator, value, ["__getitem__"]):
         return [(_Indexed(), terms.true)]

@@ -67,11 +67,14 @@ def _len(evaluator: Evaluator, node: Builtin, obj: Any) -> Any:
         return from_plain(terms, len(obj.value))
     if has_type(obj, types.MapType):
         return from_plain(terms, len(obj.type.keys))
+
     value = evaluator.rvalue(evaluator.not_none(obj, "len of None", node), node)
     if isinstance(value, Cases):
         return evaluator.map_cases(value, lambda case: _len(evaluator, node, case), node)
     if is_string(value):
         return tabulate(evaluator, len, [value], node)
+
+    # The items of a set literal may be equal. A mask counts each only once.
     if is_set_literal(value):
         with suppress(ConversionError):
             value = as_set(terms, evaluator.snapshot(value, node))
@@ -82,6 +85,7 @@ def _len(evaluator: Evaluator, node: Builtin, obj: Any) -> Any:
     is_view = isinstance(value, Stream) and value.is_view
     if is_view or has_type(value, WideSetType) or (isinstance(value, Aggregate) and value.kind != "record"):
         return integer(to_list(evaluator, value, node).length(terms))
+
     if isinstance(value, Stream):
         raise node.would_raise(f"len of {describe(value)}", "count its elements: sum(1 for ...)")
     raise node.would_raise(f"len of {describe(value)}", "use len with a collection or a domain")
@@ -101,8 +105,9 @@ def _abs(evaluator: Evaluator, node: Builtin, value: Any) -> Any:
 def _int(evaluator: Evaluator, node: Builtin, value: Any) -> Any:
     if (result := dispatch(evaluator, "int", [value], node, partial(_int, evaluator, node))) is not None:
         return result
-    needs_table = is_float(value) or is_string(value)
-    return tabulate(evaluator, int, [value], node) if needs_table else integer(evaluator.number(value, node))
+    if is_float(value) or is_string(value):
+        return tabulate(evaluator, int, [value], node)
+    return integer(evaluator.number(value, node))
 
 
 def _is_sequence(evaluator: Evaluator, node: Builtin, obj: Any) -> Any:
@@ -126,7 +131,8 @@ def _match_argument(evaluator: Evaluator, node: Builtin, obj: Any, cls: Static, 
 
 def _fold(evaluator: Evaluator, node: Builtin, function: Any, collection: Any, initial: Aggregate) -> Any:
     terms = evaluator.terms
-    total, has_total = (initial.items[0], terms.true) if initial.items else (NOTHING, terms.false)
+    total = initial.items[0] if initial.items else NOTHING
+    has_total = terms.bool(bool(initial.items))
 
     def take(item: Any, present: Expr) -> None:
         nonlocal total, has_total

@@ -16,11 +16,14 @@ class KnownBits(NamedTuple):
 def known_bits(mask: Expr, cache: dict[Expr, KnownBits]) -> KnownBits:
     if mask.is_const:
         return KnownBits(mask.data, ~mask.data)
+
     if mask not in cache:
         ones = 0
         zeros = -1 << mask.high.bit_length()
         if mask.op in (Op.BITAND, Op.BITOR, Op.BITXOR, Op.ITE):
-            (a, not_a), (b, not_b) = (known_bits(part, cache) for part in mask.args[-2:])
+            *_, left, right = mask.args  # without the condition of an ITE
+            a, not_a = known_bits(left, cache)
+            b, not_b = known_bits(right, cache)
             ones, more_zeros = {
                 Op.BITAND: (a & b, not_a | not_b),
                 Op.BITOR: (a | b, not_a & not_b),
@@ -52,4 +55,5 @@ class KnownBitsTerms(Terms):
         return ~known_bits(mask, self._known).zeros
 
     def bitand(self, a: Expr, b: Expr) -> Expr:
-        return super().bitand(a, b) if self.possible_bits(a) & self.possible_bits(b) else self.int(0)
+        may_overlap = self.possible_bits(a) & self.possible_bits(b)
+        return super().bitand(a, b) if may_overlap else self.int(0)

@@ -1,6 +1,7 @@
 """Local variables: scoping, and merging their values where paths join."""
 
 from dataclasses import dataclass
+from functools import partial
 from typing import Any
 
 from conclave.compiler.evaluator import Evaluator
@@ -40,6 +41,8 @@ def bind(evaluator: Evaluator, name: str, value: Any, frame: Frame) -> None:
     if frame.enclosing is None or frame.is_generator or name in frame.function.local_names or name[0] == "%":
         frame.names[name] = value
         return
+
+    # The name is nonlocal. Joins merge only the names of the current frame, so this write carries its own condition.
     while frame.enclosing is not None and (frame.is_generator or name not in frame.function.local_names):
         frame = frame.enclosing
     frame.names[name] = Phi(evaluator.context.path, value, frame.names.get(name))
@@ -53,6 +56,7 @@ def let(evaluator: Evaluator, name: str, value: Any, frame: Frame) -> None:
     if name[0] != "%" and name not in frame.function.local_names:
         bind(evaluator, name, value, frame)
         return
+
     is_certain = name[0] == "%" or evaluator.context.path is frame.start
     frame.names[name] = value if is_certain else Phi(evaluator.context.path, value, frame.names.get(name))
 
@@ -70,6 +74,7 @@ def read(evaluator: Evaluator, node: Local, frame: Frame) -> Any:
     value = scope.names.get(name)
     if evaluator.names_read is not None:
         evaluator.names_read.append((scope, name))
+
     if type(value) is Phi:
         value, has_value = _resolve(evaluator, value)
         evaluator.check(has_value, f"{name} has no value here", node)
@@ -78,6 +83,7 @@ def read(evaluator: Evaluator, node: Local, frame: Frame) -> Any:
         raise node.refuse(problem, "give it one on every path that leads here")
     if type(value) is Poison:
         raise node.refuse(value.problem, value.remedy)
+
     if type(value) in (Alias, Cases) and name in frame.function.source.mutated_names:
         _make_live(evaluator, value)
     return value
@@ -86,9 +92,10 @@ def read(evaluator: Evaluator, node: Local, frame: Frame) -> Any:
 def _make_live(evaluator: Evaluator, obj: Any) -> None:
     if isinstance(obj, Alias):
         evaluator.aliases.make_live(obj)
-    for case, guard in obj.cases if isinstance(obj, Cases) else ():
-        if isinstance(case, Alias):
-            evaluator.eval_under(guard, lambda case=case: evaluator.aliases.make_live(case))  # type: ignore[misc]
+    elif isinstance(obj, Cases):
+        for case, guard in obj.cases:
+            if isinstance(case, Alias):
+                evaluator.eval_under(guard, partial(evaluator.aliases.make_live, case))
 
 
 def _resolve(evaluator: Evaluator, obj: Any) -> tuple[Any, Expr]:
@@ -106,11 +113,14 @@ def _resolve(evaluator: Evaluator, obj: Any) -> tuple[Any, Expr]:
 
 
 def _force(evaluator: Evaluator, obj: Any) -> tuple[Any, Expr]:
+    if obj is None:
+        return NOTHING, evaluator.terms.false
     if not isinstance(obj, Phi):
-        return (NOTHING, evaluator.terms.false) if obj is None else (obj, evaluator.terms.true)
+        return obj, evaluator.terms.true
+
     if obj.resolved is None:
-        (x, has_x) = _force(evaluator, obj.then)
-        (y, has_y) = _force(evaluator, obj.otherwise)
+        x, has_x = _force(evaluator, obj.then)
+        y, has_y = _force(evaluator, obj.otherwise)
         poison = next((side for side in (x, y) if isinstance(side, Poison)), None)
         obj.resolved = poison or evaluator.choose(obj.condition, x, y), evaluator.terms.ite(obj.condition, has_x, has_y)
     return obj.resolved

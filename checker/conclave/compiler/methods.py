@@ -35,12 +35,14 @@ def _tabulated_method(name: str) -> Callable[..., Any]:
     """Return a method of integers or strings, which Python computes for all possible arguments."""
 
     def method(evaluator: Evaluator, receiver: Any, node: Node, /, *arguments: Any, **keywords: Any) -> Any:
-        for item in to_list(evaluator, arguments[0], node).items if name == "join" and arguments else ():
-            evaluator.map_cases(item, lambda case: require_string(case, node), node)
+        if name == "join" and arguments:
+            for item in to_list(evaluator, arguments[0], node).items:
+                evaluator.map_cases(item, lambda case: require_string(case, node), node)
         if name == "format" and isinstance(receiver, Static):
             return format_values(evaluator, *positional_call(receiver.value.format, arguments, keywords), node)
         if name in ("format", "join"):
             return Text()
+
         if keywords or not all(is_enumerable(evaluator.snapshot(arg, node)) for arg in arguments):
             raise node.refuse(f"these arguments of {name}", "give it numbers or strings, without names")
         return tabulate(evaluator, lambda value, *args: getattr(value, name)(*args), [receiver, *arguments], node)
@@ -102,6 +104,7 @@ def method_of(evaluator: Evaluator, receiver: Any, name: str, node: Node) -> Met
     methods = methods_of(value)
     if name in methods:
         return Method(name, receiver)
+
     remedy = f"its operations: {', '.join(methods)}" if methods else "it has no methods: use operators"
     if has_type(value, types.EnumType):
         remedy = "compare it with members; it has .name and .value"
@@ -111,6 +114,9 @@ def method_of(evaluator: Evaluator, receiver: Any, name: str, node: Node) -> Met
 
 _signature = cache(signature_of)
 
+_LEADING_PARAMETERS = 3
+"""Each implementation of a method takes the evaluator, the receiver and the node before the method's arguments."""
+
 
 def call_method(
     evaluator: Evaluator, method: Method, arguments: Sequence[Any], keywords: dict[str, Any], node: Node
@@ -118,7 +124,7 @@ def call_method(
     def call(receiver: Any) -> Any:
         method_of(evaluator, receiver, method.name, node)
         function = methods_of(evaluator.peek(receiver))[method.name]
-        if keywords or len(arguments) + 3 != function.__code__.co_argcount:
+        if keywords or len(arguments) + _LEADING_PARAMETERS != function.__code__.co_argcount:
             try:
                 _signature(function).bind(evaluator, receiver, node, *arguments, **keywords)
             except TypeError as problem:

@@ -13,6 +13,8 @@ from conclave.compiler.typed_values import typed_leaves
 from conclave.language.data.types import FifoLeaf, FifoType, Type
 from conclave.transitions.expr import Expr, Terms
 
+_SLOTS_PER_DEADLINE_CHECK = 1000
+
 
 def pack(terms: Terms, value: Value) -> Expr:
     """Pack a value into one integer. See ``Type.pack``."""
@@ -55,7 +57,7 @@ def queue_elements(terms: Terms, queue: Expr, capacity: int) -> list[tuple[Expr,
     length = terms.length(queue)
     entries = []
     for k in range(min(capacity, length.high)):
-        if k % 1000 == 0:
+        if k % _SLOTS_PER_DEADLINE_CHECK == 0:
             check_deadlines()  # the capacity may be in the billions
         index = terms.int(k)
         entries.append((terms.item(queue, index), terms.lt(index, length)))
@@ -78,6 +80,8 @@ def slot_content(terms: Terms, slot: Expr) -> Expr:
 def bag_add(terms: Terms, bag: Value, element: Value) -> tuple[Value, Expr]:
     """Return the bag with an element inserted in order, and the condition that a slot was free."""
     has_space = terms.eq(bag.leaves[-1], terms.int(0))
+
+    # One pass of insertion sort: each slot keeps the larger value, and hands on the smaller.
     carry = terms.add(pack(terms, element), terms.int(1))
     slots = []
     for slot in bag.leaves:
@@ -90,6 +94,8 @@ def bag_add(terms: Terms, bag: Value, element: Value) -> tuple[Value, Expr]:
 def bag_remove(terms: Terms, bag: Value, packed: Expr) -> tuple[Value, Expr]:
     """Return the bag without one copy of a packed element, and the condition that it was present."""
     wanted = terms.add(packed, terms.int(1))
+
+    # From the first match on, each slot takes the content of the next.
     is_found = terms.false
     slots = []
     for k, slot in enumerate(bag.leaves):

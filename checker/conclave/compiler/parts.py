@@ -54,11 +54,14 @@ def element(evaluator: Evaluator, base: Place | Value, k: Expr) -> Place | Value
     assert isinstance(map_type, types.MapType)
     if k.is_const and isinstance(base, Place):
         return constant_element(evaluator, base, k.data)
+
     width = len(map_type.element_type.leaves)
     count = len(map_type.keys)
     if isinstance(base, Value):
         columns = zip(*(part.leaves for part in map_values(base)), strict=True)
         return Value(map_type.element_type, tuple(evaluator.terms.pick(k, column) for column in columns))
+
+    # Each row of the map becomes one row per element, and the selector chooses among all of them.
     rows = tuple(row[j * width : (j + 1) * width] for row in base.rows for j in range(count))
     selector = k
     if base.selector is not None:

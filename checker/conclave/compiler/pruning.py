@@ -50,23 +50,28 @@ class Pruner:
         is_scalar = all(isinstance(leaf, ScalarLeaf) for parameter in rule.parameters for leaf in parameter.type.leaves)
         if rule.network is not None or not is_scalar:
             return
+
         if len(instances) >= MIN_GROUP and belongs_to_environment(rule):  # most faults are turned off as a whole
             whole = _Group(number, (), next(iter(instances)))
             self._groups.update({index: [whole] for index in instances})
         if len(instances) < MIN_INSTANCES:
             return
+
         splits = [cache(parameter.type.split) for parameter in rule.parameters]
         leaves = {
             index: tuple(leaf for split, arg in zip(splits, arguments, strict=True) for leaf in split(arg.value))
             for index, arguments in instances.items()
         }
+
         for length in range(1, len(next(iter(leaves.values())))):
             members: defaultdict[tuple[int, ...], list[int]] = defaultdict(list)
             for index, row in leaves.items():
                 members[row[:length]].append(index)
             for prefix, indices in members.items():
+                if len(indices) < MIN_GROUP:
+                    continue
                 group = _Group(number, prefix, indices[0])
-                for index in indices if len(indices) >= MIN_GROUP else ():
+                for index in indices:
                     self._groups[index].append(group)
 
     def disabling_cells(self, index: int) -> set[int] | None:
@@ -74,11 +79,14 @@ class Pruner:
         for group in self._groups.get(index, ()):
             if not group.is_live and group not in self._disabled:
                 can_afford = self._savings[group.rule] > -_FREE_ATTEMPTS * MIN_GROUP
-                if can_afford and (cells := self._execute(group.rule, group.prefix)) is not None:
+                cells = self._execute(group.rule, group.prefix) if can_afford else None
+                if cells is not None:
                     self._disabled[group] = cells
                 else:
                     group.is_live = True
-                    self._savings[group.rule] -= MIN_GROUP * can_afford
+                    if can_afford:  # the attempt was in vain
+                        self._savings[group.rule] -= MIN_GROUP
+
             if not group.is_live:
                 self._savings[group.rule] += 1
                 return None if index == group.first else self._disabled[group]  # the audit needs one execution log

@@ -19,9 +19,8 @@ def size_of(evaluator: Evaluator, value: Value) -> Expr:
     terms = evaluator.terms
     if isinstance(value.type, types.FifoType):
         return terms.length(value.leaf)
-    return terms.narrow(
-        count_present(terms, ((slot, terms.truth(slot)) for slot in value.leaves)), 0, len(value.leaves)
-    )
+    occupied = count_present(terms, ((slot, terms.truth(slot)) for slot in value.leaves))
+    return terms.narrow(occupied, 0, len(value.leaves))
 
 
 def element(evaluator: Evaluator, base: Any, index: Any, node: Node) -> Value:
@@ -52,9 +51,14 @@ def sliced(evaluator: Evaluator, queue: Value, bounds: SliceBounds, is_inside: b
     terms = evaluator.terms
     queue_type = queue.type
     assert isinstance(queue_type, types.FifoType)
+
     entries = queue_elements(terms, queue.leaf, queue_type.capacity)
     selected = in_slice(evaluator, bounds, terms.length(queue.leaf), [terms.int(k) for k in range(len(entries))])
-    kept = select_entries(terms, entries, selected, is_inside)[:: -1 if is_inside and bounds[2] < 0 else 1]
+    kept = select_entries(terms, entries, selected, is_inside)
+
+    _, _, step = bounds
+    if is_inside and step < 0:
+        kept.reverse()
     return Value(queue_type, (queue_of(terms, queue_type.element_type.bits, queue_type.capacity, kept),))
 
 
@@ -87,6 +91,7 @@ def _popleft(evaluator: Evaluator, receiver: Any, node: Node) -> Value:
     queue = evaluator.rvalue(target, node)
     evaluator.context.record_element_read(queue)
     evaluator.check(terms.lt(terms.int(0), terms.length(queue.leaf)), "an empty queue has no head", node)
+
     head = unpack(terms, queue.type.element_type, terms.item(queue.leaf, terms.int(0)))
     evaluator.update(target, 0, terms.pop, node)
     return head
@@ -98,9 +103,12 @@ def _remove(evaluator: Evaluator, receiver: Any, node: Node, item: Any, /) -> An
     queue_type = evaluator.peek(receiver).type
     packed = pack(terms, evaluator.convert(item, queue_type.element_type, node))
     queue = evaluator.rvalue(target, node).leaf
+
     slots = map(terms.int, range(queue_type.capacity))
     hits = [terms.and_(terms.lt(k, terms.length(queue)), terms.eq(terms.item(queue, k), packed)) for k in slots]
     evaluator.check(terms.or_(*hits), "the element is not in the queue", node)
+
+    # Built from the back, so that the earliest hit is tested first.
     first = terms.int(len(hits) - 1)
     for k in range(len(hits) - 2, -1, -1):
         first = terms.ite(hits[k], terms.int(k), first)

@@ -34,45 +34,47 @@ def reduce(evaluator: Evaluator, node: Reduce, frame: Frame) -> Any:
 def _quantify(evaluator: Evaluator, node: Reduce, iterable: Any, *_: None) -> Value:
     terms = evaluator.terms
     is_all = node.kind == "all"
-    result = [terms.bool(is_all)]
+    result = terms.bool(is_all)
 
     def on_item(value: Any, present: Expr) -> None:
+        nonlocal result
         check_condition(evaluator, value, node.over)
         holds = evaluator.truth(value, node.over)
         if is_all:
-            result[0] = terms.and_(result[0], terms.or_(terms.not_(present), holds))
+            result = terms.and_(result, terms.or_(terms.not_(present), holds))
         else:
-            result[0] = terms.or_(result[0], terms.and_(present, holds))
+            result = terms.or_(result, terms.and_(present, holds))
 
     with scanning(evaluator, iterable, node.over) as elements:
-        visit(evaluator, elements, node.over, on_item, lambda: result[0] if is_all else terms.not_(result[0]), is_all)
-    return truth(result[0])
+        visit(evaluator, elements, node.over, on_item, lambda: result if is_all else terms.not_(result), is_all)
+    return truth(result)
 
 
 def _sum(evaluator: Evaluator, node: Reduce, iterable: Any, key: None, start: Any, reverse: None) -> Any:
     terms = evaluator.terms
     if is_string(start):
         raise node.refuse("a sum of strings", 'write "".join(...)')
-    total = [integer(terms.int(0)) if start is None else start]
+    total = integer(terms.int(0)) if start is None else start
     commutes = True
 
     def add(value: Any, present: Expr) -> None:
-        nonlocal commutes
+        nonlocal total, commutes
         commutes &= custom_method(evaluator, value, ["__add__", "__radd__"]) is None
         is_special = is_opaque(value) or custom_method(evaluator, value, ["__radd__"])
-        if has_type(total[0], types.IntType) and not is_float(value) and not is_special:
+        if has_type(total, types.IntType) and not is_float(value) and not is_special:
             number = evaluator.eval_under(present, lambda: evaluator.number(value, node.over))
             if number is not NOTHING:
-                total[0] = integer(terms.add(total[0].leaf, terms.ite(present, number, terms.int(0))))
+                total = integer(terms.add(total.leaf, terms.ite(present, number, terms.int(0))))
         else:
             new_total = evaluator.eval_under(
-                present, lambda: evaluator.to_object(binary(evaluator, "+", total[0], value, node), node)
+                present, lambda: evaluator.to_object(binary(evaluator, "+", total, value, node), node)
             )
-            total[0] = evaluator.choose(present, new_total, total[0])
+            total = evaluator.choose(present, new_total, total)
 
     is_ordered = visit(evaluator, iterable, node.over, add)
-    require_order(is_ordered or (commutes and isinstance(total[0], Value)), node)
-    return total[0]
+    # Numbers may be added in any order, but sequences and objects with their own + may not.
+    require_order(is_ordered or (commutes and isinstance(total, Value)), node)
+    return total
 
 
 def _extreme(evaluator: Evaluator, node: Reduce, iterable: Any, key: Any, default: Any, reverse: None) -> Any:
@@ -81,29 +83,34 @@ def _extreme(evaluator: Evaluator, node: Reduce, iterable: Any, key: Any, defaul
 
 
 def _or_default(evaluator: Evaluator, node: Reduce, value: Any, nonempty: Expr, default: Any) -> Any:
-    if default is not None:
-        return evaluator.choose(nonempty, value, default) if nonempty is not evaluator.terms.false else default
-    evaluator.check(nonempty, f"{node.kind} of nothing", node)
-    return value
+    if default is None:
+        evaluator.check(nonempty, f"{node.kind} of nothing", node)
+        return value
+    if nonempty is evaluator.terms.false:
+        return default
+    return evaluator.choose(nonempty, value, default)
 
 
 def _next(evaluator: Evaluator, node: Reduce, iterable: Any, key: None, default: Any, reverse: None) -> Any:
     terms = evaluator.terms
     if not all(is_iterator(case) for case, _ in cases_of(terms, iterable)):
         raise node.refuse(f"next of {describe(iterable)}, which is no iterator", f"write next(iter({node.over.text}))")
+
     entries: Entries = []
-    nonempty = [terms.false]
+    nonempty = terms.false
 
     def on_item(value: Any, present: Expr) -> None:
+        nonlocal nonempty
         entries.append((value, present))
-        nonempty[0] = terms.or_(nonempty[0], present)
+        nonempty = terms.or_(nonempty, present)
 
-    if not visit(evaluator, iterable, node.over, on_item, lambda: terms.not_(nonempty[0])) and len(entries) > 1:
+    if not visit(evaluator, iterable, node.over, on_item, lambda: terms.not_(nonempty)) and len(entries) > 1:
         raise node.refuse(f"{node.text} takes any element of a set", "choose one: min(...) or max(...)")
+
     result = NOTHING
     for value, present in reversed(entries):
         result = evaluator.choose(present, value, result)
-    return _or_default(evaluator, node, result, nonempty[0], default)
+    return _or_default(evaluator, node, result, nonempty, default)
 
 
 def _sorted(evaluator: Evaluator, node: Reduce, iterable: Any, key: Any, default: None, reverse: Value | None) -> Any:

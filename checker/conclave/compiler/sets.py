@@ -49,11 +49,18 @@ def combine(evaluator: Evaluator, operator: str, a: Any, b: Any, node: Node) -> 
     terms = evaluator.terms
     if operator not in "|&^-":
         raise node.would_raise("this operator on sets", "use | & - ^")
+
     masks = as_masks(evaluator, a, b, node)
     if masks is None and (is_declared(a) or is_declared(b)):
         set_type = a.type if is_declared(a) else b.type
-        x = _restrict(evaluator, a, set_type, node) if operator == "&" else evaluator.convert(a, set_type, node)
-        masks = x, _restrict(evaluator, b, set_type, node) if operator in "&-" else evaluator.convert(b, set_type, node)
+        # An element outside the declared type is a model error only if it could end up in the result.
+        if operator == "&":
+            masks = _restrict(evaluator, a, set_type, node), _restrict(evaluator, b, set_type, node)
+        elif operator == "-":
+            masks = evaluator.convert(a, set_type, node), _restrict(evaluator, b, set_type, node)
+        else:
+            masks = evaluator.convert(a, set_type, node), evaluator.convert(b, set_type, node)
+
     if masks is not None:
         pairs = zip(masks[0].leaves, masks[1].leaves, strict=True)
         return Value(masks[0].type, tuple(combine_leaves(terms, operator, x, y) for x, y in pairs))
@@ -65,14 +72,21 @@ def combine(evaluator: Evaluator, operator: str, a: Any, b: Any, node: Node) -> 
 
     if operator == "|":
         return SET.with_entries(entries_of(evaluator, a) + entries_of(evaluator, b))
-    return SET.with_entries(kept(a, b, operator == "&") + (kept(b, a, False) if operator == "^" else []))
+    if operator == "^":
+        return SET.with_entries(kept(a, b, if_member=False) + kept(b, a, if_member=False))
+    return SET.with_entries(kept(a, b, if_member=operator == "&"))
 
 
 def combine_leaves(terms: Terms, operator: str, x: Expr, y: Expr) -> Expr:
     if x.kind is Sort.BOOL:
         if operator == "^":
             return terms.not_(terms.eq(x, y))
-        return terms.or_(x, y) if operator == "|" else terms.and_(x, y if operator == "&" else terms.not_(y))
+        if operator == "|":
+            return terms.or_(x, y)
+        if operator == "&":
+            return terms.and_(x, y)
+        return terms.and_(x, terms.not_(y))
+
     if operator == "-":
         return terms.bitxor(x, terms.bitand(x, y))
     return {"|": terms.bitor, "&": terms.bitand, "^": terms.bitxor}[operator](x, y)
@@ -104,6 +118,7 @@ def _add(evaluator: Evaluator, receiver: Any, node: Node, item: Any, /) -> Any:
     content = evaluator.peek(receiver)
     if not is_declared(content):
         return change(evaluator, receiver, "|", literal(evaluator, [(item, terms.true)], node), node)
+
     converted = evaluator.convert(item, content.type.element_type, node)
     with evaluator.context.commuting("|"):
         if isinstance(content.type, WideSetType):
@@ -122,6 +137,7 @@ def _discard(evaluator: Evaluator, receiver: Any, node: Node, item: Any, /) -> A
     if not is_declared(content) or isinstance(content.type, WideSetType):
         removed = literal(evaluator, [(lookup_key(evaluator, item, node), terms.true)], node)
         return change(evaluator, receiver, "-", removed, node)
+
     converted, fits = _try_element(evaluator, item, content.type, node)
     bit = terms.ite(fits, terms.bit(ordinal_of(terms, converted)), terms.int(0))
     with evaluator.context.commuting("-"):

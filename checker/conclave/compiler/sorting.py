@@ -29,6 +29,7 @@ def _key_of(evaluator: Evaluator, key: Any, item: Any, present: Expr, node: Node
         return item
     if callable(key):  # a key function supplied by the compiler
         return key(item)
+
     writes = evaluator.context.writes
     result = evaluator.apply_under(present, key, [item], node)
     if evaluator.context.writes != writes:
@@ -73,6 +74,7 @@ def sort_elements(evaluator: Evaluator, elements: Aggregate, key: Any, reverse: 
     keyed = _with_ranks(evaluator, keyed)
     if any(_has_set(evaluator.snapshot(key, node)) for _, key, _ in keyed):
         raise node.refuse(f"{node.text} sorts sets, which are only partly ordered", "sort by key=len or key=sorted")
+
     indices = [terms.int(0)] * len(keyed)
     fixed_indices = [0] * len(keyed)
     is_fixed = True  # whether only the presence of items depends on the state, not their order
@@ -90,6 +92,8 @@ def sort_elements(evaluator: Evaluator, elements: Aggregate, key: Any, reverse: 
         fixed_indices[i if swapped is terms.true else j] += 1
         indices[i] = terms.add(indices[i], terms.number(terms.and_(has_y, swapped)))
         indices[j] = terms.add(indices[j], terms.number(terms.and_(has_x, terms.not_(swapped))))
+
+    # Sorting gives a set an order, unless ties leave some of it to the order of the set.
     is_ordered = elements.is_ordered or not _may_tie(evaluator, keyed, node)
     if is_fixed:
         order = sorted(range(len(fixed_indices)), key=fixed_indices.__getitem__)
@@ -103,20 +107,26 @@ def extreme(
     """Return the first minimal or maximal element, and the condition that the collection is not empty."""
     terms = evaluator.terms
     keyed: Keyed = []
-    best: list[Any] = [NOTHING, NOTHING, terms.false]
+    best: Any = NOTHING
+    best_key: Any = NOTHING
+    nonempty = terms.false
 
     def on_item(item: Any, present: Expr) -> None:
-        new = _key_of(evaluator, key, item, present, node)
-        keyed.append((item, new, present))
-        old_item, old, nonempty = best
-        is_better = partial(compare, evaluator, ">" if is_max else "<", new, old, node)
+        nonlocal best, best_key, nonempty
+        new_key = _key_of(evaluator, key, item, present, node)
+        keyed.append((item, new_key, present))
+
+        # The comparison is strict, so that the first of equal elements wins, as in Python.
+        is_better = partial(compare, evaluator, ">" if is_max else "<", new_key, best_key, node)
         better = evaluator.test_under(terms.and_(present, nonempty), is_better)
         take = terms.and_(present, terms.or_(terms.not_(nonempty), better))
-        chosen = evaluator.choose(take, item, old_item)
-        chosen_key = chosen if new is item and old is old_item else evaluator.choose(take, new, old)
-        best[:] = chosen, chosen_key, terms.or_(nonempty, present)
+
+        items_are_keys = new_key is item and best_key is best
+        best = evaluator.choose(take, item, best)
+        best_key = best if items_are_keys else evaluator.choose(take, new_key, best_key)
+        nonempty = terms.or_(nonempty, present)
 
     if not visit(evaluator, collection, source, on_item):
         has_own_order = any(custom_method(evaluator, key, ORDER) for _, key, _ in keyed)
         require_order(not has_own_order and not _may_tie(evaluator, keyed, node), node)
-    return best[0], best[2]
+    return best, nonempty

@@ -87,6 +87,7 @@ def classes_of(evaluator: Evaluator, obj: Any) -> tuple[type, ...]:
         if type(declared) is ClassType:
             return (declared.cls,)
         return (declared.element_type,) if type(declared) is types.EnumType else ()
+
     if kind is Aggregate:
         return () if content.cls is None or content.kind == "dict" else (content.cls,)
     if kind is Cases:
@@ -112,7 +113,9 @@ def as_builtin(evaluator: Evaluator, obj: Any, names: Collection[str], node: Nod
     """Return an object as built-in operations see it. Reject it if its class overrides one of ``names``."""
     if (method := custom_method(evaluator, obj, names)) is not None:
         raise unsupported(method, node)
-    return _as_base(evaluator, obj, node) if type(obj) is Opaque and obj.base is not None else obj
+    if type(obj) is Opaque and obj.base is not None:
+        return _as_base(evaluator, obj, node)
+    return obj
 
 
 def _as_base(evaluator: Evaluator, constant: Opaque, node: Node) -> Any:
@@ -134,6 +137,7 @@ def dispatch(
             break
     else:  # fast path
         return None
+
     function, names = _OPERATIONS[operation]
     methods = [custom_method(evaluator, arg, hooks) for arg, hooks in zip(operands, names, strict=True)]
     if not any(methods) and not any(map(is_opaque, compress(operands, names))):
@@ -141,21 +145,29 @@ def dispatch(
     if evaluator.context.loop_start and any(methods) and _may_accumulate(evaluator, operation, operands):
         problem = f"{node.text} calls {next(filter(None, methods))} in a loop over a set, whose order may matter then"
         raise node.refuse(problem, SORT_REMEDY)
+
     objects = [evaluator.to_object(operand, node) for operand in operands]
     for k, operand in enumerate(objects):
         if type(evaluator.peek(operand)) is Cases:
             return evaluator.map_objects(operand, lambda case: retry(*objects[:k], case, *objects[k + 1 :]), node)  # noqa: B023
+
+    # Without a custom method, an instance of a subclass behaves like its built-in base.
     has_base = [type(arg) is Opaque and arg.base is not None and bool(names[k]) for k, arg in enumerate(objects)]
     if not any(methods) and any(has_base):
         return retry(*(_as_base(evaluator, arg, node) if has_base[k] else arg for k, arg in enumerate(objects)))
+
+    # If the operands can be listed, Python itself chooses and runs the method.
     if all(is_enumerable(evaluator.snapshot(operand, node)) for operand in objects):
         return tabulate_checked(evaluator, function, objects, node, is_lookup=operation == "[]")
+
+    # Otherwise the method is inlined, in those cases in which it is clear which one Python would call.
     if methods[0] is None and any(methods) and _have_one_class(evaluator, objects):
         return None  # between instances of one class, the inherited method of the left operand comes first
     if methods[0] is not None and operation != "iter" and (not any(methods[1:]) or _have_one_class(evaluator, objects)):
         return _inline(evaluator, names[0][0], objects, node)
     if any(methods[1:]) and has_type(objects[0], types.IntType | types.BoolType):
         return _inline(evaluator, names[1][0], objects[::-1], node)
+
     culprit = next(filter(None, methods), f"the class of {' and '.join(map(describe, objects))}")
     raise unsupported(culprit, node)
 
@@ -174,6 +186,7 @@ def _inline(evaluator: Evaluator, name: str, operands: Sequence[Any], node: Node
     cls = classes_of(evaluator, operands[0])[0]
     method = inspect.getattr_static(cls, name, None)
     receiver = evaluator.not_none(operands[0], "None as an operand", node)
+
     is_view = has_type(evaluator.peek(receiver), ClassType)  # the interpreter's views have no special methods
     if isinstance(method, FunctionType) and not is_foreign(method, type(evaluator.model)) and not is_view:
         result = evaluator.call(method, [receiver, *operands[1:]], {}, node.position)
@@ -189,6 +202,7 @@ def tabulate_checked(
     constants = [operand for operand in operands if type(operand) is Opaque]
     before = [(_size(constant.value), _attributes(constant.value)) for constant in constants]
     result = tabulate(evaluator, function, operands, node)
+
     for constant, (size, attributes) in zip(constants, before, strict=True):
         while _size(constant.value) > size:  # a defaultdict grows when a key is missing
             dict.popitem(constant.value)
@@ -226,13 +240,16 @@ _HASH_REMEDY = "write a tuple or a frozenset; a dataclass needs frozen=True"
 def lookup_key(evaluator: Evaluator, element: Any, node: Node) -> Any:
     """Return the key that ``in``, ``discard`` and ``remove`` look up: they treat a set as a frozenset."""
     content = evaluator.peek(element)
-    return evaluator.rvalue(element, node) if has_type(content, LocalSetType) or is_set_literal(content) else element
+    if has_type(content, LocalSetType) or is_set_literal(content):
+        return evaluator.rvalue(element, node)
+    return element
 
 
 def require_hashable(evaluator: Evaluator, obj: Any, role: str, node: Node) -> Any:
     """Reject an object that Python cannot hash. ``role`` completes the message, for example "in a set"."""
     if type(obj) is Cases:
         return evaluator.map_cases(obj, lambda case: require_hashable(evaluator, case, role, node), node)
+
     is_object = type(obj) is Box
     content = evaluator.peek(obj) if is_object else obj
     if type(content) is Stream and content.is_view:  # Python hashes a range, but not the keys of a dict
@@ -241,6 +258,7 @@ def require_hashable(evaluator: Evaluator, obj: Any, role: str, node: Node) -> A
         raise node.would_raise(f"{describe(content)} {role}", _HASH_REMEDY)
     if evaluator.in_pure_call and _is_unhashable(content, is_object=True):  # the argument may have been mutable
         raise node.refuse(f"{describe(content)} {role}", _HASH_REMEDY)
+
     for cls in classes_of(evaluator, content):
         _require_hash_by_value(cls, type(content) is Opaque, role, node)
     if type(content) is Aggregate and content.kind != "set":

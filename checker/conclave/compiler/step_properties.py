@@ -85,6 +85,7 @@ class TwoStateEvaluator(SymbolicExecution):
             result = self.snapshot(compute(), node)
         finally:
             context.changes = before
+
         is_bound = isinstance(result, Method | NetworkReference | SelfReference)
         return Primed(result) if is_bound else self._require_closed(result, node)
 
@@ -109,18 +110,29 @@ def step_predicate(
 ) -> Predicate:
     """Return the predicate that every step enabled in a state satisfies the property."""
     terms = cells.terms
-    refinement = _RefinementCheck(function, model, cells, compile_model) if isinstance(function, Refinement) else None
-    parts = [refinement.initial_condition()] if refinement is not None else []
-    checks: list[Check] = [*refinement.checks] if refinement is not None else []
+    parts: list[Expr] = []
+    checks: list[Check] = []
+    refinement = None
+    if isinstance(function, Refinement):
+        refinement = _RefinementCheck(function, model, cells, compile_model)
+        parts.append(refinement.initial_condition())
+        checks += refinement.checks
+
     log: list[ReachedCall] = []
     for step in steps:
         check_deadlines()
+        # The property compares counters of both states, so it must see the next state before they are shifted.
         changes = step.updates if step.raw_updates is None else step.raw_updates
-        allowed, context = refinement.allows(changes) if refinement else _allows(name, function, model, cells, changes)
+        if refinement is None:
+            allowed, context = _allows(name, function, model, cells, changes)
+        else:
+            allowed, context = refinement.allows(changes)
+
         taken = terms.and_(step.guard, terms.not_(step.error))
         parts.append(terms.or_(terms.not_(taken), allowed))
         checks += [replace(check, path=terms.and_(taken, check.path)) for check in context.checks]
         log.append(ReachedCall(context.log, taken, terms.true))
+
     error = terms.or_(*(terms.and_(check.path, check.guard, terms.not_(check.holds)) for check in checks))
     return Predicate(name, terms.and_(*parts), tuple(checks), error, function, log)
 
@@ -131,6 +143,7 @@ def _allows(name: str, function: EveryStep, model: Model, cells: Cells, changes:
     evaluator.changes = changes
     result = execute_function(evaluator, function.method, [SelfReference(), Primed(SelfReference())], {}, None)
     context.finish()
+
     if result is NOTHING or context.error() is cells.terms.true:
         return cells.terms.false, context
     if not isinstance(result, Value) or not isinstance(result.type, types.BoolType):
@@ -182,6 +195,7 @@ class _RefinementCheck:
         terms = self._cells.terms
         if count_initial(model) > MAX_MAPPED_INITIAL:
             raise UsageError("a refinement is checked for at most 100 000 initial states: choose smaller parameters")
+
         bad_state = next(filter(self._has_bad_image, model.initial_states()), None)
         if bad_state is None:
             return terms.true
@@ -205,6 +219,7 @@ class _RefinementCheck:
         evaluator = SymbolicExecution(self._model, context)
         returned = execute_function(evaluator, self._refinement.method, [SelfReference()], {}, None)
         result = evaluator.snapshot(returned, node)
+
         declared = self._refinement.abstract.variables.values()
         image = [leaf for value_type in declared for leaf in first_value(evaluator.terms, value_type).leaves]
         for case, guard in cases_of(evaluator.terms, result):
@@ -220,10 +235,12 @@ class _RefinementCheck:
             raise refinement.not_a_dict_mistake()
         if not all(isinstance(pair.items[0], Static) for pair in result.items):
             raise refinement.not_a_dict_mistake()
+
         values = {pair.items[0].value: pair.items[1] for pair in result.items}
         for name, source in refinement.implicit_sources(self._model, values).items():
             value_type = refinement.abstract.variables[name]
             values[name] = self._cells.places[source] if source else first_value(evaluator.terms, value_type)
+
         variables = refinement.abstract.variables.items()
         return [leaf for name, kind in variables for leaf in _convert_leaves(evaluator, values[name], kind, node)]
 
@@ -232,7 +249,9 @@ def _convert_leaves(
     evaluator: SymbolicExecution, value: Any, value_type: types.Type, node: core.Node
 ) -> tuple[Expr, ...]:
     """Convert a value to a type and return its leaves. Maps are converted element by element."""
-    value = evaluator.context.load(value) if isinstance(value, Place) else value
+    if isinstance(value, Place):
+        value = evaluator.context.load(value)
+
     is_map = isinstance(value, Value) and isinstance(value.type, types.MapType)
     if not (is_map and isinstance(value_type, types.MapType) and value.type.keys == value_type.keys):
         return evaluator.convert(value, value_type, node).leaves
@@ -248,6 +267,8 @@ def _cells_equal(terms: Terms, lhs: Sequence[Expr], rhs: Sequence[Expr]) -> Expr
         if a.kind is not Sort.FIFO:
             same.append(terms.eq(a, b) if a.kind is b.kind else terms.eq(terms.number(a), terms.number(b)))
             continue
+
+        # Slots beyond the length of a queue are unspecified, and must not be compared.
         same.append(terms.eq(terms.length(a), terms.length(b)))
         for k in map(terms.int, range(terms.shape(a)[1])):
             same.append(terms.or_(terms.le(terms.length(a), k), terms.eq(terms.item(a, k), terms.item(b, k))))

@@ -39,12 +39,14 @@ def possible_values(evaluator: Evaluator, value: Any, node: Node) -> list[tuple[
     terms = evaluator.terms
     if not is_enumerable(value):
         raise node.refuse(f"{describe(value)} in {node.text}", "give it numbers or strings")
+
     if isinstance(value, Static | Opaque):
         return [(value.value, terms.true)]
     if isinstance(value, Cases):
         return expand_cases(terms, value, lambda case: possible_values(evaluator, case, node))
     if isinstance(value, Aggregate):
         return _rows(evaluator, value.items, node)
+
     if isinstance(value.type, types.IntType):  # it may be temporarily out of range
         _check_row_count(value.leaf.high - value.leaf.low + 1, node)
         return [(k, terms.eq(value.leaf, terms.int(k))) for k in range(value.leaf.low, value.leaf.high + 1)]
@@ -105,11 +107,15 @@ def tabulate_rows(
         else:
             identity = repr(result) if type(result) in (int, str, float) else id(result)
             results.setdefault((type(result), identity), (result, []))[1].append(guard)
+
     for message, conditions in failures.items():
         evaluator.check(terms.not_(terms.or_(*conditions)), message, node)
+
     is_fresh = any(type(first) is str for row, _ in rows[:1] for first in row[:1])  # as the result of str.split is
     name = None if is_fresh else node.text
     cases = [(from_plain(terms, result, name), terms.or_(*conditions)) for result, conditions in results.values()]
-    if cases and all(isinstance(case, Static) and case.value is not None for case, _ in cases):
+    if not cases:
+        return NOTHING
+    if all(isinstance(case, Static) and case.value is not None for case, _ in cases):
         return from_cases(cases)
-    return merge_cases(terms, cases) if cases else NOTHING
+    return merge_cases(terms, cases)

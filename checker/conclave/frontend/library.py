@@ -88,12 +88,15 @@ def lower_call(function: Any, call: Call, scope: core.Function) -> Expression | 
         return builder.builtin("print", builder.tuple_of(*call.arguments, *(value for _, value in call.keywords)))
     if not (inspect.isroutine(function) or isinstance(function, type)) or function not in _LOWERINGS:
         return None
+
+    # A lowering has the signature of its Python function, so binding rejects the calls that Python would.
     lowering = _LOWERINGS[function]
     keywords = dict(call.keywords)
     try:
         _signature(lowering).bind(builder, *call.arguments, **keywords)
     except TypeError as problem:
         return builder.refuse(f"{call.callee.text}(...): {problem}", "give it the arguments that it takes in Python")
+
     spread = any(isinstance(arg, core.Spread) for arg in call.arguments)
     if spread and not lowering.__code__.co_flags & inspect.CO_VARARGS:
         return builder.refuse(f"* in a call of {call.callee.text}", "write the arguments one by one")
@@ -125,9 +128,18 @@ class _CallBuilder:
         """Return a lambda with ``count`` parameters, whose body is built by ``result``."""
         names = tuple(f"%{k}" for k in range(count))
         body = (core.Return(self.at, result(*(Local(self.at, name) for name in names))),)
-        source = self.scope.source
-        local = frozenset(names)
-        function = core.Function(self.at, "<lambda>", names, count, 0, None, frozenset(), local, body, source)
+        function = core.Function(
+            at=self.at,
+            name="<lambda>",
+            parameters=names,
+            positional=count,
+            unnamed=0,
+            rest=None,
+            optional=frozenset(),
+            local_names=frozenset(names),
+            body=body,
+            source=self.scope.source,
+        )
         return core.Lambda(self.at, function, ())
 
     def key(self, key: Expression | None) -> Expression | None:
@@ -179,7 +191,9 @@ class _CallBuilder:
         return core.Let(self.at, temporary.name, value or Constant(self.at, None), Reduce(self.at, "dict", pairs))
 
     def range(self, first: Expression, stop: Expression | None = None, step: Expression | None = None, /) -> Expression:
-        return self.builtin("range", 0, first, 1) if stop is None else self.builtin("range", first, stop, step or 1)
+        if stop is None:
+            return self.builtin("range", 0, first, 1)
+        return self.builtin("range", first, stop, step or 1)
 
     def enumerate(self, iterable: Expression, start: Expression | None = None) -> Expression:
         return self.builtin("enumerate", iterable, start or 0)
@@ -198,10 +212,13 @@ class _CallBuilder:
 
     def map(self, function: Expression, over: Expression, /, *more_iterables: Expression) -> Expression:
         temporary = self.temporary()
-        rows = self.zip(over, *more_iterables) if more_iterables else over
-        calls = self.generator(
-            rows, lambda item: Call(self.at, temporary, (core.Spread(self.at, item) if more_iterables else item,), ())
-        )
+        if more_iterables:
+            rows = self.zip(over, *more_iterables)
+            calls = self.generator(rows, lambda row: Call(self.at, temporary, (core.Spread(self.at, row),), ()))
+        else:
+            calls = self.generator(over, lambda item: Call(self.at, temporary, (item,), ()))
+
+        # Python evaluates the function once, when the map is created.
         return core.Let(self.at, temporary.name, function, calls)
 
     def filter(self, function: Expression, over: Expression, /) -> Expression:
@@ -212,7 +229,8 @@ class _CallBuilder:
         return core.Let(self.at, temporary.name, function, kept)
 
     def fold(self, function: Expression, over: Expression, initial: Expression | None = None, /) -> Expression:
-        return self.builtin("fold", function, over, self.tuple_of(*([initial] if initial else [])))
+        start = self.tuple_of(initial) if initial else self.tuple_of()
+        return self.builtin("fold", function, over, start)
 
     def prod(self, over: Expression, /, *, start: Expression | None = None) -> Expression:
         multiply = self.function(lambda a, b: core.Binary(self.at, "*", a, b), 2)
@@ -258,6 +276,8 @@ def _guard(name: str) -> Callable[..., Expression]:
     def lowering(builder: _CallBuilder, condition: Expression, *extra: Expression) -> Expression:
         if not extra:
             return builder.builtin(name, as_condition(condition))
+
+        # Several arguments are refused. The remedy joins them into one condition.
         if isinstance(extra[-1], Constant) and isinstance(extra[-1].value, str):
             extra = extra[:-1]  # a message, as for assert
         texts = [argument.text for argument in (condition, *extra)]

@@ -154,19 +154,21 @@ class Terms:
             return a.opposite
         if a.is_const:
             return self.bool(not a.data)
+
         if a.op is Op.LT:
             expr = self.le(a.args[1], a.args[0])
         elif a.op is Op.LE:
             expr = self.lt(a.args[1], a.args[0])
         else:
             expr = self._make(Op.NOT, Sort.BOOL, (a,), None, 0, 1)
+
         a.opposite = expr
         expr.opposite = a
         return expr
 
     def and_(self, *parts: Expr) -> Expr:
         if len(parts) == 2 and (parts[0] is self.true or parts[1] is self.true):  # fast path
-            return parts[parts[0] is self.true]
+            return parts[1] if parts[0] is self.true else parts[0]
         return self._cached_junction(Op.AND, parts, self.true, self.false)
 
     def or_(self, *parts: Expr) -> Expr:
@@ -198,9 +200,11 @@ class Terms:
                     return absorbing
                 if piece is not neutral:
                     flat[piece] = None
+
         for piece in flat:
             if piece.opposite in flat:
                 return absorbing
+
         # Absorption: x and (x or y) is x; x and (not x or y) is x and y.
         dual = Op.OR if op is Op.AND else Op.AND
         for piece in list(flat):
@@ -213,6 +217,7 @@ class Terms:
                     del flat[piece]
                     reduced = self._junction(dual, kept, absorbing, neutral)
                     return self._junction(op, [*flat, reduced], neutral, absorbing)
+
         if not flat:
             return neutral
         if len(flat) == 1:
@@ -226,6 +231,8 @@ class Terms:
             return self.bool(a.data == b.data)
         if b.high < a.low or a.high < b.low:
             return self.false
+
+        # A constant goes on the right, and otherwise the newer expression, so that a == b and b == a are one object.
         if a.is_const:
             a, b = b, a
         if b.is_const:
@@ -296,6 +303,7 @@ class Terms:
                 return b
             if b.data == 1:
                 return a
+
         corners = [x * y for x in (a.low, a.high) for y in (b.low, b.high)]
         return self._make(Op.MUL, Sort.INT, (a, b), None, min(corners), max(corners))
 
@@ -304,6 +312,7 @@ class Terms:
             return self.int(a.data // b.data)
         if b.is_const and b.data == 1:
             return a
+        # The extreme quotients come from the ends of the divisor's range, or from the divisors next to 0.
         divisors = [y for y in (b.low, b.high, -1, 1) if y and b.low <= y <= b.high] or [1]
         corners = [x // y for x in (a.low, a.high) for y in divisors]
         return self._make(Op.FLOORDIV, Sort.INT, (a, b), None, min(corners), max(corners))
@@ -325,6 +334,8 @@ class Terms:
             return a
         if condition.op is Op.NOT:
             return self.ite(condition.args[0], b, a)
+
+        # Inside a branch, the same condition is already decided.
         if a.op is Op.ITE and a.args[0] is condition:
             a = a.args[1]
         if b.op is Op.ITE and b.args[0] is condition:
@@ -336,6 +347,7 @@ class Terms:
                 return self.or_(condition, b) if a.data else self.and_(self.not_(condition), b)
             if b.is_const:
                 return self.or_(self.not_(condition), a) if b.data else self.and_(condition, a)
+
         if b.op is Op.ITE and b.args[1] is a:
             return self.ite(self.or_(condition, b.args[0]), a, b.args[2])
         low = min(a.low, b.low)
@@ -348,16 +360,20 @@ class Terms:
             return selected
         if all(item is items[0] for item in items):
             return items[0]
+
         if items[0].kind is Sort.FIFO or len(items) == 2:
             expr = items[-1]
             for k in range(len(items) - 2, -1, -1):
                 expr = self.ite(self.eq(index, self.int(k)), items[k], expr)
             return expr
+
+        # A table of consecutive numbers is an addition.
         first = items[0]
         if first.kind is Sort.INT and all(
             item.is_const and item.data == first.data + k for k, item in enumerate(items)
         ):
             return self.narrow(self.add(index, items[0]), items[0].data, items[-1].data)
+
         low = min(item.low for item in items)
         high = max(item.high for item in items)
         return self._make(Op.PICK, items[0].kind, (index, *items), None, low, high)
@@ -415,6 +431,8 @@ class Terms:
             return self.int(0)
         if shift == 0 and a.high < 1 << width and a.low >= 0:
             return a
+
+        # Bits that lie within one part come straight from it, so unpacking undoes packing.
         if a.op is Op.CONCAT:
             offset = 0
             for arg, size in zip(a.args, a.data, strict=True):
@@ -430,12 +448,14 @@ class Terms:
             return self.int(0)
         if len(parts) == 1:
             return parts[0][0]
+
         if all(part.is_const for part, _ in parts):
             value = offset = 0
             for part, width in parts:
                 value |= part.data << offset
                 offset += width
             return self.int(value)
+
         widths = tuple(width for _, width in parts)
         return self._make(Op.CONCAT, Sort.INT, tuple(part for part, _ in parts), widths, 0, (1 << sum(widths)) - 1)
 
@@ -454,7 +474,7 @@ class Terms:
         while data is None:
             queue = queue.args[-1] if queue.op is Op.ITE else queue.args[0]
             data = queue.data
-        return (data[-2], data[-1])
+        return data[-2], data[-1]  # the data of a cell begins with its number
 
     def push(self, queue: Expr, element: Expr) -> Expr:
         return self._make(Op.PUSH, Sort.FIFO, (queue, element), self.shape(queue), 0, 0)
@@ -473,6 +493,8 @@ class Terms:
         suffixes = [queue]
         for _ in range(min(capacity, index.high + 1)):
             suffixes.append(self.pop(suffixes[-1]))
+
+        # Drop the elements up to the index, and put those before it back at the head.
         expr = suffixes[-1]
         for k in range(len(suffixes) - 2, -1, -1):
             is_removed = self.eq(index, self.int(k))
@@ -537,7 +559,9 @@ def cell_of(expr: Expr) -> int | None:
     """Return the cell number if the expression itself is a cell, else None."""
     if expr.op is Op.CELL:
         return int(expr.data)
-    return int(expr.data[0]) if expr.op is Op.FIFO_CELL else None
+    if expr.op is Op.FIFO_CELL:
+        return int(expr.data[0])
+    return None
 
 
 def cells_in(roots: Iterable[Expr]) -> frozenset[int]:
