@@ -275,7 +275,7 @@ class Executor:
         outer_jumps = self._pending_jumps()
         self.block(otherwise)
 
-        # If no path has ended or jumped out, those that remain add up to the one that entered: a much simpler condition.
+        # If no path has ended or jumped out, those that remain add up to the one that entered, which is simpler.
         all_paths_remain = self.ended == ended and self._pending_jumps() == outer_jumps
         self._rejoin(loop.broken, start if all_paths_remain else None)
 
