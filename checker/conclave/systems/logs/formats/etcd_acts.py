@@ -4,6 +4,7 @@ from collections.abc import Iterator, Sequence
 
 from conclave.systems.logs.acts import Act, ActKind, Evidence
 from conclave.systems.logs.elections import NO_RESPONSE
+from conclave.systems.logs.event import Line
 from conclave.systems.logs.format import LogEntry, MemberLogs
 
 NAMES_TRUE_LEADER = ("MsgVote", "MsgApp", "MsgHeartbeat", "MsgSnap")
@@ -21,90 +22,126 @@ def evidence(members: MemberLogs) -> Evidence:
     }
     always = frozenset(kind for kind in is_shown if is_shown[kind])
 
-    acts = {name: list(_acts(name, entries)) for name, entries in members.entries.items()}
+    acts = {name: list(_RoleTracker(name, entries).acts()) for name, entries in members.entries.items()}
     return Evidence(acts, always_logged=always)
 
 
-def _acts(name: str, entries: Sequence[LogEntry]) -> Iterator[Act]:
-    logs_votes = any(entry.name == "vote" for entry in entries)
-    asked: set[str] = set()
-    voted: tuple[int, str] | None = None
-    no_leader: tuple[int, str] | None = None
-    role = ""
-    for entry, following in zip(entries, [*entries[1:], None], strict=True):
+class _RoleTracker:
+    """Follows one member through its roles and votes."""
+
+    def __init__(self, name: str, entries: Sequence[LogEntry]) -> None:
+        self.name = name
+        self.entries = entries
+        self.logs_votes = any(entry.name == "vote" for entry in entries)
+
+        self.role = ""
+        self.asked: set[str] = set()
+        """The members that it has asked for a vote in its current role."""
+        self.voted: tuple[int, str] | None = None
+        """The term and the candidate of its last vote."""
+        self.false_leader: tuple[int, str] | None = None
+        """The term and the member that the next line may wrongly name as the leader."""
+
+    def acts(self) -> Iterator[Act]:
+        for entry, following in zip(self.entries, [*self.entries[1:], None], strict=True):
+            yield from self.acts_without_term(entry)
+
+            # A member logs a role while it initializes, which is no change of role.
+            is_setup = entry.name == "role" and following is not None and following.name == "start"
+            if not entry.fields.get("term") or is_setup:
+                continue
+
+            term = int(entry.fields["term"])
+            if entry.name == "start" or (entry.name == "role" and term == 0):
+                yield Act(ActKind.START, entry.line, term)
+                self.role = ""
+                self.voted = None
+                continue
+
+            yield from self.acts_before_term(entry, term)
+            yield Act(ActKind.TERM, entry.line, term)
+            yield from self.acts_in_term(entry, term)
+
+    def acts_without_term(self, entry: LogEntry) -> Iterator[Act]:
+        match entry.name:
+            case "members":
+                self.asked &= set(entry.fields["voters"].split())
+            case "quorum":
+                yield Act(ActKind.SIZE, entry.line, needed=int(entry.fields["needed"]))
+            case "lose_quorum":
+                yield Act(ActKind.IMPLY, entry.line, why="lost its majority")
+            case "hand_over":
+                yield Act(ActKind.IMPLY, entry.line, why="handed over")
+
+    def acts_before_term(self, entry: LogEntry, term: int) -> Iterator[Act]:
+        """Yield the acts that end something: an earlier term, a leadership, or a pre-vote."""
         line = entry.line
         fields = entry.fields
-        sender = entry.fields.get("sender")
-
-        if entry.name == "members":
-            asked &= set(fields["voters"].split())
-        elif entry.name == "quorum":
-            yield Act(ActKind.SIZE, line, needed=int(fields["needed"]))
-        elif entry.name == "lose_quorum":
-            yield Act(ActKind.IMPLY, line, why="lost its majority")
-        elif entry.name == "hand_over":
-            yield Act(ActKind.IMPLY, line, why="handed over")
-
-        # A member logs a role while it initializes, which is no change of role.
-        is_setup = entry.name == "role" and following is not None and following.name == "start"
-        if not fields.get("term") or is_setup:
-            continue
-        term = int(fields["term"])
-        is_pre_vote = "PreVote" in (fields.get("kind") or "")
-        if entry.name == "start" or (entry.name == "role" and term == 0):
-            yield Act(ActKind.START, line, term)
-            role = ""
-            voted = None
-            continue
-
         if entry.name == "higher":
+            sender = fields["sender"]
             yield Act(ActKind.TERM, line, int(fields["old"]))
-            no_leader = None if fields["kind"] in NAMES_TRUE_LEADER else (term, fields["sender"])
+            self.false_leader = None if fields["kind"] in NAMES_TRUE_LEADER else (term, sender)
             verb = _what_sender_did(fields["kind"])
             yield Act(ActKind.QUIT, line, other=sender, why=f"{sender} {verb} in term {term}")
 
-        former = fields.get("former")
-        if not former and entry.name == "no_leader":
-            former = fields["leader"]
+        former = fields["leader"] if entry.name == "no_leader" else fields.get("former")
         if former:
-            yield Act(ActKind.IMPLY, line, term, former, why="stepped down" if former == name else "")
-        if entry.name == "role" and (role, fields["role"]) == ("pre-candidate", "candidate"):
-            yield Act(ActKind.WIN, line, term, is_pre_vote=True, voters=len(asked) + 1)
+            yield Act(ActKind.IMPLY, line, term, former, why="stepped down" if former == self.name else "")
 
-        yield Act(ActKind.TERM, line, term)
+        if entry.name == "role" and (self.role, fields["role"]) == ("pre-candidate", "candidate"):
+            yield Act(ActKind.WIN, line, term, is_pre_vote=True, voters=len(self.asked) + 1)
+
+    def acts_in_term(self, entry: LogEntry, term: int) -> Iterator[Act]:
+        line = entry.line
+        fields = entry.fields
+        sender = fields.get("sender")
+        is_pre_vote = "PreVote" in (fields.get("kind") or "")
+
         match entry.name:
             case "take_over":
                 yield Act(ActKind.IMPLY, line, term, sender)
             case "time_out":
-                role = ""
+                self.role = ""
             case "role":
-                role = fields["role"]
-                if role == "leader":
-                    yield Act(ActKind.WIN, line, term, voters=len(asked) + 1)
-                elif role == "follower":
-                    yield Act(ActKind.QUIT, line, why="it became a follower")
-                else:
-                    is_pre_vote = role == "pre-candidate"
-                    yield Act(ActKind.STAND, line, term + is_pre_vote, is_pre_vote=is_pre_vote, is_whole=logs_votes)
-                if role == "candidate":
-                    voted = term, name
-                    yield Act(ActKind.VOTE, line, term, name)
-                asked = set()
+                yield from self.become(fields["role"], line, term)
             case "ask":
-                asked.add(fields["target"])
-                yield Act(ActKind.MISS, line, term, fields["target"], voters=len(asked) + 1, why=NO_RESPONSE)
+                # The voter counts as silent until a later line shows its response.
+                self.asked.add(fields["target"])
+                yield Act(ActKind.MISS, line, term, fields["target"], voters=len(self.asked) + 1, why=NO_RESPONSE)
             case "vote":
-                yield Act(ActKind.COUNT, line, term, sender, is_pre_vote)
+                yield Act(ActKind.COUNT, line, term, sender, is_pre_vote=is_pre_vote)
             case "refusal":
                 yield Act(ActKind.MISS, line, term, sender, why="refused")
             case "request":
-                if fields["vote"] != "0" and voted != (term, fields["vote"]):
-                    yield Act(ActKind.VOTE, line, term, fields["vote"])
-                answer = _vote_response(entry, term, is_pre_vote)
-                voted = (term, fields["sender"] if answer.kind is ActKind.VOTE and not is_pre_vote else fields["vote"])
-                yield answer
-            case "leader" if no_leader != (term, fields["leader"]):
+                yield from self.respond(entry, term, is_pre_vote)
+            case "leader" if self.false_leader != (term, fields["leader"]):
                 yield Act(ActKind.FOLLOW, line, term, fields["leader"])
+
+    def become(self, role: str, line: Line, term: int) -> Iterator[Act]:
+        if role == "leader":
+            yield Act(ActKind.WIN, line, term, voters=len(self.asked) + 1)
+        elif role == "follower":
+            yield Act(ActKind.QUIT, line, why="it became a follower")
+        elif role == "pre-candidate":  # it asks for the next term without entering it
+            yield Act(ActKind.STAND, line, term + 1, is_pre_vote=True, is_whole=self.logs_votes)
+        else:
+            yield Act(ActKind.STAND, line, term, is_whole=self.logs_votes)
+            yield Act(ActKind.VOTE, line, term, self.name)
+            self.voted = term, self.name
+
+        self.role = role
+        self.asked = set()
+
+    def respond(self, entry: LogEntry, term: int, is_pre_vote: bool) -> Iterator[Act]:
+        # The line repeats the member's earlier vote, which may predate the log.
+        earlier_vote = entry.fields["vote"]
+        if earlier_vote != "0" and self.voted != (term, earlier_vote):
+            yield Act(ActKind.VOTE, entry.line, term, earlier_vote)
+
+        answer = _vote_response(entry, term, is_pre_vote)
+        is_binding = answer.kind is ActKind.VOTE and not is_pre_vote
+        self.voted = term, entry.fields["sender"] if is_binding else earlier_vote
+        yield answer
 
 
 def _what_sender_did(message_kind: str) -> str:

@@ -19,7 +19,7 @@ def evidence(members: MemberLogs) -> Evidence:
     peers = {name: {e.fields["sender"] for e in log if e.name == "sentinel"} for name, log in by_member.items()}
     is_known = all(log[0].name == "start" and peers[name] == set(by_member) - {name} for name, log in by_member.items())
 
-    acts = {name: list(_acts(name, entries, logs_votes, logs_failovers)) for name, entries in by_member.items()}
+    acts = {name: list(_FailoverTracker(name, logs_votes, logs_failovers).acts(log)) for name, log in by_member.items()}
     always = frozenset({ActKind.VOTE} if members.has("vote") else ())
     voters = tuple(by_member) if is_known and not members.missing else ()
     return Evidence(acts, members.ambiguous, always, voters, term="epoch")
@@ -33,93 +33,141 @@ def _next_of_kinds(entries: Sequence[LogEntry], names: Sequence[str]) -> list[st
     return upcoming[::-1]
 
 
-def _acts(name: str, log: Sequence[LogEntry], logs_votes: bool, logs_failovers: bool) -> Iterator[Act]:
-    """Yield one sentinel's acts. The flags are false if a log level or a filter may have removed such lines."""
-    idle: Line | None = None  # the last line that shows no failover in progress; None during a failover
-    epoch: int | None = None
-    failover_epoch: int | None = None
-    quorum = 0
-    is_manual = False
-    peers: set[str] = set()
-    """Addresses of the known sentinels. A replaced sentinel keeps its address."""
-    up_since: Line | None = None
-    previous = ""
-    agreeing = 0
-    granted: set[str] = set()
+class _FailoverTracker:
+    """Follows one sentinel through its failovers. The flags are false if a filter may have removed such lines."""
 
-    views = _next_of_kinds(log, ("down", "up", "odown", "switch", "start"))
-    ends = _next_of_kinds(log, ("promote", "stand", "start"))
-    for entry, view, end in zip(log, views, ends, strict=True):
+    def __init__(self, name: str, logs_votes: bool, logs_failovers: bool) -> None:
+        self.name = name
+        self.logs_votes = logs_votes
+        self.logs_failovers = logs_failovers
+
+        self.epoch: int | None = None
+        self.quorum = 0
+        self.peers: set[str] = set()
+        """Addresses of the known sentinels. A replaced sentinel keeps its address."""
+        self.up_since: Line | None = None
+        """The line that named the primary, as long as no later line gives a view of it."""
+        self.agreeing = 0
+        """How many sentinels saw the primary down."""
+
+        self.idle: Line | None = None
+        """The last line that shows that no failover is in progress; None during a failover."""
+        self.failover_epoch: int | None = None
+        self.is_manual = False
+        self.granted: set[str] = set()
+
+    def acts(self, log: Sequence[LogEntry]) -> Iterator[Act]:
+        views = _next_of_kinds(log, ("down", "up", "odown", "switch", "start"))
+        ends = _next_of_kinds(log, ("promote", "stand", "start"))
+
+        previous = ""
+        for entry, view, end in zip(log, views, ends, strict=True):
+            self.quorum = int(entry.fields.get("quorum") or self.quorum)
+            if entry.fields.get("place"):
+                self.peers.add(entry.fields["place"])
+
+            match entry.name:
+                case "stand":
+                    yield self.stand(entry, follows_new_epoch=previous == "epoch", will_promote=end == "promote")
+                case "vote":
+                    yield from self.vote(entry, will_switch=view == "switch")
+                case "answer":
+                    yield from self.answer(entry)
+                case "win":
+                    yield from self.win(entry.line)
+                case "abort":
+                    yield self.abort(entry.line)
+                case "promote":
+                    yield Act(ActKind.IMPLY, entry.line, why="promoted a replica")
+                case "no_replica":
+                    yield Act(ActKind.FAIL, entry.line, why="was elected, and found no replica to promote")
+                case _:
+                    yield from self.monitor(entry)
+
+            if entry.name in ("start", "switch", "abort", "no_replica"):
+                self.idle = entry.line
+            previous = entry.name
+
+    def monitor(self, entry: LogEntry) -> Iterator[Act]:
+        """Yield the acts of a line that is not part of a failover."""
         line = entry.line
-        fields = entry.fields
-        quorum = int(fields.get("quorum") or quorum)
-        if fields.get("place"):
-            peers.add(fields["place"])
-
         match entry.name:
             case "start":
                 yield Act(ActKind.START, line)
-                epoch = None
-                failover_epoch = None
-                peers = set()
-                up_since = None
+                self.epoch = None
+                self.failover_epoch = None
+                self.peers = set()
+                self.up_since = None
             case "reset":
-                peers = set()
-                up_since = None
-            case "monitor" | "switch":
-                up_since = line
-                if entry.name == "switch":
-                    yield Act(ActKind.FOLLOW, line, epoch)
-            case "down" | "up" | "odown":
-                up_since = None
-                if entry.name == "odown":
-                    agreeing = int(fields["agreeing"])
-                    yield Act(ActKind.SIZE, line, voters=agreeing)
+                self.peers = set()
+                self.up_since = None
+            case "monitor":
+                self.up_since = line
+            case "switch":
+                self.up_since = line
+                yield Act(ActKind.FOLLOW, line, self.epoch)
+            case "down" | "up":
+                self.up_since = None
+            case "odown":
+                self.up_since = None
+                self.agreeing = int(entry.fields["agreeing"])
+                yield Act(ActKind.SIZE, line, voters=self.agreeing)
             case "epoch":
-                epoch = int(fields["epoch"])
-                yield Act(ActKind.TERM, line, epoch - 1)  # at most
-                yield Act(ActKind.TERM, line, epoch)
-            case "stand":
-                failover_epoch = epoch if previous == "epoch" else None
-                is_manual = fields["is_manual"] is not False
-                granted = {name}
-                needed = quorum if end == "promote" and not is_manual else 0
-                yield Act(ActKind.STAND, line, failover_epoch, is_whole=logs_votes and not is_manual, needed=needed)
-            case "vote" if fields.get("is_shared"):
-                yield Act(ActKind.VOTE, line, int(fields["epoch"]))
-            case "vote":
-                term = int(fields["epoch"])
-                yield Act(ActKind.TERM, line, term)
-                yield Act(ActKind.VOTE, line, term, fields["leader"])
-                if up_since is not None and fields["leader"] != name and view == "switch":
-                    yield Act(ActKind.DISSENT, up_since, term, fields["leader"])
-            case "answer" if fields["leader"] == name:
-                if int(fields["epoch"]) == epoch:
-                    granted.add(fields["sender"])
-                vote_epoch = None if fields.get("is_shared") else int(fields["epoch"])
-                yield Act(ActKind.COUNT, line, vote_epoch, fields["sender"])
-            case "answer" if int(fields["epoch"]) == epoch:
-                yield Act(ActKind.MISS, line, epoch, fields["sender"], why=f"voted for {fields['leader']}")
-            case "win":
-                if idle and logs_failovers:
-                    yield Act(ActKind.YIELD, idle)
-                    yield Act(ActKind.LEAD, line)
-                # An operator's failover takes no votes, so it does not count as the victory in an epoch.
-                is_plain = failover_epoch is not None and failover_epoch == epoch and not is_manual
-                yield Act(ActKind.WIN, line, failover_epoch if is_plain else None, voters=len(peers) + 1, needed=quorum)
-                failover_epoch = None
-            case "abort":
-                had_quorum = len(granted) >= quorum > 0
-                why = NO_MAJORITY.format(quorum=quorum) if had_quorum else "was not elected in time"
-                voters = max(len(peers) + 1, agreeing, len(granted) if agreeing else 0)
-                yield Act(ActKind.FAIL, line, voters=voters, needed=quorum, why=why)
-            case "promote":
-                yield Act(ActKind.IMPLY, line, why="promoted a replica")
-            case "no_replica":
-                yield Act(ActKind.FAIL, line, why="was elected, and found no replica to promote")
+                self.epoch = int(entry.fields["epoch"])
+                yield Act(ActKind.TERM, line, self.epoch - 1)  # at most
+                yield Act(ActKind.TERM, line, self.epoch)
 
-        if entry.name == "stand":
-            idle = None
-        elif entry.name in ("start", "switch", "abort", "no_replica"):
-            idle = line
-        previous = entry.name
+    def stand(self, entry: LogEntry, follows_new_epoch: bool, will_promote: bool) -> Act:
+        self.idle = None
+        self.failover_epoch = self.epoch if follows_new_epoch else None
+        self.is_manual = entry.fields["is_manual"] is not False  # if no line shows it, an operator may have asked
+        self.granted = {self.name}
+
+        needed = self.quorum if will_promote and not self.is_manual else 0
+        is_whole = self.logs_votes and not self.is_manual
+        return Act(ActKind.STAND, entry.line, self.failover_epoch, is_whole=is_whole, needed=needed)
+
+    def vote(self, entry: LogEntry, will_switch: bool) -> Iterator[Act]:
+        epoch = int(entry.fields["epoch"])
+        if entry.fields.get("is_shared"):
+            yield Act(ActKind.VOTE, entry.line, epoch)
+            return
+
+        leader = entry.fields["leader"]
+        yield Act(ActKind.TERM, entry.line, epoch)
+        yield Act(ActKind.VOTE, entry.line, epoch, leader)
+
+        # The primary is replaced although this sentinel never saw it down.
+        if self.up_since is not None and leader != self.name and will_switch:
+            yield Act(ActKind.DISSENT, self.up_since, epoch, leader)
+
+    def answer(self, entry: LogEntry) -> Iterator[Act]:
+        fields = entry.fields
+        epoch = int(fields["epoch"])
+        if fields["leader"] == self.name:
+            if epoch == self.epoch:
+                self.granted.add(fields["sender"])
+            vote_epoch = None if fields.get("is_shared") else epoch
+            yield Act(ActKind.COUNT, entry.line, vote_epoch, fields["sender"])
+        elif epoch == self.epoch:
+            yield Act(ActKind.MISS, entry.line, epoch, fields["sender"], why=f"voted for {fields['leader']}")
+
+    def win(self, line: Line) -> Iterator[Act]:
+        if self.idle and self.logs_failovers:
+            yield Act(ActKind.YIELD, self.idle)
+            yield Act(ActKind.LEAD, line)
+
+        # An operator's failover takes no votes, so it does not count as the victory in an epoch.
+        is_plain = self.failover_epoch == self.epoch and not self.is_manual
+        epoch = self.failover_epoch if is_plain else None
+        yield Act(ActKind.WIN, line, epoch, voters=len(self.peers) + 1, needed=self.quorum)
+        self.failover_epoch = None
+
+    def abort(self, line: Line) -> Act:
+        had_quorum = len(self.granted) >= self.quorum > 0
+        why = NO_MAJORITY.format(quorum=self.quorum) if had_quorum else "was not elected in time"
+
+        voters = len(self.peers) + 1
+        if self.agreeing:
+            voters = max(voters, self.agreeing, len(self.granted))
+        return Act(ActKind.FAIL, line, voters=voters, needed=self.quorum, why=why)
