@@ -88,6 +88,7 @@ class Aggregate:
         """Return a collection of the same kind with other entries, without those that are never present."""
         kept = [(item, present) for item, present in entries if present.high]
         presence = None if all(present.low for _, present in kept) else tuple(present for _, present in kept)
+        # Fewer than two items have only one order, even in a set.
         is_ordered = len(kept) < 2 or (is_ordered and self.is_ordered and self.kind != "set")
         return Aggregate(tuple(item for item, _ in kept), self.kind, presence, is_ordered, self.cls, self.missing)
 
@@ -189,6 +190,7 @@ class Frame:
 
     @property
     def user_names(self) -> dict[str, Any]:
+        # Names that begin with % are temporaries of the front end.
         return {name: value for name, value in self.names.items() if name[0] != "%"}
 
 

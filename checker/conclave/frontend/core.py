@@ -394,6 +394,7 @@ def assigned(*roots: Node) -> set[str]:
     """Return the local variables that the nodes may assign."""
     targets = [node.target for node in walk(*roots) if isinstance(node, Assign | Update | For)]
     names = {node.name for node in walk(*roots) if isinstance(node, Let)}
+
     while targets:
         target = targets.pop()
         if isinstance(target, Unpack):

@@ -292,6 +292,7 @@ class TransitionSystem:
         return argument.type.index(argument.value)
 
     def block_of(self, label: int) -> LabelBlock:
+        """Return the block that contains a label, by bisection: the blocks are in the order of their labels."""
         low = 0
         high = len(self.blocks) - 1
         while low < high:
@@ -308,9 +309,11 @@ class TransitionSystem:
         name = self.rules[block.rule].name
         if block.message is None:
             return Step(name, block.arguments)
+
         packed = label - block.first if block.queue is None else cells[block.queue][0]
         parameter, message_type = block.message
         message = Argument(parameter, message_type, message_type.unpack(packed))
+        # The first two arguments are the receiver and the sender, and the message follows them.
         return Step(name, (*block.arguments[:2], message, *block.arguments[2:]))
 
 
