@@ -27,13 +27,15 @@ class BackgroundCompile:
         self._native = native
         self._search = search
         self._budget = budget
-        self._delay = (_DELAY_IF_SHARING if shares_cores else _DELAY_IF_ALONE) * native.optimization_seconds
+        factor = _DELAY_IF_SHARING if shares_cores else _DELAY_IF_ALONE
+        self._delay = factor * native.optimization_seconds
         self._compilation: SubprocessJitModule | None = None
 
     def poll(self, seconds: float) -> None:
         """Start compiling once the search is long enough to pay for it, and switch to the code when it is ready."""
         if self._native.is_optimized:
             return
+
         if self._compilation is None:
             cost = SLOWDOWN * self._native.optimization_seconds
             if has_low_thresholds() or (seconds >= self._delay and cost <= self._budget.credit):

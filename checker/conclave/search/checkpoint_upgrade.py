@@ -46,6 +46,7 @@ def open_checkpoint(
     source: SourceInfo,
 ) -> Checkpoint:
     """Open the checkpoint in ``directory``. Raises ``UsageError`` if it belongs to another search."""
+
     places = [(native.system.cells[number].name, place) for number, place in native.layout.places.items()]
     identity = {
         "title": title,
@@ -57,6 +58,7 @@ def open_checkpoint(
         "sizes": dict(size_overrides(native.system.model)),
         "conclave": version_digest(),
     }
+
     checkpoint = Checkpoint(directory, identity)
     try:
         if checkpoint.content is not None:
@@ -74,8 +76,10 @@ def _upgrade(
     is_on_disk = content["kind"] == "disk"
     if all(stored[key] == current[key] for key in ("problem", "rules")):
         return
+
     saved = content["search"] if is_on_disk else content
     levels = [checkpoint.files[name] for name in saved["levels"]]
+
     progress = _renumber(saved["progress"], stored, current)
     is_same = stored["problem"] == current["problem"]
     is_large = progress is not None and progress["counts"]["transitions"] > MAX_REPEATED_TRANSITIONS
@@ -83,11 +87,13 @@ def _upgrade(
     if progress is None or not (is_same or (is_plausible and _passes_spot_check(levels, is_on_disk, problem))):
         checkpoint.require_confirmation([level.rows for level in levels])
         return
+
     saved["progress"] = progress
     if is_on_disk:  # pending successors are tagged with the old rule and group numbers
         for name in filter(None, (*saved["spilled"], saved["masks"])):
             checkpoint.store.drop(checkpoint.files[name])
         saved.update(spilled=[], masks="", commuting=None, position=0, counted=saved["position"])
+
     if not is_same and "source" not in stored:
         checkpoint.notes.append(
             "the checkpoint is of an earlier Conclave, which did not save the model's text; it was taken over since "
@@ -110,13 +116,18 @@ def _renumber(progress: dict[str, Any], stored: Identity, current: Identity) -> 
     if "source" not in stored:  # "fault crash, none fairness", and no names for the horizon
         rules = [rule.partition(" ")[2].rpartition(",")[0] for rule in rules]
         extra = len(counts["taken"]) - 1 - len(rules)
-        rules += [rule.name for rule in HORIZONS] if extra == len(HORIZONS) else [""] * extra
+        if extra == len(HORIZONS):
+            rules += [rule.name for rule in HORIZONS]
+        else:
+            rules += [""] * extra
+
     for table in ("taken", "enabled", "fresh"):
         *by_rule, initial = counts[table]
         used = {name: count for name, count in zip(rules, by_rule, strict=True) if count}
         if not used.keys() <= {*current["rules"]}:
             return None
         counts[table] = [*(used.get(name, 0) for name in current["rules"]), initial]
+
     old_names, new_names = (identity["properties"].split(", ") for identity in (stored, current))
     violations = [[new_names.index(old_names[prop]), *state] for prop, *state in progress["violations"]]
     return {**progress, "counts": counts, "violations": violations}
@@ -132,10 +143,13 @@ def _passes_spot_check(levels: Sequence[RowFile], are_scrambled: bool, problem: 
         return False
     if not _contains(levels[0], are_scrambled, initial).all():
         return False
+
     kinds = LabelKinds(problem.rule_start)
     states = initial
     revisited = [initial[:0]]
+
     for before, level in pairwise(levels):
+        # If the whole level is expanded, its successors must be the whole next level.
         is_whole = len(states) == before.rows <= _SAMPLES_PER_LEVEL
         batches = [initial[:0]]
         for state in states[:: max(1, len(states) // _SAMPLES_PER_LEVEL)]:
@@ -143,12 +157,15 @@ def _passes_spot_check(levels: Sequence[RowFile], are_scrambled: bool, problem: 
             if expansion is None:
                 return False
             batches.append(expansion[0])
+
         targets = np.concatenate(batches)
         are_new = _contains(level, are_scrambled, targets)
         states = np.unique(targets[are_new], axis=0)
         if is_whole and len(states) != level.rows:
             return False
         revisited.append(targets[~are_new])
+
+    # A successor that is not in the next level must be in another one.
     missing = np.concatenate(revisited)
     for level in levels:
         missing = missing[~_contains(level, are_scrambled, missing)]
@@ -158,7 +175,10 @@ def _passes_spot_check(levels: Sequence[RowFile], are_scrambled: bool, problem: 
 def _contains(level: RowFile, is_scrambled: bool, states: Words) -> NDArray[np.bool_]:
     wanted, places = np.unique(_hashes(states), return_inverse=True)
     is_present = np.zeros(len(wanted), np.bool_)
-    for block in level.blocks() if len(wanted) else ():
+    if not len(wanted):
+        return is_present[places]
+
+    for block in level.blocks():
         hashes = _hashes(unscrambled(block) if is_scrambled else block)
         near = np.searchsorted(wanted, hashes).clip(max=len(wanted) - 1)
         is_present[near[wanted[near] == hashes]] = True

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import ctypes
 from collections.abc import Sequence
-from functools import reduce
 from typing import TYPE_CHECKING
 
 from conclave.runs.horizon import HORIZONS
@@ -20,8 +19,13 @@ if TYPE_CHECKING:
     from conclave.search.memory.memory_search import MemorySearch
 
 _MIN_STATES = 20_000
+"""The size of a search from which its reduction is judged."""
+
 _SAMPLE = 40
+"""About this many states are sampled, from the later half of the search."""
+
 _MIN_SAVING_SHARE = 0.2
+"""The reduction pays off if it saves something at this share of their steps."""
 
 
 def with_eager_steps(
@@ -40,8 +44,10 @@ def with_eager_steps(
         return _successor(system, state, label)
 
     for state, label in zip(stored, labels.tolist(), strict=False):
-        after = state if system.rules[system.block_of(label).rule] in HORIZONS else take(state, label)
-        reduce(take, eager_labels(native, native.layout.pack(state), native.layout.pack(after)), after)
+        is_horizon = system.rules[system.block_of(label).rule] in HORIZONS  # such a transition is no step of the model
+        after = state if is_horizon else take(state, label)
+        for eager in eager_labels(native, native.layout.pack(state), native.layout.pack(after)):
+            after = take(after, eager)
     return sources, np.array(taken, np.uint32)
 
 
@@ -54,8 +60,9 @@ def eager_labels(native: NativeSystem, stored: Words, successor: Words) -> list[
     settle = ctypes.CFUNCTYPE(ctypes.c_int64, *[ctypes.c_void_p] * 4)(native.address("settle"))
     labels = np.empty(MAX_EAGER_RUN, np.uint32)
     kinds = np.zeros(native.system.labels + 1, np.uint32)
-    arrays = stored.copy(), successor.copy(), labels, kinds
-    return list(map(int, labels[: settle(*(array.ctypes.data for array in arrays))]))
+    arrays = stored.copy(), successor.copy(), labels, kinds  # copies, since ``settle`` works in place
+    count = settle(*(array.ctypes.data for array in arrays))
+    return list(map(int, labels[:count]))
 
 
 def reduction_pays_off(native: NativeSystem, search: MemorySearch) -> bool | None:
@@ -68,6 +75,7 @@ def reduction_pays_off(native: NativeSystem, search: MemorySearch) -> bool | Non
 
     kinds = np.zeros(native.system.labels + 1, np.uint32)
     states = map(search.state, range(search.states // 2, search.states, search.states // (2 * _SAMPLE)))
+
     is_saving = []
     for state in states:
         full = successors(native.address("step"), state, native.fanout, kinds.ctypes.data)
@@ -82,7 +90,9 @@ def reduction_pays_off(native: NativeSystem, search: MemorySearch) -> bool | Non
 def _successor(system: TransitionSystem, cells: CellState, label: int) -> CellState:
     """Take one step. Machine code would take all, and fail if another one is a model error."""
     first = system.block_of(label).first
-    for instance in (instance for instance in system.instances if instance.label == first):
+    for instance in system.instances:
+        if instance.label != first:
+            continue
         is_enabled, *code = evaluate([instance.guard, *filter(None, [instance.message_code])], cells)
         if is_enabled and first + sum(code) == label:
             updates = dict(zip(instance.updates, evaluate([*instance.updates.values()], cells), strict=True))

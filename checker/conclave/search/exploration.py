@@ -35,15 +35,21 @@ if TYPE_CHECKING:
     from numpy.typing import NDArray
 
     from conclave.native.compiled import NativeSystem
+    from conclave.search.background_compile import BackgroundCompile
     from conclave.search.memory.memory_search import MemorySearch
     from conclave.search.memory.search_problem import SearchProblem
     from conclave.search.persistence import OnCluster, Persistence
 
 _FIRST_SLICE = 0.02
+"""Seconds before the first progress report. The slices then grow to ``_SLICE``."""
+
 _SLICE = 0.1
 """Seconds between progress reports."""
 
 _QUIET_COMPILE_SECONDS = 1.0
+"""A compilation that is faster than this reports no progress."""
+
+# The limits of ``Exploration.sample_search``.
 _SAMPLE_BYTES = 32 << 20
 _SAMPLE_TRANSITIONS = 200_000
 
@@ -137,9 +143,13 @@ def _compile_reporter(request: Request) -> Callable[[Rule, int], None]:
 
     def report(rule: Rule, instances: int) -> None:
         nonlocal next_report
-        if request.on_progress is not None and (seconds := request.deadline.elapsed) >= next_report:
+        if request.on_progress is None:
+            return
+        seconds = request.deadline.elapsed
+        if seconds >= next_report:
             next_report = seconds + _SLICE
-            activity = f"compiling the rule {rule.name} ({format_count(instances)} instance{'s' * (instances > 1)})"
+            noun = "instances" if instances > 1 else "instance"
+            activity = f"compiling the rule {rule.name} ({format_count(instances)} {noun})"
             request.on_progress(Progress(request.title, 0, 0, 0, 0, 0, request.memory, 0, seconds, activity=activity))
 
     return report
@@ -167,53 +177,18 @@ def explore(
     Raises ``ModelMistake`` for an invalid model, ``UsageError`` if it is too large to start, ``GaveUp`` if compilation
     does not finish, and ``MemoryError`` if the initial states do not fit.
     """
-    from conclave.native.compiled import compile_native
+    # The labels in a checkpoint must not depend on what the compiler can prune.
+    system, native = _compile(request, properties, transform, may_prune=persistence is None)
 
-    model = request.model
-    deadline = request.deadline
-    has_company = request.has_company
-    require_enumerable_initial(model)
-    with interruptible(deadline):
-        # The labels in a checkpoint must not depend on what the compiler can prune.
-        compile_system = partial(compile_model, properties=list(properties), for_search=persistence is None)
-        with compile_limits(model, compile_system, deadline):
-            system = compile_system(model, on_rule=_compile_reporter(request))
-        system = system if transform is None else transform(system)
-        # On the first call in a process, optimization is free: it overlaps with the imports below. A reduced system
-        # has too many functions for that, and often few states.
-        is_first = "conclave.search.memory.memory_search" not in sys.modules
-        has_time = is_first and not has_company and system.reduction is None
-        native = compile_native(system, None if has_time else False, is_probed=subject_of(model).has_compiled_steps)
-    # These imports overlap with the compilation.
-    import numpy as np
-
+    # LLVM may still be compiling in another thread, so these imports overlap with it.
     from conclave.search.background_compile import BackgroundCompile
-    from conclave.search.memory.checks import situations
-    from conclave.search.memory.search_problem import SearchProblem
     from conclave.search.memory.sleep_sets import footprints_of
     from conclave.search.symmetry.symmetry_reduction import SymmetryReduction
 
-    footprints = None if system.reduction else cache(partial(footprints_of, system))  # sleep sets need single steps
-    with interruptible(deadline):
-        if footprints and native.is_being_compiled:  # otherwise they are computed only if the search grows large
-            footprints()
-        step = native.step
-    masks = dict.fromkeys(Scope, 0)
-    for k, prop in enumerate(properties):
-        masks[prop.scope] |= 1 << k
-    problem = SearchProblem(
-        step,
-        native.check,
-        native.words,
-        native.fanout,
-        native.initial,
-        np.array(system.rule_start, np.uint32),
-        situations(system.rules),
-        masks[Scope.ALWAYS],
-        masks[Scope.QUIESCENT],
-        masks[Scope.STUCK],
-        np.array(native.relevant_bits(masks[Scope.ALWAYS]), np.uint64),
-    )
+    # Sleep sets need single steps, which a reduced system does not have.
+    footprints = None if system.reduction else cache(partial(footprints_of, system))
+    problem = _search_problem(request, system, native, properties, footprints)
+
     decided_after = threshold(_MIN_TRANSITIONS, low=1) if stop_when_decided else None
     driver: SearchDriver
     persistent: PersistentSearch | None = None
@@ -226,49 +201,172 @@ def explore(
             driver = SymmetryReduction(request, native, problem, new_search, decided_after, for_graph)
         else:
             driver = new_search()
-    exploration = Exploration(request, system, native, problem, driver.current, (*properties,), persistent=persistent)
+
+    exploration = Exploration(
+        request=request,
+        system=system,
+        native=native,
+        problem=problem,
+        search=driver.current,
+        properties=tuple(properties),
+        persistent=persistent,
+    )
+    monitor = _Monitor(exploration, on_violation, for_graph)
     started = time.perf_counter()
-    optimizer = BackgroundCompile(native, driver, request.budget, has_company)
-    violated: list[str] = []
-    pays_off: bool | None = None
-    witnesses = {prop.name for prop in properties if prop.is_witness}
-    forecast = Forecast(deadline.elapsed, for_graph)
-    search_seconds = 0.0
+    optimizer = BackgroundCompile(native, driver, request.budget, request.has_company)
     try:
-        last = started
-        rate = RateMeter(started)
-        first_slice = threshold(_FIRST_SLICE, low=1e-4)
-        while driver.advance(min(first_slice + (last - started), _SLICE)) is SearchStatus.RUNNING:
-            now = time.perf_counter()
-            search_seconds += min(now - last, 2 * _SLICE)  # a longer slice was spent on detecting symmetry
-            if driver.current is not exploration.search:
-                forecast = Forecast(deadline.elapsed, for_graph)
-                search_seconds = 0.0
-            search = exploration.search = driver.current
-            first_violation = search.first_violation
-            for k, prop in enumerate(properties):
-                if first_violation[k] >= 0 and prop.name not in violated:
-                    violated.append(prop.name)
-                    if on_violation is not None:
-                        on_violation(exploration, k)
-            counts = search.states, search.transitions, search.depth, search.frontier, search.memory, request.memory
-            speed = rate.update(now, search.transitions)
-            refuted = tuple(n for n in violated if n not in witnesses)
-            progress = Progress(request.title, *counts, speed, deadline.elapsed, search.is_resizing, refuted)
-            progress = request.budget.explorer = forecast.added_to(progress, search_seconds)
-            if system.reduction and pays_off is None and not search.is_resizing:
-                pays_off = reduction_pays_off(native, search.all_in_memory)
-            progress = replace(progress, is_promising=bool(pays_off))
-            optimizer.poll(now - started)
-            if request.on_progress is not None:
-                request.on_progress(progress)
-            last = time.perf_counter()
-            if exploration.is_out_of_time or (request.max_states is not None and search.states > request.max_states):
-                break
+        _run_in_slices(exploration, driver, monitor, optimizer, started)
     except KeyboardInterrupt:
+        # A deadline interrupts in the same way as Ctrl-C.
         exploration.interrupted = not exploration.is_out_of_time
     finally:
         optimizer.stop()
+
     exploration.search = driver.current
     exploration.seconds = time.perf_counter() - started
     return exploration
+
+
+def _compile(
+    request: Request,
+    properties: Sequence[Property],
+    transform: Callable[[TransitionSystem], TransitionSystem] | None,
+    may_prune: bool,
+) -> tuple[TransitionSystem, NativeSystem]:
+    """Compile the model to a transition system, and start to compile that to machine code."""
+    from conclave.native.compiled import compile_native
+
+    model = request.model
+    has_company = request.has_company
+    require_enumerable_initial(model)
+
+    with interruptible(request.deadline):
+        compile_system = partial(compile_model, properties=list(properties), for_search=may_prune)
+        with compile_limits(model, compile_system, request.deadline):
+            system = compile_system(model, on_rule=_compile_reporter(request))
+        if transform is not None:
+            system = transform(system)
+
+        # On the first call in a process, optimization is free: it overlaps with the imports of the search. A reduced
+        # system has too many functions for that, and often few states.
+        is_first = "conclave.search.memory.memory_search" not in sys.modules
+        has_time = is_first and not has_company and system.reduction is None
+        native = compile_native(system, None if has_time else False, is_probed=subject_of(model).has_compiled_steps)
+    return system, native
+
+
+def _search_problem(
+    request: Request,
+    system: TransitionSystem,
+    native: NativeSystem,
+    properties: Sequence[Property],
+    footprints: Callable[[], object] | None,
+) -> SearchProblem:
+    """Wait for the machine code, and collect what a search needs to know about the model."""
+    import numpy as np
+
+    from conclave.search.memory.checks import situations
+    from conclave.search.memory.search_problem import SearchProblem
+
+    with interruptible(request.deadline):
+        # While LLVM is at work, the footprints cost no time. Otherwise only a search that grows large computes them.
+        if footprints and native.is_being_compiled:
+            footprints()
+        step = native.step
+
+    masks = dict.fromkeys(Scope, 0)
+    for k, prop in enumerate(properties):
+        masks[prop.scope] |= 1 << k
+
+    return SearchProblem(
+        step=step,
+        check=native.check,
+        words=native.words,
+        fanout=native.fanout,
+        initial=native.initial,
+        rule_start=np.array(system.rule_start, np.uint32),
+        situation_of=situations(system.rules),
+        always=masks[Scope.ALWAYS],
+        quiescent=masks[Scope.QUIESCENT],
+        terminal=masks[Scope.STUCK],
+        relevant=np.array(native.relevant_bits(masks[Scope.ALWAYS]), np.uint64),
+    )
+
+
+def _run_in_slices(
+    exploration: Exploration, driver: SearchDriver, monitor: _Monitor, optimizer: BackgroundCompile, started: float
+) -> None:
+    """Advance the search until it ends or reaches a limit of the request. Python runs only between the slices."""
+    request = exploration.request
+    rate = RateMeter(started)
+    first_slice = threshold(_FIRST_SLICE, low=1e-4)
+    slice_start = started
+
+    while driver.advance(min(first_slice + (slice_start - started), _SLICE)) is SearchStatus.RUNNING:
+        now = time.perf_counter()
+        search = driver.current
+        monitor.end_slice(search, now - slice_start)
+        monitor.report_violations()
+        progress = monitor.progress(rate.update(now, search.transitions))
+        optimizer.poll(now - started)
+        if request.on_progress is not None:
+            request.on_progress(progress)
+
+        slice_start = time.perf_counter()
+        has_too_many_states = request.max_states is not None and search.states > request.max_states
+        if exploration.is_out_of_time or has_too_many_states:
+            break
+
+
+class _Monitor:
+    """Follows a running search from slice to slice: its violations, its forecast, and the gain of a reduction."""
+
+    def __init__(
+        self, exploration: Exploration, on_violation: Callable[[Exploration, int], object] | None, for_graph: bool
+    ) -> None:
+        self._exploration = exploration
+        self._on_violation = on_violation
+        self._for_graph = for_graph
+        self._witnesses = {prop.name for prop in exploration.properties if prop.is_witness}
+        self._violated: list[str] = []
+        self._reduction_pays_off: bool | None = None
+        self._restart_forecast()
+
+    def _restart_forecast(self) -> None:
+        self._forecast = Forecast(self._exploration.request.deadline.elapsed, self._for_graph)
+        self._search_seconds = 0.0
+
+    def end_slice(self, search: Search, seconds: float) -> None:
+        """Account for a slice, after which ``search`` is the current one."""
+        self._search_seconds += min(seconds, 2 * _SLICE)  # a longer slice was spent on detecting symmetry
+
+        # If the driver has changed to another search, the counts so far say nothing about how that one grows.
+        if search is not self._exploration.search:
+            self._restart_forecast()
+            self._exploration.search = search
+
+    def report_violations(self) -> None:
+        """Call ``on_violation`` once for each property that is newly violated."""
+        first_violation = self._exploration.search.first_violation
+        for k, prop in enumerate(self._exploration.properties):
+            if first_violation[k] >= 0 and prop.name not in self._violated:
+                self._violated.append(prop.name)
+                if self._on_violation is not None:
+                    self._on_violation(self._exploration, k)
+
+    def progress(self, speed: float) -> Progress:
+        """Return the progress of the search, and note it in the budget of the request."""
+        exploration = self._exploration
+        request = exploration.request
+        search = exploration.search
+
+        # A witness is found as the violation of an invariant, but refutes nothing.
+        refuted = tuple(name for name in self._violated if name not in self._witnesses)
+        counts = search.states, search.transitions, search.depth, search.frontier, search.memory, request.memory
+        progress = Progress(request.title, *counts, speed, request.deadline.elapsed, search.is_resizing, refuted)
+        progress = self._forecast.added_to(progress, self._search_seconds)
+        request.budget.explorer = progress
+
+        if exploration.system.reduction and self._reduction_pays_off is None and not search.is_resizing:
+            self._reduction_pays_off = reduction_pays_off(exploration.native, search.all_in_memory)
+        return replace(progress, is_promising=bool(self._reduction_pays_off))

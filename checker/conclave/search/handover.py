@@ -5,7 +5,7 @@ from collections.abc import Iterable, Iterator, Sequence
 import numpy as np
 
 from conclave.search.disk.files import RowFile, Words, rows_per_block
-from conclave.search.disk.level_start import LevelStart, RecordedState
+from conclave.search.disk.level_start import Counts, LevelStart, RecordedState
 from conclave.search.memory.memory_search import MemorySearch
 
 
@@ -32,31 +32,39 @@ def restore_levels(search: MemorySearch, levels: Sequence[RowFile], progress: Le
     """
     if search.states != levels[0].rows:
         raise ValueError("the initial states are not those of the checkpoint")
+
     expected = search.states
     for level in levels[1:]:
         search.add_level(level.blocks())
         expected += level.rows
         if search.states != expected:
             raise ValueError("a level of the checkpoint has states that are known before")
-    counts = progress.counts
-    for k, shard in enumerate(search.shards):
-        for counters in (shard.taken, shard.enabled, shard.fresh, shard.snapshot):
-            counters[:] = 0
-        shard.violations.clear()
-        if k == 0:
-            shard.taken[:] = counts.taken
-            shard.enabled[:] = counts.enabled
-            shard.fresh[:] = counts.fresh
-            shard.fields.transitions = counts.transitions
-            shard.fields.terminal = counts.terminal
-            shard.fields.quiescent = counts.quiescent
-            shard.snapshot[:3] = counts.transitions, counts.terminal, counts.quiescent
-            shard.snapshot[3:] = np.concatenate((counts.taken, counts.enabled, counts.fresh))
+
+    _restore_counts(search, progress.counts)
+
     for prop, recorded in progress.violations.items():
+        # A violation is saved as the words of its state, because the numbers of states differ from search to search.
         level_start = sum(level.rows for level in levels[: recorded.level])
         position = _index_of(level_blocks(search, recorded.level), recorded)
         index, state = search.numbering().locate(level_start + position)
         search.shards[index].violations.record(prop, state)
+
+
+def _restore_counts(search: MemorySearch, counts: Counts) -> None:
+    """Replace what restoring the levels has counted and found by the saved counts."""
+    for shard in search.shards:
+        for counters in (shard.taken, shard.enabled, shard.fresh, shard.snapshot):
+            counters[:] = 0
+        shard.violations.clear()
+
+    # Only the sums over all shards are reported, so one shard can hold everything.
+    first = search.shards[0]
+    first.taken[:] = counts.taken
+    first.enabled[:] = counts.enabled
+    first.fresh[:] = counts.fresh
+    first.fields.set(transitions=counts.transitions, terminal=counts.terminal, quiescent=counts.quiescent)
+    first.snapshot[:3] = counts.transitions, counts.terminal, counts.quiescent
+    first.snapshot[3:] = np.concatenate((counts.taken, counts.enabled, counts.fresh))
 
 
 def _index_of(blocks: Iterable[Words], state: RecordedState) -> int:

@@ -69,9 +69,18 @@ class Persistence:
             return ResumableSearch(
                 problem, memory, self.disk, threads=threads, footprints=footprints, decided_after=decided_after
             )
+
         checkpoint = open_checkpoint(self.checkpoint, request.title, properties, native, problem, self.source)
         try:
-            return ResumableSearch(problem, memory, None, checkpoint, self.every, threads, footprints, decided_after)
+            return ResumableSearch(
+                problem,
+                memory,
+                checkpoint=checkpoint,
+                every=self.every,
+                threads=threads,
+                footprints=footprints,
+                decided_after=decided_after,
+            )
         except BaseException:
             checkpoint.close()
             raise
@@ -109,7 +118,9 @@ class OnCluster:
         from conclave.search.cluster.fault_tolerant_search import FaultTolerantSearch
         from conclave.search.cluster.ray_workers import RayWorkers, RemoteProblem
 
+        # Addresses of code mean nothing on another machine. Each worker compiles the assembly.
         remote = RemoteProblem(native.assembly, replace(problem, step=0, check=0), footprints(), version_digest())
+
         with ExitStack() as resources:
             cluster = resources.enter_context(open_cluster(self.address, {}, request.deadline))
             directory = self.checkpoint or Path(resources.enter_context(TemporaryDirectory(prefix="conclave-")))
@@ -120,7 +131,13 @@ class OnCluster:
                 return RayWorkers(cluster, remote, request.threads, request.memory, request.deadline)
 
             search = FaultTolerantSearch(
-                problem, start_workers, checkpoint, self.checkpoint is not None, self.every, decided_after
+                problem,
+                start_workers,
+                checkpoint,
+                is_kept_for_user=self.checkpoint is not None,
+                every=self.every,
+                decided_after=decided_after,
             )
+            # Up to here, an error closes the cluster and the checkpoint. From here on, closing the search does.
             search.resources = resources.pop_all()
             return search

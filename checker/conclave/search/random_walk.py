@@ -30,6 +30,7 @@ if TYPE_CHECKING:
 
 _SLICE = 20_000
 """Maximum number of steps between two checks of the clock."""
+
 _NON_FAULT_WEIGHT = 4
 """A fault has the weight 1. With equal weights, the fault budget is spent too early and fewer bugs are found."""
 
@@ -68,6 +69,7 @@ def continue_walk(walk: RandomWalk, end: int) -> int:
         count = call_step(walk.step, walk.state, walk.successors, int(walk.labels), 0, int(walk.kinds))
         if count < 0:
             return _FAILED
+
         total = 0
         situation = TERMINAL
         for i in range(count):
@@ -76,10 +78,12 @@ def continue_walk(walk: RandomWalk, end: int) -> int:
             situation = min(situation, int(walk.situation_of[rule]))
         if situation != EVERY_STATE:
             check_state(walk.checks, situation, walk.state, walk.violations, walk.length)
+
         if count == 0:
             return _ENDED
         if walk.length == end:
             return _PAUSED
+
         chosen = choose_successor(walk, count, total)
         if chosen < 0:
             return _ENDED
@@ -87,6 +91,7 @@ def continue_walk(walk: RandomWalk, end: int) -> int:
         walk.path[walk.length] = label
         walk.length += 1
         walk.taken[walk.kinds[label] >> GROUP_BITS] += 1
+
         source = walk.successors + 8 * walk.words * chosen
         for k in range(walk.words):
             store(walk.state + 8 * k, load(source + 8 * k))
@@ -96,6 +101,8 @@ def choose_successor(walk: RandomWalk, count: int, total: int) -> int:
     """Return the index of the next successor, by the plan or at random by weight; -1 at the end of the plan."""
     if walk.planned >= 0:
         return planned_successor(walk, count)
+
+    # The wyrand generator. Its upper half is scaled to the total weight, which needs no division.
     walk.random += 0xA0761D6478BD642F
     remaining = int(folded_multiply(walk.random, walk.random ^ 0xE7037ED1A0B428DB) >> 32) * total >> 32
     chosen = 0
@@ -145,11 +152,13 @@ class Walker:
         masks = dict.fromkeys(Scope, 0)
         for k, prop in enumerate(properties):
             masks[prop.scope] |= 1 << k
+
         self._native = native
         self._steps = steps
         self._pause = pause
         self._checks = PropertyChecks(native.check, masks[Scope.ALWAYS], masks[Scope.QUIESCENT], masks[Scope.STUCK])
         self.violations = FirstViolations(self._checks.parts)
+
         self._arrays: dict[str, NDArray[Any]] = {
             "violations": self.violations.rows,
             "kinds": LabelKinds(np.array(native.system.rule_start, np.uint32)).by_label,
@@ -161,6 +170,7 @@ class Walker:
             "labels": np.empty(native.fanout + 1, np.uint32),
             "path": np.empty(steps, np.uint32),
         }
+
         self._walk = RandomWalk.new(
             step=native.address("step"), checks=self._checks.fields, words=native.words, planned=-1
         )
@@ -182,6 +192,7 @@ class Walker:
 
     def walk_randomly(self, start: Words, seed: int) -> bool:
         """Return whether a random run ends in a model error. Properties violated earlier are not checked again."""
+        # The first column is the mask of the violated properties, which is kept.
         self.violations.rows[:, 1:] = -1
         self._walk.random = seed
         return self._simulate(start)
@@ -197,6 +208,7 @@ class Walker:
         self._walk.length = end = 0
         while True:
             self._pause()
+            # In slices, since neither a deadline nor Ctrl-C can stop a kernel.
             end = min(self._steps, end + _SLICE)
             outcome = _kernels().continue_walk(self._walk, end)
             if outcome != _PAUSED or end == self._steps or self.violations.first.max() >= 0:

@@ -45,20 +45,24 @@ class ResumableSearch:
         self._checkpoint = checkpoint
         self._every = every
         self._decided_after = decided_after
+
         self.directory = disk if checkpoint is None else checkpoint.directory
         self._temporary = _temporary_directory(disk) if disk is not None else None
         if self._temporary is not None:
             self._store = FileStore(Path(self._temporary.name), durable=False)
         elif checkpoint is not None:
             self._store = checkpoint.store
+
         self._levels: list[RowFile] = []
         """The levels saved in the checkpoint, while the search is in memory."""
         self._saved_at = time.perf_counter()
         self._save_seconds = 0.0
+
         self.resumed: int | None = None
         self.disk_error = ""
         self.notes: list[str] = [] if checkpoint is None else checkpoint.notes
         self.save_error = ""
+
         self._in_memory: MemorySearch | None = None
         self._on_disk: DiskSearch | None = None
         if checkpoint is not None and checkpoint.content is not None:
@@ -79,6 +83,7 @@ class ResumableSearch:
     def advance(self, seconds: float) -> SearchStatus:
         try:
             status = self.current.advance(seconds)
+            # With low thresholds, even a small search moves to disk.
             moves_early = status is SearchStatus.RUNNING and has_low_thresholds() and not self.current.is_resizing
             if (status is SearchStatus.OUT_OF_MEMORY or moves_early) and self._in_memory is not None:
                 self._move_to_disk(self._in_memory)
@@ -86,14 +91,17 @@ class ResumableSearch:
         except OSError as error:
             self.disk_error = str(error)
             return SearchStatus.OUT_OF_DISK
+
         if self._checkpoint is not None and self._checkpoint.is_unconfirmed:
             self._confirm(self._checkpoint, status)
+
         # Spend at most a tenth of the time on saving.
         wait = max(self._every, 10 * self._save_seconds)
         if status is SearchStatus.RUNNING and time.perf_counter() - self._saved_at >= wait:
             try:
                 self._save()
             except OSError as error:
+                # A search on disk needs that disk to go on. One in memory only lacks a checkpoint.
                 if self._on_disk is not None:
                     self.disk_error = str(error)
                     return SearchStatus.OUT_OF_DISK
@@ -129,6 +137,7 @@ class ResumableSearch:
         return DiskSearch(self._problem, memory, self._store, self._footprints, self._decided_after is not None)
 
     def _move_to_disk(self, search: MemorySearch) -> None:
+        # The search in memory is alive until it has been copied, so only the reserve is free.
         on_disk = self._disk_search(_reserved_bytes(self._memory))
         on_disk.take_over(complete_levels(search), level_start_of(search))
         self._drop_saved_levels()
@@ -171,9 +180,11 @@ class ResumableSearch:
         """Write a checkpoint, if one was requested and the search can resume from this point."""
         if self._checkpoint is None or self._checkpoint.is_unconfirmed:
             return
+
         started = time.perf_counter()
         if self._in_memory is not None:
             search = self._in_memory
+            # A complete level never changes, so only the new ones are written.
             for level in range(len(self._levels), search.depth + 1):
                 self._levels.append(self._checkpoint.store.write(search.words, level_blocks(search, level)))
             self._checkpoint.commit_levels(self._levels, level_start_of(search).as_dict())
@@ -182,6 +193,7 @@ class ResumableSearch:
             self._checkpoint.commit({"kind": "disk", "search": saved}, self._on_disk.files)
         else:
             return
+
         self._saved_at = time.perf_counter()
         self._save_seconds = self._saved_at - started
 

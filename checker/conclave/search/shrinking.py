@@ -31,6 +31,7 @@ def shrink(native: NativeSystem, properties: Sequence[Property], prop: Property,
     walker = Walker(native, properties, len(path))
     budget = _SHRINK_STEPS + _SHRINK_FACTOR * len(path)
     size = len(path) // 2
+
     while size and budget > 0:
         old_length = len(path)
         first = 0
@@ -40,15 +41,21 @@ def shrink(native: NativeSystem, properties: Sequence[Property], prop: Property,
                 failed = walker.follow(start, np.delete(path, slice(first, first + size)))
             except GaveUp:
                 return path
+
             if prop is NO_MODEL_ERROR:
                 end = walker.length if failed else -1
             else:
                 end = int(walker.violations.first[properties.index(prop)])
+            # If the shorter run is still a counterexample, the next chunk has moved into this place.
             if end >= 0:
                 path = walker.path(end)
             else:
                 first += size
-        size = 1 if size == 1 and len(path) < old_length else size // 2
+
+        # A deletion can make an earlier step dispensable, so single steps are tried for as long as that helps.
+        should_repeat = size == 1 and len(path) < old_length
+        if not should_repeat:
+            size //= 2
     return path
 
 
@@ -57,12 +64,14 @@ def replay_labels(system: TransitionSystem, start: State, path: Labels, fails: b
     interpreter = Interpreter(system.model)
     state = start
     steps = list[Step]()
+
     for label in path.tolist():
         steps.append(system.step(label, system.encode(state)))
         outcome = interpreter.perform(state, steps[-1])
         if outcome is None or outcome.state is None:
             raise ReplayError(f"step {len(steps)} of a compiled run, {steps[-1]}, is not possible")
         state = outcome.state
+
     if fails:
         failing = [outcome.step for outcome in interpreter.outcomes(state) if outcome.fault is not None]
         if not failing:

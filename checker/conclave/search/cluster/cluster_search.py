@@ -63,12 +63,16 @@ class ClusterSearch(ExternalSearch):
         self.workers = workers
         self.words = problem.words
         self._decided_after = decided_after or 0
+
         rules = len(problem.situation_of) + 1
         self._resumed_from = progress or LevelStart(0, Counts(0, 0, 0, *np.zeros((3, rules), np.int64)))
         self._reports: list[PartitionReport] = []
         self._level_sizes: dict[int, int] = {}
         self._paths: dict[int, tuple[Words, NDArray[np.uint32]]] = {}
-        self._is_exploring = self._is_next_level = False
+        self._is_exploring = False
+        self._is_next_level = False
+
+        # The workers have the initial states already. Every one gets all saved states, and keeps those that it owns.
         for level in levels[1:]:
             workers.call_all("leave_level")
             for block in _coalesce(level.blocks()):
@@ -110,7 +114,9 @@ class ClusterSearch(ExternalSearch):
     @property
     def depth(self) -> int:
         level = self._reports[0].progress.depth
-        return level if any(report.level_size for report in self._reports) else max(0, level - 1)
+        if any(report.level_size for report in self._reports):
+            return level
+        return max(0, level - 1)  # the partitions have begun a level that has turned out to be empty
 
     @property
     def frontier(self) -> int:
@@ -152,14 +158,17 @@ class ClusterSearch(ExternalSearch):
 
     def _merge_reports(self, reports: list[PartitionReport]) -> None:
         self._reports = reports
-        if size := sum(report.level_size for report in reports):
+        size = sum(report.level_size for report in reports)
+        if size:
             self._level_sizes[reports[0].progress.depth] = size
         progress = _combine([self._resumed_from, *(report.progress for report in reports)])
         self._totals = progress.counts
+
         for prop, state in progress.violations.items():
             previous = self._violations.get(prop)
             if previous is None or state.level < self.level(previous):
                 self._violations[prop] = self._record(state)
+
         errors = [report.error for report in reports if report.error is not None]
         is_level_over = not any(report.unexpanded for report in reports)
         if errors:
@@ -184,6 +193,7 @@ def _combine(snapshots: Sequence[LevelStart]) -> LevelStart:
     """Sum the counts of the partitions and keep the shallowest violation of each property."""
     counts = [snapshot.counts for snapshot in snapshots]
     sums: dict[str, Any] = {name: sum(getattr(count, name) for count in counts) for name in vars(counts[0])}
+
     violations: dict[int, RecordedState] = {}
     for snapshot in snapshots:
         for k, state in snapshot.violations.items():
@@ -196,7 +206,7 @@ def _coalesce(blocks: Iterable[Words]) -> Iterator[Words]:
     """Concatenate small blocks of rows into large ones."""
     pending: list[Words] = []
     for block in blocks:
-        pending.append(block.copy())
+        pending.append(block.copy())  # the blocks of a file share one buffer
         if sum(rows.nbytes for rows in pending) >= _RESTORE_BLOCK_BYTES:
             yield np.concatenate(pending)
             pending = []

@@ -46,20 +46,24 @@ class FaultTolerantSearch:
         self._checkpoint = checkpoint
         self._is_kept_for_user = is_kept_for_user
         self._every = every
+
         self._levels: list[RowFile] = []
         self._progress: LevelStart | None = None
         self._attempts = 0
+
         self.directory = checkpoint.directory
         self.notes = checkpoint.notes
         self._save_seconds = 0.0
         self.resources = ExitStack()
         self.save_error = ""
+
         content = checkpoint.content
         if content is not None:
             if content["kind"] != "memory":
                 raise UsageError(f"the search in {checkpoint.directory} has gone over to disk: go on without --cluster")
             self._levels = [checkpoint.files[name] for name in content["levels"]]
             self._progress = LevelStart.from_dict(content["progress"])
+
         self.current = self._restart()
         self.resumed = None if content is None else self.current.states
 
@@ -69,21 +73,13 @@ class FaultTolerantSearch:
             if self._checkpoint.is_unconfirmed:
                 self._confirm(status)
                 return status
+
             wait = max(self._every, 10 * self._save_seconds)  # spend at most a tenth of the time on saving
             if self.current.can_save and time.perf_counter() - self._saved_at >= wait:
                 self._save()
             return status
         except WorkerLost:
-            self.current.workers.close()
-            lost_at = self.current.depth
-            try:
-                self.current = self._restart()
-                saved_at = 0 if self._progress is None else self._progress.depth
-                self.notes.append(f"a worker was lost at depth {lost_at}, and the search went on from depth {saved_at}")
-            except MemoryError:
-                self.current.mark_out_of_memory()
-            except NoProcessor as error:
-                self.notes.append(f"a worker was lost at depth {lost_at}; {error}")
+            self._recover()
             return self.current.status
 
     def replace_code(self, step: int, check: int) -> None:
@@ -102,11 +98,27 @@ class FaultTolerantSearch:
 
     # Internals
 
+    def _recover(self) -> None:
+        """Go on from the last save with new workers, after one was lost."""
+        self.current.workers.close()
+        lost_at = self.current.depth
+
+        try:
+            self.current = self._restart()
+            saved_at = 0 if self._progress is None else self._progress.depth
+            self.notes.append(f"a worker was lost at depth {lost_at}, and the search went on from depth {saved_at}")
+        except MemoryError:
+            self.current.mark_out_of_memory()
+        except NoProcessor as error:
+            self.notes.append(f"a worker was lost at depth {lost_at}; {error}")
+
     def _restart(self) -> ClusterSearch:
         """Start a search from the last save. Raises ``MemoryError`` if it does not fit or keeps losing workers."""
         while self._attempts < MAX_ATTEMPTS:
             self._attempts += 1
             self._saved_at = time.perf_counter()
+
+            # A worker may be lost during the restart, too.
             with suppress(WorkerLost):
                 workers = self._start_workers()
                 try:
@@ -129,6 +141,7 @@ class FaultTolerantSearch:
         search = self.current
         try:
             progress = search.level_start()
+            # A copy, so that a restart never uses the levels of a save that failed.
             levels = [*self._levels]
             for level in range(len(levels), progress.depth + 1):
                 levels.append(self._checkpoint.store.write(search.words, search.level_blocks(level)))
@@ -138,5 +151,6 @@ class FaultTolerantSearch:
             self._attempts = 0
         except OSError as error:
             self.save_error = str(error)
+
         self._saved_at = time.perf_counter()
         self._save_seconds = self._saved_at - started

@@ -68,14 +68,17 @@ class Partition(MemorySearch):
         """
         if self._footprints is not None:  # before anything is sent, so that all partitions use the same groups
             self._enable_sleep_sets(self._footprints())
+
         try:
             for rows in received:
                 self._store(rows)
         except MemoryError:
             self._status = SearchStatus.OUT_OF_MEMORY
             return self.report(), self._take_outgoing()
+
         if is_next_level:
             self.begin_level()
+
         self.control.exchange_after = self.transitions + TRANSITIONS_PER_EXCHANGE * self._scale
         self._status = SearchStatus.RUNNING
         while self._status is SearchStatus.RUNNING:
@@ -114,11 +117,13 @@ class Partition(MemorySearch):
     def _init_control(self, step: int) -> None:
         super()._init_control(step)
         self.control.set(partitions=self._partitions, partition=self._index, max_rows=self._max_rows)
+
         width = self.words + 1
         capacity = self._max_rows + MAX_QUEUE + self.fanout + structs.LOOKUPS
         self._outgoing = [reserve(capacity * width, np.uint64, huge=False) for _ in self.shards]
         for shard, rows in zip(self.shards, self._outgoing, strict=True):
             shard.fields.set(rows=rows)
+
         self._sent: Words = reserve(SENT_CACHE_SIZE * width, np.uint64)
         self.control.set(sent=self._sent, sent_capacity=SENT_CACHE_SIZE)
 
@@ -132,6 +137,7 @@ class Partition(MemorySearch):
     def _take_outgoing(self) -> list[Words]:
         """Return the states found for each partition, with their kinds."""
         ends = np.zeros(self._partitions + 1, np.int64)
+        # The first call only counts the rows.
         self.kernels.gather_outgoing(self.control, ends, 0)
         rows = np.empty((int(ends[-1]), self.words + 1), np.uint64)
         if len(rows):
@@ -143,14 +149,15 @@ class Partition(MemorySearch):
         counts = Counts(self.transitions, self.terminal_states, self.quiescent_states, *by_rule)
         error = self.error_state
         bounds = self.numbering().starts[self.depth : self.depth + 2]
+
         return PartitionReport(
-            self.status,
-            LevelStart(self.depth, counts, violations_of(self)),
-            self.states,
-            int((bounds[1] - bounds[0]).sum()),
-            sum(shard.fields.level_end - shard.fields.expanded for shard in self.shards),
-            sum(shard.states - shard.fields.level_end for shard in self.shards),
-            sum(shard.fields.row_count for shard in self.shards),
-            self.memory,
-            None if error < 0 else recorded_state(self, error),
+            status=self.status,
+            progress=LevelStart(self.depth, counts, violations_of(self)),
+            states=self.states,
+            level_size=int((bounds[1] - bounds[0]).sum()),
+            unexpanded=sum(shard.fields.level_end - shard.fields.expanded for shard in self.shards),
+            next_level_size=sum(shard.states - shard.fields.level_end for shard in self.shards),
+            sent=sum(shard.fields.row_count for shard in self.shards),
+            memory=self.memory,
+            error=None if error < 0 else recorded_state(self, error),
         )

@@ -57,7 +57,8 @@ class Worker:
 
     def call(self, name: str, *arguments: Any) -> Any:
         """Call ``records`` or a method of the partition."""
-        return getattr(self if name == "records" else self._partition, name)(*arguments)
+        owner = self if name == "records" else self._partition
+        return getattr(owner, name)(*arguments)
 
     def records(self) -> bytes:
         """Return the coverage records of the probes in this process."""
@@ -80,6 +81,7 @@ class RayWorkers:
         actor = self._ray.remote(num_cpus=1)(Worker)
         self._workers = [actor.remote() for _ in range(min(max_workers or free, free))]
         self._pending: list[Any] = []
+
         try:
             self._start(self._ray.put(pickle.dumps(problem)), deadline)
             self.size = len(self._workers)
@@ -88,6 +90,7 @@ class RayWorkers:
         except BaseException:
             self.close()
             raise
+
         self._incoming: list[list[Any]] = [[] for _ in self._workers]
         self._frontier = 0
         self._is_direct = False
@@ -96,13 +99,17 @@ class RayWorkers:
         """Keep only the workers that start: another job may claim a processor first, or a machine may fail."""
         calls = [worker.begin.remote(problem) for worker in self._workers]
         self._machines.wait_for_any(calls, deadline)
+
         ready: list[Any] = []
         while len(ready) < len(calls):
-            timeout = _STARTUP_SECONDS if deadline.remaining is None else min(_STARTUP_SECONDS, deadline.remaining)
+            timeout = _STARTUP_SECONDS
+            if deadline.remaining is not None:
+                timeout = min(timeout, deadline.remaining)
             now_ready = self._ray.wait(calls, num_returns=len(ready) + 1, timeout=timeout)[0]
             if len(now_ready) == len(ready):
                 break
             ready = now_ready
+
         self._machines.release([worker for worker, call in zip(self._workers, calls, strict=True) if call not in ready])
         self._workers = [worker for worker, call in zip(self._workers, calls, strict=True) if call in ready]
         self._results(ready)
@@ -114,14 +121,17 @@ class RayWorkers:
         if not self._is_direct:
             self._pending = [worker.explore.remote(is_next_level, *rows) for worker, rows in inputs]
             return
+
         outputs = self.size + 1  # the report, and the rows for each partition
         results = [worker.explore.options(num_returns=outputs).remote(is_next_level, *rows) for worker, rows in inputs]
         self._pending = [result[0] for result in results]
+        # These are references, so the rows travel from worker to worker.
         self._incoming = [[result[index + 1] for result in results] for index in range(self.size)]
 
     def reports(self, seconds: float) -> list[PartitionReport] | None:
         if len(self._ray.wait(self._pending, num_returns=self.size, timeout=seconds)[0]) < self.size:
             return None
+
         reports = self._results(self._pending)
         if not self._is_direct:
             reports, *outgoing = map(list, zip(*reports, strict=True))
@@ -130,6 +140,7 @@ class RayWorkers:
         return reports
 
     def call_all(self, name: str, *arguments: Any) -> list[Any]:
+        # Stored once, rather than serialized for each worker.
         sent = [self._ray.put(argument) for argument in arguments]
         return self._results([worker.call.remote(name, *sent) for worker in self._workers])
 
@@ -145,7 +156,7 @@ class RayWorkers:
         try:
             return list(self._ray.get(calls))
         except RayError as error:
-            # a RayError as the cause means lost input
+            # An error of the task itself is the caller's. A RayError as the cause means lost input.
             if isinstance(error, RayTaskError) and not isinstance(error.cause, RayError):
                 raise error.cause from None
             if "ModuleNotFoundError" in str(error):

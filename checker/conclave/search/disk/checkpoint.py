@@ -60,18 +60,23 @@ class Checkpoint:
             self._lock = (directory / _LOCK).open("a+")
         except OSError as error:
             raise UsageError(f"--checkpoint {directory} cannot be used: {error}") from None
+
+        # The system releases this lock when the process dies, so a killed search leaves no stale one.
         try:
             fcntl.flock(self._lock, fcntl.LOCK_EX | fcntl.LOCK_NB)
         except OSError:
             self._lock.close()
             raise UsageError(f"the checkpoint in {directory} is being used by another process") from None
+
         if is_new:
             self._lock.write(_CREATED_MARK)
             self._lock.flush()
+
         self.store = FileStore(directory, durable=True)
         self.notes: list[str] = []
         """Messages for the user about how the search was resumed."""
         self._unconfirmed: list[int] = []
+
         try:
             self.content = self._read_manifest()
             entries = (self.content or {}).get("files", [])
@@ -79,6 +84,7 @@ class Checkpoint:
         except BaseException:
             self._lock.close()
             raise
+
         self._remove_all_but(self.files)
         for file in self.files.values():
             self.store.register(file)
@@ -88,11 +94,14 @@ class Checkpoint:
         # The version is not part of the identity, so that later versions resume the search.
         body = {"identity": self._identity, **content, "version": VERSION, "files": [file.as_dict() for file in files]}
         text = json.dumps(body, sort_keys=True)
+
         path = self.directory / _NEW_MANIFEST
         with path.open("w") as file:
             json.dump({"digest": _digest(text), "body": text}, file)
             file.flush()
             os.fsync(file.fileno())
+
+        # Files of the previous checkpoint may be deleted only once the new manifest is durable.
         path.replace(self.directory / _MANIFEST)
         _sync(self.directory)
         self.store.sweep()
@@ -111,7 +120,8 @@ class Checkpoint:
         """The time at which the search started; None if the file times are implausible, as in a copy."""
         paths = [self.directory / name for name in (_LOCK, *sorted(self.files), _MANIFEST)]
         times = [path.stat().st_mtime for path in paths]
-        return times[0] if times == sorted(times) and times[-1] - times[0] > _COPY_SECONDS else None
+        is_plausible = times == sorted(times) and times[-1] - times[0] > _COPY_SECONDS
+        return times[0] if is_plausible else None
 
     def require_confirmation(self, sizes: Sequence[int]) -> None:
         """Restart the search, and keep this checkpoint until the search has reproduced these level sizes."""
@@ -129,10 +139,13 @@ class Checkpoint:
         Return its number of states once all its levels match. Raises ``UsageError`` on a mismatch.
         """
         expected = self._unconfirmed
-        if list(sizes[: len(expected)]) != (expected if is_complete else expected[: len(sizes)]):
+        # A search that is still running need only agree as far as it has come.
+        required = expected if is_complete else expected[: len(sizes)]
+        if list(sizes[: len(expected)]) != required:
             raise self._mismatch_error(_CHANGED)
         if len(sizes) < len(expected):
             return None
+
         for file in self.files.values():
             self.store.drop(file)
         self._unconfirmed = []
@@ -143,12 +156,14 @@ class Checkpoint:
         """Delete the checkpoint, and also its directory if Conclave created it and it is empty."""
         if self.is_unconfirmed:
             return
+
         self._lock.seek(0)
         was_created = _CREATED_MARK in self._lock.read()
         for name in (_MANIFEST, _NEW_MANIFEST):
             (self.directory / name).unlink(missing_ok=True)
         self._remove_all_but(())
         (self.directory / _LOCK).unlink(missing_ok=True)
+
         if was_created and not any(self.directory.iterdir()):
             self.directory.rmdir()
 
@@ -166,6 +181,7 @@ class Checkpoint:
     def _read_manifest(self) -> dict[str, Any] | None:
         path = self.directory / _MANIFEST
         damaged = f"the checkpoint in {self.directory} is damaged: {_MANIFEST} is not as it was written"
+
         try:
             written = json.loads(path.read_bytes())
             text = written["body"]
@@ -176,6 +192,7 @@ class Checkpoint:
             return None
         except (OSError, ValueError, KeyError, TypeError, AttributeError):
             raise UsageError(damaged) from None
+
         self._check_identity(body["identity"])
         return body
 
@@ -187,6 +204,8 @@ class Checkpoint:
         for key, prefix, separator in (("title", "of", " "), ("properties", "for the properties", ", ")):
             if sorted(stored.get(key, "").split(separator)) != sorted(current.get(key, "").split(separator)):
                 raise self._mismatch_error(f"{prefix} {stored.get(key)}, not {current.get(key)}")
+
+        # Another version may compile the same model to other code. ``checkpoint_upgrade.py`` decides that case.
         is_comparable = all(stored.get(key) == current.get(key) for key in ("conclave", "properties"))
         if is_comparable and stored.get("problem") != current.get("problem"):
             raise self._mismatch_error(_CHANGED)
@@ -201,6 +220,7 @@ def _reject_foreign_files(directory: Path) -> None:
     paths = list(directory.iterdir())
     if any(path.suffix == SUFFIX or (path.name == _MANIFEST and _looks_like_manifest(path)) for path in paths):
         return
+
     others = [path for path in paths if path.name != _LOCK]
     foreign = [path.name for path in others if not (path.name == _NEW_MANIFEST and _looks_like_manifest(path))]
     if foreign:

@@ -34,6 +34,7 @@ MAX_FILES = 24
 """Number of spilled or visited files that triggers a merge."""
 
 _MERGE_WIDTH = 16
+"""Number of files that one merge combines."""
 
 
 class DiskSearch(ExternalSearch):
@@ -55,24 +56,28 @@ class DiskSearch(ExternalSearch):
         self._problem = problem
         self._store = store
         self._footprints = footprints
+
         words = problem.words
         fanout = problem.fanout
         rules = len(problem.situation_of)
         self._words = words
         self._rules = rules
         batch = fanout + BATCH
+
         self._situation_of = np.ascontiguousarray(problem.situation_of, np.uint8)
         self._kinds = LabelKinds(problem.rule_start)
         self._taken, self._enabled, self._fresh = np.zeros((3, rules + 1), np.int64)
         self._checks = PropertyChecks(problem.check, problem.always, problem.quiescent, problem.terminal)
         self._violated = FirstViolations(self._checks.parts)
         super().__init__(problem, len(self._violated.first), stop_when_decided)
+
         self._state = np.zeros(words + 1 + LANES, np.uint64)
         self._out = np.zeros(batch * words + LANES, np.uint64)
         self._labels, self._followed = np.zeros((2, batch), np.uint32)
         self._ends = np.zeros(BATCH + 1, np.int64)
         self._block = np.empty((rows_per_block(words), words), np.uint64)
         self._skips = np.zeros((rows_per_block(1), 1), np.uint64)
+
         self._fields = DiskControl.new(
             step=problem.step,
             checks=self._checks.fields,
@@ -91,9 +96,11 @@ class DiskSearch(ExternalSearch):
             violations=self._violated.rows,
             error=-1,
         )
+
         self._buffer_bytes = 3 * self._block.nbytes + self._skips.nbytes + self._out.nbytes + 2 * self._labels.nbytes
         self._candidates = Candidates(self._kernels, self._fields, words, batch, 0)
         self.set_memory_limit(memory_limit)
+
         self._levels: list[RowFile] = []
         self._visited: list[RowFile] = []
         self._spilled: list[RowFile] = []
@@ -126,9 +133,12 @@ class DiskSearch(ExternalSearch):
         self._position = saved["position"]
         progress = LevelStart.from_dict(saved["progress"])
         self._resume_from(progress)
-        if counted := saved.get("counted"):  # these states are counted, but their successors were lost
+
+        counted = saved.get("counted")
+        if counted:  # these states are counted, but their successors were lost
             while self._position < counted and self._status is SearchStatus.RUNNING:
                 next(self._work, None)
+            # The second expansion has counted them twice.
             self._resume_from(progress)
 
     def snapshot(self) -> dict[str, Any]:
@@ -152,8 +162,11 @@ class DiskSearch(ExternalSearch):
 
     @property
     def files(self) -> list[RowFile]:
-        masks = [self._masks] if self._masks is not None else []
-        return list({file.path: file for file in (*self._levels, *self._visited, *self._spilled, *masks)}.values())
+        files = [*self._levels, *self._visited, *self._spilled]
+        if self._masks is not None:
+            files.append(self._masks)
+        # A level is among the visited files too, until these are merged.
+        return list({file.path: file for file in files}.values())
 
     @property
     def can_save(self) -> bool:
@@ -232,9 +245,11 @@ class DiskSearch(ExternalSearch):
     def _expand_level(self) -> Iterator[None]:
         level = self._levels[-1]
         depth = self.depth
+
         is_long = self.transitions >= threshold(SLEEP_SETS_AFTER, low=0)
         if self._footprints is not None and is_long and not self._kinds.has_groups:
             self._kinds.learn(self._footprints())
+
         self._candidates.reset(4 * min(level.rows, rows_per_block(1)) + level.rows)
         while self._position < level.rows:
             self._can_save = False
@@ -242,6 +257,7 @@ class DiskSearch(ExternalSearch):
             skips = 0
             if self._masks is not None:
                 skips = self._masks.read(self._position, self._skips[: len(block)]).ctypes.data
+
             begin = 0
             while begin < len(block):
                 end = self._kernels.expand_states(self._fields, block, skips, begin, len(block))
@@ -250,6 +266,8 @@ class DiskSearch(ExternalSearch):
                     self._error = self._record(self._recorded_state(block[self._fields.error], depth))
                     self._status = SearchStatus.MODEL_ERROR
                     return
+
+                # The kernel stops early if the table is full.
                 if end < len(block) and not self._candidates.grow():
                     self._spill()
                 self._position += end - begin
@@ -273,6 +291,7 @@ class DiskSearch(ExternalSearch):
         files.insert(files.index(chosen[0]), self._store.write(chosen[0].width, rows))
         for file in chosen:
             files.remove(file)
+            # The levels are kept, since paths are reconstructed from them.
             if file not in self._levels:
                 self._store.drop(file)
 
@@ -291,14 +310,8 @@ class DiskSearch(ExternalSearch):
 
     def _finish_level(self, is_new: bool) -> Generator[None, None, bool]:
         """Make the collected, unvisited states the next level. Return whether there are any."""
-        blocks: Iterable[Words]
-        if self._spilled:
-            if self._candidates.count:
-                self._spilled.append(self._store.write(self._words + 1, [self._candidates.sorted_rows()]))
-            self._candidates.free()
-            blocks = merge_files(self._kernels, self._spilled, self._words, self._limit)
-        else:
-            blocks = [self._candidates.sorted_rows()]
+        blocks = self._collected_blocks()
+
         depth = self.depth + 1
         states = self._store.writer(self._words)
         masks = self._store.writer(1)
@@ -325,27 +338,49 @@ class DiskSearch(ExternalSearch):
             raise
         finally:
             resources.close()
-        for file in (*self._spilled, *([self._masks] if self._masks is not None else [])):
-            self._store.drop(file)
-        self._spilled = []
-        self._masks = None
-        self._candidates.free()
-        self._position = 0
+
+        self._drop_expansion()
+
         if not total:
             states.abandon()
             masks.abandon()
             self._position = self._levels[-1].rows if self._levels else 0
             return False
+
         self._levels.append(self._store.register(states.finish()))
         if self._kinds.has_groups:
             self._masks = self._store.register(masks.finish())
         else:
             masks.abandon()
+
         self._visited.append(self._levels[-1])
+        # Every level scans all visited files. The smallest ones are the cheapest to merge.
         if len(self._visited) >= MAX_FILES:
             self._merge(self._visited, sorted(self._visited, key=lambda file: file.rows)[:_MERGE_WIDTH])
         self._can_save = True
         return True
+
+    def _collected_blocks(self) -> Iterable[Words]:
+        """Return the successors of the level in sorted blocks: from the table alone, if it was never spilled."""
+        if not self._spilled:
+            return [self._candidates.sorted_rows()]
+
+        if self._candidates.count:
+            self._spilled.append(self._store.write(self._words + 1, [self._candidates.sorted_rows()]))
+        self._candidates.free()  # the merge needs its memory
+        return merge_files(self._kernels, self._spilled, self._words, self._limit)
+
+    def _drop_expansion(self) -> None:
+        """Release the files and the table that the expansion of a level has used."""
+        for file in self._spilled:
+            self._store.drop(file)
+        if self._masks is not None:
+            self._store.drop(self._masks)
+
+        self._spilled = []
+        self._masks = None
+        self._candidates.free()
+        self._position = 0
 
     def _compact_new(self, rows: Words) -> tuple[Words, Words]:
         """Return the states whose rows still have a tag, and their sleep sets, in reused buffers."""

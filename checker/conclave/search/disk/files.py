@@ -59,7 +59,8 @@ class RowFile:
         stream.seek(8 * self.width * begin)
         view = _bytes(rows)
         while view:
-            if not (count := stream.readinto(view)):
+            count = stream.readinto(view)  # an unbuffered read may return less than was asked for
+            if not count:
                 raise OSError(f"{self.path} is shorter than it was")
             view = view[count:]
         return rows
@@ -95,7 +96,9 @@ class RowWriter:
     def append(self, rows: Words) -> None:
         if not len(rows):
             return
+
         stride = rows_per_block(self.width)
+        # The index needs the rows that begin a block of the file, wherever in a block these rows start.
         self._index.append(rows[-self._rows % stride :: stride, 0].copy())
         view = _bytes(np.ascontiguousarray(rows))
         if self._durable:
@@ -123,6 +126,7 @@ def load_verified(directory: Path, entry: dict[str, Any]) -> RowFile:
     file = RowFile(directory / entry["name"], entry["rows"], entry["width"], np.zeros(0, np.uint64), entry["digest"])
     digest = hashlib.blake2b(digest_size=16)
     index = []
+
     with suppress(OSError):
         for block in file.blocks():
             digest.update(_bytes(block))
@@ -149,6 +153,7 @@ class FileStore:
 
     def register(self, file: RowFile) -> RowFile:
         self._sizes[file.path] = file.size
+        # The files of a resumed search exist already, and their names must not be used again.
         self._next = max(self._next, int(file.path.stem) + 1)
         return file
 

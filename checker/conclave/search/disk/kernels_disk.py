@@ -121,6 +121,7 @@ def collect(disk: DiskControl, state: int, tag: Word) -> bool:
     size = 8 * words + 8
     row = home_row(disk, state, size)
     end = disk.table + size * disk.rows
+
     while row < end:
         if load(row + 8 * words) == 0:
             copy_words(state, row, words)
@@ -182,6 +183,7 @@ def sort_table(disk: DiskControl) -> int:
     size = 8 * words + 8
     table = disk.table
     buffer = disk.buffer
+
     slot = table
     for row in range(table, table + size * disk.rows, size):
         if load(row + 8 * words) != 0:
@@ -212,9 +214,11 @@ def expand_states(disk: DiskControl, states: int, skips: int, begin: int, end: i
     kinds = disk.kinds
     size = 8 * words
     skip = Word(0)
+
     while begin < end:
         if disk.count > disk.limit:
             return begin
+
         generated = 0
         followed = 0
         count = 0
@@ -236,12 +240,15 @@ def expand_states(disk: DiskControl, states: int, skips: int, begin: int, end: i
             generated += result & _LOW
             disk.ends[count] = generated
             count += 1
+
+        # Prefetching for the whole batch first lets the cache misses of the lookups overlap.
         for i in range(followed):
             scramble(out + size * i, words)
             prefetch(home_row(disk, out + size * i, size + 8))
         for i in range(followed):
             if not collect(disk, out + size * i, tag_after(disk, kinds[i])):
                 return begin  # nothing was counted, so the batch is repeated after a spill
+
         count_batch(disk, states, begin, count)
         begin += count
         if failed:
@@ -317,6 +324,7 @@ def drop_visited(rows: int, begin: int, count: int, states: int, state_count: in
     last = states + size * state_count
     row = rows + (size + 8) * begin
     end = rows + (size + 8) * count
+
     while row < end:
         states = first_not_less(states, last, size, load(row))
         if states == last:
@@ -378,6 +386,7 @@ def merge_rows(ranges: Longs, count: int, size: int, words: int, out: int) -> in
                 smallest = row
         if smallest == 0:
             return target - out
+
         copy_words(smallest, target, size >> 3)
         for k in range(count):
             row = ranges[2 * k]

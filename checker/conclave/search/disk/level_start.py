@@ -74,6 +74,7 @@ def level_start_of(search: MemorySearch) -> LevelStart:
     totals = np.sum([shard.snapshot for shard in search.shards], axis=0)
     transitions, terminal, quiescent = map(int, totals[:3])
     counts = Counts(transitions, terminal, quiescent, *totals[3:].reshape(3, -1))
+    # The counts are those at the start of the level, so violations in the next one are left out, too.
     violations = {prop: state for prop, state in violations_of(search).items() if state.level <= search.depth}
     return LevelStart(search.depth, counts, violations)
 
@@ -88,8 +89,12 @@ class ExternalSearch(Search):
     def __init__(self, problem: SearchProblem, properties: int, stop_when_decided: bool) -> None:
         self._properties = properties
         self._status = SearchStatus.RUNNING
-        mask = problem.always | problem.quiescent | problem.terminal if stop_when_decided else 0
+
+        mask = 0
+        if stop_when_decided:
+            mask = problem.always | problem.quiescent | problem.terminal
         self._to_decide = {k for k in range(mask.bit_length()) if mask >> k & 1}
+
         self._recorded: list[RecordedState] = []
         self._violations: dict[int, int] = {}
         """By violated property, the number of the first violating state."""
@@ -148,12 +153,14 @@ class ExternalSearch(Search):
     def path(self, index: int) -> tuple[Words, NDArray[np.uint32]]:
         states = [self.state(index)]
         labels = []
+
         for level in reversed(range(self.level(index))):
             parent = self._parent(states[-1], level)
             if parent is None:
                 raise RuntimeError("a state has no parent: the steps of the model are not repeatable")
-            states.append(parent[0])
-            labels.append(parent[1])
+            state, label = parent
+            states.append(state)
+            labels.append(label)
         return np.stack(states[::-1]), np.array(labels[::-1], np.uint32)
 
     def _is_decided(self) -> bool:

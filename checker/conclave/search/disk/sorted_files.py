@@ -65,9 +65,11 @@ class Candidates:
         new_size = min(_GROWTH * size, self._slots_fitting(self.limit - self._table.nbytes))
         if new_size < _MIN_GROWTH * size:
             return False
+
         old = self._table
         fields = self._fields.copy()
         self._allocate(new_size)
+        # The table does not wrap around, so rows can run past its end. The old one is then kept.
         if self._kernels.collect_rows(self._fields, old, len(old)) < len(old):
             self._table = old
             self._fields.memory[:] = fields.memory
@@ -102,8 +104,10 @@ class _MergeInput:
 
     def refill(self) -> None:
         remaining = self.end - self.begin
+        # Reading only when half of the buffer is free keeps the reads large.
         if self.is_at_end or remaining > len(self.buffer) // 2:
             return
+
         self.buffer[:remaining] = self.buffer[self.begin : self.end]
         count = len(self.file.read(self._read, self.buffer[remaining:]))
         self._read += count
@@ -121,12 +125,14 @@ def merge_files(kernels: Kernels, files: Sequence[RowFile], words: int, memory: 
     sources = [_MergeInput(file, min(rows, max(file.rows, 1))) for file in files]
     out = _new_buffer(sum(len(source.buffer) for source in sources), width)
     ranges = np.zeros((len(files), 2), np.int64)
+
     while True:
         for source in sources:
             source.refill()
         unread = [source for source in sources if not source.is_at_end]
         # All rows below this bound have been read from every file.
         bound = min((source.buffer[source.end - 1, 0] for source in unread), default=None)
+
         taken = 0
         for span, source in zip(ranges, sources, strict=True):
             keys = source.buffer[source.begin : source.end, 0]
@@ -135,10 +141,12 @@ def merge_files(kernels: Kernels, files: Sequence[RowFile], words: int, memory: 
             span[1] = span[0] + 8 * width * count
             source.begin += count
             taken += count
+
         if not taken:
             if bound is None:
                 return
             raise RuntimeError("too many states have the same first word")
+
         size = kernels.merge_rows(ranges, len(files), 8 * width, words, out)
         yield out[: size // (8 * width)]
 
@@ -164,6 +172,7 @@ class VisitedFile:
         words = self._file.width
         row = 0
         block = 0
+
         while row < len(rows):
             # A match is in the block before the first one that starts with this word, or later.
             block = max(block, bisect_left(self._index, int(rows[row, 0])) - 1)

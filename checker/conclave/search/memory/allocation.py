@@ -35,7 +35,10 @@ def reserve(length: int, dtype: DTypeLike, huge: bool = True, dense: bool = Fals
         huge_from = 0
         size = max(size, HUGE_PAGE)
         length = size // width
-    mapped = size if size < HUGE_PAGE else -(-size // HUGE_PAGE) * HUGE_PAGE  # whole huge pages are aligned
+
+    mapped = size
+    if size >= HUGE_PAGE:  # whole huge pages are aligned
+        mapped = -(-size // HUGE_PAGE) * HUGE_PAGE
     flags = mmap.MAP_PRIVATE | mmap.MAP_ANONYMOUS | _NORESERVE
     try:
         try:
@@ -45,6 +48,7 @@ def reserve(length: int, dtype: DTypeLike, huge: bool = True, dense: bool = Fals
             memory = mmap.mmap(-1, mapped, flags=flags)
     except (OSError, ValueError, OverflowError) as error:
         raise MemoryError(f"no address space for {size} bytes") from error
+
     huge_until = size // HUGE_PAGE * HUGE_PAGE
     if huge and huge_until > huge_from and hasattr(mmap, "MADV_HUGEPAGE"):
         with contextlib.suppress(OSError):  # a system without huge pages is slower, not wrong
@@ -65,6 +69,8 @@ def release(array: NDArray[Any], begin: int, end: int) -> None:
     memory = array.base.obj if isinstance(array.base, memoryview) else array.base
     if not isinstance(memory, mmap.mmap) or not hasattr(mmap, "MADV_DONTNEED"):
         return
+
+    # Round inward: the pages at both ends may hold elements that are still needed.
     first = -(-begin * array.itemsize // mmap.PAGESIZE) * mmap.PAGESIZE
     last = end * array.itemsize // mmap.PAGESIZE * mmap.PAGESIZE
     if last > first:

@@ -26,6 +26,7 @@ class PropertyChecks:
     """
 
     def __init__(self, check: int, always: int, quiescent: int, terminal: int, to_decide: int = 0) -> None:
+        # One row for each situation, and one for the decision. A terminal state is quiescent, too.
         rows = (always, quiescent, quiescent | terminal, to_decide)
         self.parts = max(1, -(-max(mask.bit_length() for mask in rows) // PER_CHECK))
         split = [[mask >> PER_CHECK * part & (1 << PER_CHECK) - 1 for part in range(self.parts)] for mask in rows]

@@ -47,7 +47,10 @@ _BUCKET_FRACTION = 15 / 16
 
 Maintenance = Generator[None, None, bool]
 """Work that can be paused or abandoned at each yield. It returns whether the search can continue."""
+
 MAX_COST_RATIO = 0.85
+"""Migrating takes time, so a new shape must cost less than this fraction of the current one."""
+
 MAX_SAMPLE = 1 << 17
 SAMPLE_DIVISOR = 24
 """A sample holds at least one in this many states. How often values repeat in it predicts the number of rows."""
@@ -79,15 +82,20 @@ def grow(search: MemorySearch, rows: int) -> bool:
     """Make space for ``rows`` more rows and for the queued states. Return False if memory or state IDs run out."""
     if not search.tree.grow(rows, (search.limit - search.memory) // 2, growth_factor(search)):
         return False
+
     incoming = [sum(shard.fields.lengths[k] for shard in search.shards) for k in range(len(search.shards))]
     needed = [shard.states + incoming[k] for k, shard in enumerate(search.shards)]
     search.is_out_of_numbers = max(needed) > MAX_SHARD_STATES
     if search.is_out_of_numbers:
         return False
+
     is_short = any(count > shard.capacity for count, shard in zip(needed, search.shards, strict=True))
     if is_short and not _grow_buckets(search, max(needed)):
         return False
+
     free = search.limit - search.memory
+    # The kernels return to Python at these limits. Each spends a quarter of the free memory, which leaves room for
+    # the dictionaries.
     search.control.capacity = min(search.max_states, search.states + int(free // 4 / _bytes_per_new_state(search)))
     shards = len(search.shards)
     rounds = search.control.rounds
@@ -118,9 +126,11 @@ def _grow_buckets(search: MemorySearch, needed: int) -> bool:
     free = search.limit - search.memory + search.buckets.memory
     shards = len(search.shards)
     per_state = _bytes_per_new_state(search) + search.tree.memory / (shards * needed)
+
     factor = growth_factor(search, is_scarce=bucket_bytes(MAX_GROWTH * needed, shards) >= free // 8)
     capacity = max(MIN_CAPACITY, int(factor * needed))
     capacity = min(capacity, max_capacity(_BUCKET_FRACTION * free, search.states, per_state, shards))
+
     if capacity < needed + needed // 64:  # too small a gain to be worth rehashing
         return False
     search.buckets.reallocate(search.shards, capacity, min_capacity=min(capacity, needed + needed // 8))
@@ -165,6 +175,7 @@ def reshape(search: MemorySearch, waste: int, is_early: bool) -> Maintenance:
         shape = best_shape(sample)
         if estimate_cost(sample, shape) < MAX_COST_RATIO * estimate_cost(sample, search.tree.shape):
             yield from migrate(search, shape)
+
     if not is_early:
         narrow_roots(search)
         trim()  # memory freed by the samples and by the compiler
@@ -183,6 +194,7 @@ def _ensure_root_bits(search: MemorySearch, headroom: int) -> Maintenance:
         return True
     if search.states >= MIN_SAMPLE and (yield from migrate(search, best_shape(_sample(search, headroom)), headroom)):
         return True
+    # The last resort: the root of the default shape has the most bits that a row ID can have.
     return (yield from migrate(search, default_shape(search.words), headroom))
 
 
@@ -222,6 +234,7 @@ def _repack_roots(search: MemorySearch, tops: tuple[tuple[int, int], ...]) -> No
             return 0
 
         search.pool.run(threads, work)
+        # The buckets hash the roots, which have changed.
         for shard in search.shards:
             shard.invalidate_buckets()
 
@@ -240,6 +253,7 @@ def random_states(search: MemorySearch, count: int) -> NDArray[np.uint64]:
     chosen = np.sort(random.integers(0, search.states, count))
     ends = np.cumsum([shard.states for shard in search.shards])
     states = np.empty((count, search.words), np.uint64)
+
     begin = 0
     for k, end in enumerate(np.searchsorted(chosen, ends).tolist()):
         ids = chosen[begin:end] - (ends[k] - search.shards[k].states)
@@ -256,12 +270,14 @@ def migrate(search: MemorySearch, shape: TreeShape, headroom: int = 0) -> Mainte
     """
     free = search.limit - search.memory - shape.root_nibbles * search.states // 2
     threads = search.useful_threads
+    # Queued roots are converted too, like further shards. For that, they are packed like the stored ones.
     queues = [shard.queued(len(search.shards)) for shard in search.shards]
     packed = [
         _resized(search, roots, roots.size, _QUEUED_NIBBLES, search.tree.shape.root_nibbles) for roots, _ in queues
     ]
     old_roots = [*(shard.roots for shard in search.shards), *packed]
     counts = [*(shard.states for shard in search.shards), *(roots.size for roots, _ in queues)]
+
     try:
         tree = CompressionTree(search.kernels, shape, search.limit)
         scratches = [search.new_scratch() for _ in range(threads)]
@@ -284,8 +300,11 @@ def migrate(search: MemorySearch, shape: TreeShape, headroom: int = 0) -> Mainte
         search.control.threads = threads
         search.pool.run(threads, work)
         yield
+
     if tree.is_too_narrow(headroom):
         return False
+
+    # Up to here, the search was untouched. An interrupt must not leave it with parts of both trees.
     with uninterrupted():
         search.tree = tree
         search.control.set(tree=tree.fields)
@@ -294,7 +313,7 @@ def migrate(search: MemorySearch, shape: TreeShape, headroom: int = 0) -> Mainte
             shard.scratch.invalidate()
             shard.roots = new_roots[k]
             shard.fields.set(roots=shard.roots)
-            (roots, views) = queues[k]
+            roots, views = queues[k]
             queued = new_roots[len(search.shards) + k]
             shard.requeue(views, _resized(search, queued, roots.size, shape.root_nibbles, _QUEUED_NIBBLES))
             shard.invalidate_buckets()

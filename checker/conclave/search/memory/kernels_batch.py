@@ -59,9 +59,13 @@ def make_batch(
     out = scratch.out
     last = out + LOOKUPS * size
     labels = int(scratch.labels)
+
+    # The buffers may fill up before all loaded states are expanded, so load only a little more than the last batch
+    # took.
     previous = scratch.last_batch
     loaded = min(min(end - begin, BATCH), previous + (previous >> 2) + 2)
     load_batch(control, scratch, roots, begin, loaded)
+
     edges = 0
     count = 0
     skip = Word(0)
@@ -73,10 +77,12 @@ def make_batch(
         )
         if result < 0:
             return count, edges, True
+        # The low half of the result counts the labels, the high half the successors that were skipped.
         edges += result & _LOW
         out += ((result & _LOW) - (result >> 32)) * size
         scratch.parents[count] = edges
         count += 1
+
     scratch.last_batch = count
     return count, edges, False
 
@@ -149,12 +155,14 @@ def compress_batch(control: Control, scratch: Scratch, count: int, index: int) -
     nodes = tree.node_count
     words = control.words
     stride = successor_bytes(control)
+
     at = scratch.successors
     state = scratch.out
     gathered = scratch.gathered
     end = scratch.jobs
     kinds = scratch.labels
     edge = 0
+
     for k in range(count):
         parent = batch_state(control, scratch, k)
         parent_ids = int(batch_row_ids(control, scratch, k))
@@ -167,6 +175,7 @@ def compress_batch(control: Control, scratch: Scratch, count: int, index: int) -
                 record.hash_sum = int(hash_of_word(load(state)))
             else:
                 changed = changed_leaves(tree, words, state, parent)
+                # Only the low bits of the sum matter, and those of the parent are the index of its shard.
                 record.hash_sum = index
                 record.changed = changed
                 row_ids = int(row_ids_of(record))
@@ -176,6 +185,7 @@ def compress_batch(control: Control, scratch: Scratch, count: int, index: int) -
             at += stride
             state += 8 * words
             edge += 1
+
     if leaves > 0:
         intern_leaves(scratch.jobs, end, scratch.free_ids)
         intern_pairs(tree, scratch.successors, at, stride, scratch.jobs, scratch.free_ids)

@@ -96,6 +96,7 @@ def find_state(root: Word, key: Word, bucket: int, shard: Shard, root_size: int,
             if root_at(roots, root_size, state) == root:
                 return state, bucket
             matches &= matches - 1
+        # States are never removed, so a bucket with a free slot has never overflowed.
         if slots_with_tag(bucket, 0, slots) != 0:
             return -1, bucket
         bucket = next_bucket(bucket, shard)
@@ -133,12 +134,14 @@ def rehash_states(control: Control, index: int, begin: int, end: int) -> int:
     keys = Words(int(shard.parents))  # reused as a buffer
     root_size = control.tree.root_nibbles
     slots = shard.slots
+
     for first in range(begin, end, BATCH):
         stop = min(first + BATCH, end)
         for state in range(first, stop):
             key = key_of(root_at(shard.roots, root_size, state))
             keys[state - first] = key
             prefetch(bucket_of(key, shard))
+
         for state in range(first, stop):
             key = keys[state - first]
             bucket = bucket_of(key, shard)

@@ -19,6 +19,7 @@ def check_state(checks: Checks, situation: int, words: int, violations: Structs[
     for part in range(parts):
         recorded = violations[part]
         pending = checks.masks[parts * situation + part] & ~recorded.violated
+        # Once all properties of a part are violated, its function is not called again.
         if pending != 0:
             violated = call_check(checks.check, words, part) & pending
             recorded.violated |= violated

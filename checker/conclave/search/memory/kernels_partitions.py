@@ -44,9 +44,11 @@ def route_successors(control: Control, shard: Shard, count: int) -> int:
     total = 0
     if count > 0:
         total = shard.parents[count - 1]
+
     for i in range(total):
         hashes[i] = hash_of_state(out + size * i, words)
         prefetch(sent_cache_entry(control, hashes[i]))
+
     row = shard.rows + (size + 8) * shard.row_count
     edge = 0
     kept = 0
@@ -61,6 +63,7 @@ def route_successors(control: Control, shard: Shard, count: int) -> int:
                 kept += 1
             else:
                 sent = sent_cache_entry(control, hashes[edge])
+                # The word after a cached state is 1 if the entry is in use.
                 if load(sent + size) == 0 or not same_words(sent, state, words):
                     copy_words(state, sent, words)
                     store(sent + size, 1)
@@ -89,6 +92,7 @@ def gather_outgoing(control: Control, ends: Longs, target: int) -> int:
     if target == 0:
         for partition in range(control.partitions + 1):
             ends[partition] = 0
+
     for k in range(control.shard_count):
         shard = control.shards[k]
         for i in range(shard.row_count):
@@ -101,6 +105,7 @@ def gather_outgoing(control: Control, ends: Longs, target: int) -> int:
                 ends[partition] += 1
         if target != 0:
             shard.row_count = 0
+
     if target == 0:
         for partition in range(control.partitions):
             ends[partition + 1] += ends[partition]

@@ -59,12 +59,14 @@ def expand(control: Control, index: int) -> None:
     headroom = batch_headroom(control)
     shards = control.shard_count
     parent = shard.expanded
+
     budget = control.queue
     end = min(shard.level_end, shard.begin + budget)
     for k in range(MAX_SHARDS):
         budget -= shard.lengths[k]
     if control.partitions != 0:
         budget = min(budget, control.max_rows + control.max_queue - shard.row_count)  # size of the outgoing buffer
+
     shard.needs_capacity = 0
     while parent < end and budget > 0:
         if lacks_capacity(tree, headroom):
@@ -73,26 +75,31 @@ def expand(control: Control, index: int) -> None:
         if should_pause(control, shard):
             shard.expanded = parent
             return
+
         skips = sleep_set_address(control, shard.skips, parent)
         count, edges, failed = make_batch(control, shard, shard.roots, parent, end, skips)
         if shard.log_capacity != 0:
             log_labels(shard, parent, count, edges)
         count_steps(control, shard, parent, count, skips)
+
         if control.partitions != 0:
             budget -= route_successors(control, shard, count)
         last = compress_batch(control, shard, count, index)
         if shard.log_capacity != 0:
             log_owners(control, shard, edges, last)
+
         for at in range(shard.successors, last, successor_bytes(control)):
             record = SuccessorRecord(at)
             enqueue(shard, record.root, owner_shard(record.hash_sum, shards), record.kind)
             budget -= 1
+
         shard.transitions += edges
         parent += count
         if failed:
             shard.error = parent
             parent += 1
             break
+
     shard.expanded = parent
     if shard.needs_capacity == 0:
         shard.stage = TO_ABSORB
@@ -128,6 +135,7 @@ def count_steps(control: Control, shard: Shard, parent: int, count: int, skips: 
     enabled = shard.enabled
     ends = shard.parents
     labels = shard.labels
+
     edge = 0
     followed = 0
     for k in range(count):
@@ -144,11 +152,13 @@ def count_steps(control: Control, shard: Shard, parent: int, count: int, skips: 
                 next_kind = kind_of[labels[min(edge, end - 1)]]
                 next_kind = next_kind if edge < end else -1
                 labels[followed] = kind
+                # Without a branch: the kind of a skipped edge is overwritten by the next one.
                 followed += ~int(skip >> Word(kind & (MAX_GROUPS - 1))) & 1
                 kind = next_kind
             taken[rule] += edge - first
             enabled[rule] += 1
             situation = min(situation, int(situation_of[rule]))
+
         ends[k] = followed
         if situation != EVERY_STATE:
             check_quiescent(control, shard, parent + k, batch_state(control, shard, k), situation)
@@ -173,6 +183,7 @@ def seed(control: Control, states: int, count: int, width: int) -> int:
     shard = control.shards[0]
     tree = control.tree
     size = 8 * width
+
     for first in range(0, count, BATCH):
         if lacks_capacity(tree, BATCH + ID_BLOCK):
             return first
@@ -212,9 +223,11 @@ def absorb_into(control: Control, index: int, slots: int) -> None:
     skips = shard.skips
     level_end = shard.level_end
     states = shard.states
+
     roots_to_check = shard.out  # reused as a buffer
     to_check = shard.parents
     unchecked = 0
+
     record = (control.rounds * shards + index) * (shards + 1)
     control.records[record] = shard.begin
     for k in range(shards):
@@ -222,22 +235,26 @@ def absorb_into(control: Control, index: int, slots: int) -> None:
         source = control.shards[k]
         queue = source.queues[index]
         count = source.lengths[index]
+        # A pipeline that hides cache misses: prefetch an entry's bucket, later its root, and still later look it up.
         for ahead in range(count + BUCKET_PREFETCH):
             if ahead < count:
                 entry = QueueEntry(queue + QueueEntry.bytes * ahead)
                 key = key_of(entry.root)
                 entry.kind |= key & _UPPER
                 prefetch(bucket_of(key, shard))
+
             near = ahead - ROOT_PREFETCH
             if near >= 0 and near < count:
                 key = QueueEntry(queue + QueueEntry.bytes * near).kind
                 prefetch_root(key, bucket_of(key, shard), shard, root_size, slots)
+
             if ahead >= BUCKET_PREFETCH:
                 entry = QueueEntry(queue + QueueEntry.bytes * (ahead - BUCKET_PREFETCH))
                 root = entry.root
                 key = entry.kind
                 state, bucket = find_state(root, key, bucket_of(key, shard), shard, root_size, slots)
                 kind = int(key & _KIND)
+                # ``log_targets`` reads the ID from here.
                 entry.kind = Word(states if state < 0 else state)
                 if state < 0:
                     store_root(roots, root_size, states, root)
@@ -252,8 +269,11 @@ def absorb_into(control: Control, index: int, slots: int) -> None:
                         check_batch(control, shard, unchecked)
                         unchecked = 0
                 elif state >= level_end:
+                    # The state is in the next level already. An edge may be skipped if any step that leads to it
+                    # allows that.
                     address = sleep_set_address(control, skips, state)
                     store_unaligned(address, load_unaligned(address) | sleep_set_after(control, kind))
+
     check_batch(control, shard, unchecked)
     shard.states = states
     shard.stage = ABSORBED

@@ -107,6 +107,7 @@ def weigh_states(
     Return the first state whose number of transitions differs from the graph's, or -1.
     """
     values = scratch.labels
+
     position = BATCH
     for state in range(begin, end):
         if position == BATCH:
@@ -114,6 +115,7 @@ def weigh_states(
             position = 0
         current = batch_state(control, scratch, position)
         position += 1
+
         count = call_step(weigh, current, scratch.out, int(values), 0, int(control.kind_of))
         first = offsets[state - begin]
         if first + count != offsets[state - begin + 1]:
@@ -138,20 +140,25 @@ def link(control: Control, scratch: Scratch, graph: Graph, level: int, index: in
     offsets = graph.offsets
     targets = graph.targets
     labels = graph.labels
+
     states = 0
     total = 0
     offsets[0] = 0
+
     while begin < end:
         if lacks_capacity(control.tree, batch_headroom(control)):
             return 1
         count, edges, failed = make_batch(control, scratch, control.shards[index].roots, begin, end, 0)
         if failed or total + edges > graph.capacity:
             return 1
+
         for i in range(edges):
             labels[total + i] = scratch.labels[i]
         compress_batch(control, scratch, count, index)
         for k in range(count):
             offsets[states + k + 1] = total + scratch.parents[k]
+
+        # Three passes over the batch let the cache misses overlap: those of the buckets, then of the roots.
         for i in range(edges):
             record = SuccessorRecord(records + i * stride)
             keys[i] = key_of(record.root)
@@ -159,6 +166,7 @@ def link(control: Control, scratch: Scratch, graph: Graph, level: int, index: in
         for i in range(edges):
             owner = control.shards[owner_shard(SuccessorRecord(records + i * stride).hash_sum, shards)]
             prefetch_root(keys[i], bucket_of(keys[i], owner), owner, root_size, owner.slots)
+
         for i in range(edges):
             record = SuccessorRecord(records + i * stride)
             owner_index = owner_shard(record.hash_sum, shards)
@@ -167,6 +175,7 @@ def link(control: Control, scratch: Scratch, graph: Graph, level: int, index: in
             if state < 0:
                 return 1
             targets[total + i] = state + number_offset(graph, level, owner_index, state, shards)
+
         begin += count
         states += count
         total += edges
@@ -196,6 +205,7 @@ def number_offset(graph: Graph, level: int, index: int, state: int, shards: int)
         high = level
     else:
         high = level - 1
+
     while low < high:
         middle = (low + high + 1) >> 1
         if state >= starts[shards * middle + index]:
@@ -218,6 +228,7 @@ def log_labels(shard: Shard, parent: int, count: int, edges: int) -> None:
     if max(first + edges, parent + count) > shard.log_capacity:
         shard.log_capacity = 0
         return
+
     for k in range(count):
         shard.log_ends[parent + k] = first + shard.parents[k]
     for k in range(edges):
@@ -242,6 +253,7 @@ def log_targets(shard: Shard) -> None:
     log = shard.log
     for owner in range(MAX_SHARDS):
         shard.lengths[owner] = 0
+
     for edge in range(shard.logged, shard.transitions):
         owner = int(log[edge]) & (MAX_SHARDS - 1)
         log[edge] |= QueueEntry(shard.queues[owner] + QueueEntry.bytes * shard.lengths[owner]).kind << _SHARD_BITS
@@ -256,11 +268,13 @@ def link_from_log(control: Control, graph: Graph, level: int, index: int, begin:
     first = 0
     if begin > 0:
         first = shard.log_ends[begin - 1]
+
     graph.offsets[0] = 0
     for state in range(begin, end):
         graph.offsets[state - begin + 1] = shard.log_ends[state] - first
     if graph.offsets[end - begin] > graph.capacity:
         return 1
+
     for k in range(graph.offsets[end - begin]):
         entry = shard.log[first + k]
         owner = int(entry) & (MAX_SHARDS - 1)

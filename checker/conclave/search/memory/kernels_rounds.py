@@ -41,12 +41,14 @@ def run(control: Control) -> int:
     while True:
         stage = TO_EXPAND if control.phase == EXPAND else TO_ABSORB
         work_on_shards(control, stage)
+
         if enter_barrier(control, threads):
             if stage == TO_EXPAND:
                 control.reason = after_expansion(control)
             else:
                 control.reason = after_absorption(control)
             release_barrier(control, threads)
+
         if load_acquire(address_of(control.abort)) != 0:
             return ABORTED
         reason = control.reason
@@ -80,9 +82,12 @@ def enter_barrier(control: Control, threads: int) -> bool:
     """Return True at once in the last thread to arrive. The others wait until it releases them, and return False."""
     if threads == 1:
         return True
+
+    # The generation is read before arriving, because the last thread may advance it at any time after that.
     generation = load_acquire(address_of(control.generation))
     if fetch_add(address_of(control.arrived), 1) == threads - 1:
         return True
+
     spins = 0
     while load_acquire(address_of(control.generation)) == generation and load_acquire(address_of(control.abort)) == 0:
         spins += 1
@@ -111,6 +116,8 @@ def after_expansion(control: Control) -> int:
     for k in range(shards):
         if control.shards[k].stage == TO_EXPAND:
             return PAUSED
+
+    # Any of the queued states may be new, so there must be room for all of them.
     control.phase = ABSORB
     total = 0
     for k in range(shards):
@@ -134,6 +141,7 @@ def end_round(control: Control) -> int:
     shards = control.shard_count
     control.rounds += 1
     control.phase = EXPAND
+
     unexpanded = 0
     states = 0
     for k in range(shards):
@@ -146,6 +154,7 @@ def end_round(control: Control) -> int:
         for target in range(shards):
             shard.lengths[target] = 0
         unexpanded += shard.level_end - shard.expanded
+
     queue = max(states >> ROUND_SHIFT, control.min_queue)
     control.queue = min(queue, control.max_queue)
     return unexpanded
@@ -161,13 +170,17 @@ def after_absorption(control: Control) -> int:
         shard = control.shards[k]
         transitions += shard.transitions
         failed |= shard.error >= 0
+
     if failed:
         return FAILED
+
+    # A partition cannot tell by itself that a level is complete: the others may still send it states.
     if control.partitions != 0:
         if unexpanded == 0 or transitions >= control.exchange_after or is_outgoing_full(control):
             return TO_EXCHANGE
     elif unexpanded == 0 and begin_level(control) == 0:
         return FINISHED
+
     if transitions >= control.decided_after and all_violated(control):
         return ALL_VIOLATED
     if transitions >= control.budget:
@@ -190,6 +203,7 @@ def all_violated(control: Control) -> bool:
     checks = control.checks
     parts = checks.partitions
     requested = Word(0)
+
     for part in range(parts):
         undecided = checks.masks[parts * TO_DECIDE + part]
         requested |= undecided
@@ -209,6 +223,7 @@ def begin_level(control: Control) -> int:
         count += control.shards[k].states - control.shards[k].level_end
     if count == 0 and control.partitions == 0:
         return 0
+
     depth = control.depth + 1
     control.depth = depth
     for k in range(shards):

@@ -162,6 +162,7 @@ def intern(words: int, hashed: Word, node: TreeNode, entry: int, id_ranges: Stru
     tag = tag_of_row(hashed, node)
     end = end_of_table(node)
     new_row = -1
+
     while True:
         content = load_acquire_half(entry)
         if content == 0:
@@ -171,9 +172,11 @@ def intern(words: int, hashed: Word, node: TreeNode, entry: int, id_ranges: Stru
                 node.hash_bytes[new_row] = int(hashed)
                 for k in range(width):
                     store(row + 8 * k, load(words + 8 * k))
+            # If another thread has claimed the entry first, its row may be the same, so it is compared below.
             content = claim_half(entry, tag | new_row + 1)
             if content == 0:
                 return new_row
+
         if content & tags == tag:
             row = row_of_entry(content, tags)
             if not rows_differ(row_address(node, row), words, width):
@@ -194,6 +197,7 @@ def intern_pair(pair: Word, hashed: Word, node: TreeNode, entry: int, id_ranges:
     end = end_of_table(node)
     packed = pack_pair(pair, node)
     new_row = -1
+
     while True:
         content = load_acquire_half(entry)
         if content == 0:
@@ -204,6 +208,7 @@ def intern_pair(pair: Word, hashed: Word, node: TreeNode, entry: int, id_ranges:
             content = claim_half(entry, tag | new_row + 1)
             if content == 0:
                 return new_row
+
         if content & tags == tag:
             row = row_of_entry(content, tags)
             if load_pair(node, row) == packed:

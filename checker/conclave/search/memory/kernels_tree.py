@@ -100,6 +100,8 @@ def unpack_roots(tree: Tree, roots: int, begin: int, count: int, out: int) -> No
             row_ids = Longs(out + size * i)
             row_ids[top] = int(root_at(roots, root_size, begin + i) >> node.shift & node.mask)
             prefetch_row(node, row_ids[top])
+
+    # Children have lower numbers than their pair, so each pair's row ID is known when its turn comes.
     pair = tree.node_count - 1
     while pair >= tree.leaves:
         node = tree.nodes[pair]
@@ -124,6 +126,7 @@ def decompress(tree: Tree, row_ids: Longs, state: int) -> None:
         row_id = row_ids[leaf]
         row = row_address(node, row_id)
         width = node.width
+
         if int(node.scattered) == 0:
             target = state + node.offset
             for k in range(0, width, 8):
@@ -215,6 +218,7 @@ def intern_leaves(lookups: int, end: int, id_ranges: Structs[IdRange]) -> None:
         prefetch(entry)
         SuccessorRecord(lookup.entry).hash_sum += int(lookup.hashed) - node.hash_bytes[lookup.result[0]]
         lookup.entry = entry
+
     prefetch_rows(lookups, end)
     for at in range(lookups, end, Lookup.bytes):
         lookup = Lookup(at)
@@ -249,7 +253,9 @@ def intern_pairs(
             lookup.hashed = hash_of_word(lookup.content)
             lookup.entry = home_entry(lookup.hashed, node)
             prefetch(lookup.entry)
+            # Without a branch: the lookup of an unchanged pair is overwritten by the next one.
             end += Lookup.bytes * int(SuccessorRecord(at).changed & members != 0)
+
         prefetch_rows(lookups, end)
         for at in range(lookups, end, Lookup.bytes):
             lookup = Lookup(at)
@@ -273,6 +279,7 @@ def compress_unrelated(tree: Tree, scratch: Scratch, states: int, second: int, c
     base_sum = 0  # cancels what intern_leaves subtracts for the old row ID 0
     for leaf in range(tree.leaves):
         base_sum += tree.nodes[leaf].hash_bytes[0]
+
     for k in range(count):
         state = states + (second - states) * k
         record = record_at(tree, scratch, k)
@@ -285,6 +292,7 @@ def compress_unrelated(tree: Tree, scratch: Scratch, states: int, second: int, c
             for node in range(tree.node_count):
                 row_ids_of(record)[node] = 0
             end, gathered = queue_leaf_lookups(tree, record.changed, state, record, gathered, end)
+
     if tree.leaves > 0:
         stride = int(record_at(tree, scratch, 1)) - scratch.successors
         last = scratch.successors + stride * count

@@ -57,10 +57,10 @@ PARALLEL_FROM = 5_000
 """Below this many states, one thread does all the work, since synchronization would dominate."""
 
 RESHAPE_EARLY = 200_000
+"""The number of states at which the tree shape is first reviewed, for a very bad fit."""
+
 RESHAPE_AT = 1_500_000
-"""State counts at which the tree shape is reviewed: first for a very bad fit, then for any better shape. Reviews repeat
-whenever the count has grown by ``PLANNED_GROWTH``.
-"""
+"""The number of states from which any better shape is taken. Reviews repeat after growth by ``PLANNED_GROWTH``."""
 
 WASTE_EARLY = 12
 WASTE = 2
@@ -110,25 +110,29 @@ class MemorySearch(Search):
         self.fanout = problem.fanout
         self.limit = fit_address_space(memory_limit, SEARCH_FACTOR)
         self.pool = ThreadPool(max(1, min(threads or usable_cores(), SHARDS)))
+
         self._situation_of = np.ascontiguousarray(problem.situation_of, np.uint8)
         self._kinds = LabelKinds(problem.rule_start)
         self._footprints = footprints
         self._relevant = np.zeros(words + structs.LANES, np.uint64)
         if problem.always:
             self._relevant[:words] = ~np.uint64(0) if problem.relevant is None else problem.relevant
+
         self._status = SearchStatus.RUNNING
-        self._rate = 1e6
+        self._rate = 1e6  # transitions per second; a guess until the first slice is measured
         self._numbering: Numbering | None = None
+
         self.tree = CompressionTree(self.kernels, default_shape(words), self.limit)
         self._max_nodes = max(MAX_TUNED_NODES, self.tree.shape.nodes)
         self._reshape_at = threshold(RESHAPE_EARLY, low=10)
         self._maintenance: Maintenance | None = None  # must finish before the search continues
         self._restored = [0] * SHARDS  # by shard: the restored states, which have no record of their round
-        always = problem.always
-        quiescent = problem.quiescent
-        terminal = problem.terminal
-        to_decide = always | quiescent | terminal if decided_after is not None else 0
-        self._checks = PropertyChecks(problem.check, always, quiescent, terminal, to_decide)
+
+        to_decide = 0
+        if decided_after is not None:
+            to_decide = problem.always | problem.quiescent | problem.terminal
+        self._checks = PropertyChecks(problem.check, problem.always, problem.quiescent, problem.terminal, to_decide)
+
         self._reserve(len(problem.situation_of))
         self._init_control(problem.step)
         self.control.decided_after = decided_after or 0
@@ -164,13 +168,16 @@ class MemorySearch(Search):
             elif any(shard.filled < shard.states for shard in self.shards):
                 rehash(self, end)
             elif self.states >= self._reshape_at:
-                reshape_at = threshold(RESHAPE_AT, low=10)
-                is_early = self.states < reshape_at
-                self._maintenance = reshape(self, WASTE_EARLY if is_early else WASTE, is_early)
-                self._reshape_at = max(PLANNED_GROWTH * self.states, reshape_at)
+                self._review_shape()
             else:
                 self._explore(start, end)
         return self._status
+
+    def _review_shape(self) -> None:
+        reshape_at = threshold(RESHAPE_AT, low=10)
+        is_early = self.states < reshape_at
+        self._maintenance = reshape(self, WASTE_EARLY if is_early else WASTE, is_early)
+        self._reshape_at = max(PLANNED_GROWTH * self.states, reshape_at)
 
     @property
     def is_resizing(self) -> bool:
@@ -268,10 +275,13 @@ class MemorySearch(Search):
         cached = self._numbering
         if cached is not None and (cached.states, len(cached.starts)) == (self.states, self.depth + 3):
             return cached
+
+        # A row for the start of each level up to the current one, one for the next level, and one for the end.
         starts = np.empty((self.depth + 3, SHARDS), np.int64)
         starts[:-2] = self._levels[: (self.depth + 1) * SHARDS].reshape(-1, SHARDS)
         starts[-2] = [shard.fields.level_end for shard in self.shards]
         starts[-1] = [shard.states for shard in self.shards]
+
         self._numbering = Numbering(starts)
         return self._numbering
 
@@ -292,6 +302,8 @@ class MemorySearch(Search):
         labels = []
         after_initial = self.numbering().starts[1]
         scratch = self.scratch.fields
+
+        # No parent is stored with a state. It is found by expanding again the few states that may have reached it.
         while state >= after_initial[shard]:
             check_deadlines()
             label = np.zeros(1, np.int64)
@@ -304,6 +316,7 @@ class MemorySearch(Search):
             shard = source
             states.append(self._read(shard, state))
             labels.append(int(label[0]))
+
         return np.stack(states[::-1]), np.array(labels[::-1], np.uint32)
 
     # Internals
@@ -322,11 +335,15 @@ class MemorySearch(Search):
             starts = self.numbering().starts[:-1]
             level = bisect_right(starts[:, shard], state) - 2
             return [(source, int(starts[level, source]), int(starts[level + 1, source])) for source in range(SHARDS)]
+
         rounds = self.control.rounds
         records = self._records[: rounds * SHARDS * (SHARDS + 1)].reshape(rounds, SHARDS, SHARDS + 1)
         round_index = bisect_right(records[:, shard, 1], state) - 1
         source = bisect_right(records[round_index, shard, 1:], state) - 1
-        end = int(records[round_index + 1, source, 0] if round_index + 1 < rounds else self.shards[source].fields.begin)
+        if round_index + 1 < rounds:
+            end = int(records[round_index + 1, source, 0])
+        else:
+            end = int(self.shards[source].fields.begin)
         return [(source, int(records[round_index, source, 0]), end)]
 
     def _reserve(self, rules: int) -> None:
@@ -336,11 +353,12 @@ class MemorySearch(Search):
         if free_address_space() is not None:  # address space is limited: leave some for everything else
             max_states = min(max_states, max(1 << 12, self.limit // 42))
             states_per_round = 16
+
+        # The system may refuse so much address space; then half as much is tried.
         while True:
             try:
                 self._shard_memory = reserve(SHARDS * structs.Shard.size, np.int64).reshape(SHARDS, -1)
-                sizes = self.words, self._max_nodes, self.fanout, rules, self._checks.parts, max_states, MAX_QUEUE
-                self.shards = [Shard(structs.Shard(memory), *sizes) for memory in self._shard_memory]
+                self.shards = [self._new_shard(memory, rules, max_states) for memory in self._shard_memory]
                 rounds = max_states // states_per_round
                 self._levels = reserve((rounds + 2) * SHARDS, np.int64, huge=False)
                 self._records = reserve(rounds * SHARDS * (SHARDS + 1), np.int64, huge=False)
@@ -349,12 +367,25 @@ class MemorySearch(Search):
                 if max_states < 1 << 16:
                     raise
                 max_states //= 2
+
         self.max_states = max_states
         self.max_rounds = max_states // states_per_round
         self.buckets = Buckets(self.limit)
         self.scratch = self.new_scratch()
         per_shard = scratch_bytes(self.words, self.tree.shape.nodes, self.fanout)
         self._buffer_bytes = self._kinds.by_label.nbytes + SHARDS * per_shard
+
+    def _new_shard(self, memory: NDArray[np.int64], rules: int, max_states: int) -> Shard:
+        return Shard(
+            structs.Shard(memory),
+            words=self.words,
+            nodes=self._max_nodes,
+            fanout=self.fanout,
+            rules=rules,
+            parts=self._checks.parts,
+            max_states=max_states,
+            queue=MAX_QUEUE,
+        )
 
     def _init_control(self, step: int) -> None:
         libc = ctypes.CDLL(None)
@@ -406,6 +437,7 @@ class MemorySearch(Search):
         """Add states to the next level. Each row may end with the kind of the incoming step."""
         count, width = states.shape
         buffer = np.zeros(min(count, MAX_QUEUE) * width + structs.LANES, np.uint64)
+
         stored = 0
         while stored < count:
             self._require_capacity(count)
@@ -438,11 +470,14 @@ class MemorySearch(Search):
         before = self.transitions
         if self._footprints is not None and before >= threshold(SLEEP_SETS_AFTER, low=0):
             self._enable_sleep_sets(self._footprints())
+
+        # The kernels count transitions, so the measured rate turns the time into a budget.
         budget = before + threshold(max(1000, int(self._rate * min(_SLICE, end - start))), low=100)
         self.control.budget = budget if self._footprints is None else min(budget, SLEEP_SETS_AFTER)
         reason = self._run_kernels()
         if reason == structs.PAUSED:
             self._rate = (self.transitions - before + 1) / max(time.perf_counter() - start, 1e-6)
+
         if self.log is not None and (not self.log.is_complete or self.memory > self.limit // 2):
             self.drop_log()
         for shard in self.shards:  # expanded states need no sleep sets
@@ -459,7 +494,8 @@ class MemorySearch(Search):
                 next(task)
             self._maintenance = task
         except StopIteration as outcome:
-            self._status = self._status if outcome.value else SearchStatus.OUT_OF_MEMORY
+            if not outcome.value:
+                self._status = SearchStatus.OUT_OF_MEMORY
         except MemoryError:  # no address space; like an interrupt, this leaves the stored states intact
             self._status = SearchStatus.OUT_OF_MEMORY
 
@@ -468,9 +504,11 @@ class MemorySearch(Search):
         self.control.threads = threads
         self.control.abort = self.control.arrived = self.control.next_shard = 0
         self.control.pause_at = time.clock_gettime_ns(time.CLOCK_MONOTONIC) + int(_MAX_SLICE * 1e9)
+
         try:
             return self.pool.run(threads, lambda thread: self.kernels.run(self.control))
         except BaseException:
+            # The other threads would wait for this one forever.
             self.control.abort = 1
             self.pool.wait()
             raise

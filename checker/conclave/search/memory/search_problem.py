@@ -54,12 +54,16 @@ class SearchProblem:
         """
         has_steps = self.rule_start[1:] > self.rule_start[:-1]
         normalized = replace(self, rule_start=self.rule_start[1:][has_steps], situation_of=self.situation_of[has_steps])
+
         digest = hashlib.sha256(code.encode())
         for field in fields(self):
             if field.name not in ("step", "check"):
                 value = getattr(normalized, field.name)
                 digest.update(f" {field.name} ".encode())
-                digest.update(repr(value).encode() if value is None or isinstance(value, int) else value.tobytes())
+                if value is None or isinstance(value, int):
+                    digest.update(repr(value).encode())
+                else:
+                    digest.update(value.tobytes())
         return digest.hexdigest()
 
     def search(

@@ -17,11 +17,14 @@ from conclave.search.memory.sleep_sets import MAX_SKIP_BYTES
 
 _PADDING = 16
 """Elements after the last root or sleep set that kernels may read but do not use."""
+
 MAX_LOG_BYTES = 1 << 31
 LOG_DIVISOR = 4
 """The logs take at most ``MAX_LOG_BYTES``, and at most the search's memory divided by this."""
 
 _LOG_ENTRY_BYTES = 12
+"""A word in ``log`` and half a word in ``log_ends``."""
+
 LAYOUTS = ((structs.SLOTS_24, 24), (structs.SLOTS_28, 28))
 """Pairs of slots per bucket and bits per state ID. The second is for shards that outgrow the first."""
 
@@ -51,6 +54,7 @@ class ScratchBuffers:
             "parents": structs.BATCH + 1,
             "jobs": (batch * nodes + 1) * structs.Lookup.size,
         }
+
         arrays = reserve_words([*lengths.values(), *[(batch + queue) * structs.QueueEntry.size] * structs.MAX_SHARDS])
         self._arrays = dict(zip(lengths, arrays, strict=False))
         self.queues = arrays[len(lengths) :]
@@ -91,14 +95,17 @@ class Shard:
         self.fields = fields
         self.roots: NDArray[np.uint64] = reserve(max_states + _PADDING, np.uint64)
         self.skips: NDArray[np.uint8] = reserve(MAX_SKIP_BYTES * max_states + _PADDING, np.uint8, huge=False)
+
         self.violations = FirstViolations(parts)
         counts: NDArray[np.int64] = reserve(3 * (rules + 1), np.int64)  # shares no cache line with other shards
         self.taken, self.enabled, self.fresh = counts.reshape(3, -1)
         self.scratch = ScratchBuffers(fields, words, nodes, fanout, queue)
+
         self.snapshot = np.zeros(3 + 3 * (rules + 1), np.int64)
         """At the start of the level: transitions, terminal and quiescent states, then taken, enabled and fresh."""
         fields.set(roots=self.roots, skips=self.skips, violations=self.violations.rows, snapshot=self.snapshot)
         fields.set(taken=self.taken, enabled=self.enabled, fresh=self.fresh, error=-1)
+
         self.released = 0
         """Number of states whose sleep sets have been freed."""
         self.filled = 0
@@ -165,7 +172,8 @@ class Buckets:
     def __init__(self, max_bytes: int) -> None:
         self._max_bytes = max_bytes
         self._region: NDArray[np.uint64] = np.zeros(0, np.uint64)
-        self._used = self._dirty = 0  # bytes in use now, and bytes ever used
+        self._used = 0  # bytes in use
+        self._dirty = 0  # bytes ever used
 
     @property
     def memory(self) -> int:
@@ -180,20 +188,26 @@ class Buckets:
         for shard in shards:
             shard.filled = -1
             shard.fields.capacity = shard.fields.bucket_count = 0
+
         size = bucket_bytes(capacity, len(shards))
         if size > self._region.nbytes:
+            # Let go of the old region first, so that both never exist at once.
             self._region = np.zeros(0, np.uint64)
             self._used = self._dirty = 0
             reserved = size if size < DENSE_FROM else max(size, self._max_bytes)
             self._region = reserve(reserved // 8, np.uint64, dense=True)
+
         begin = -(-self._region.ctypes.data // structs.CACHE_LINE) * structs.CACHE_LINE
         slots, bits = layout_for(capacity)
         dirty_end = self._region.ctypes.data + self._dirty
-        for used in (size // HUGE_PAGE * HUGE_PAGE, min(-(-size // HUGE_PAGE) * HUGE_PAGE, self._region.nbytes)):
+        rounded_down = size // HUGE_PAGE * HUGE_PAGE
+        rounded_up = min(-(-size // HUGE_PAGE) * HUGE_PAGE, self._region.nbytes)
+        for used in (rounded_down, rounded_up):
             per_shard = (self._region.ctypes.data + used - begin) // structs.CACHE_LINE // len(shards)
             fitting = min(int((per_shard - 2) * slots * _MAX_LOAD), 1 << bits)
             if fitting >= min_capacity:
                 break
+
         self._used = used
         self._dirty = max(self._dirty, used)
         for k, shard in enumerate(shards):

@@ -64,13 +64,17 @@ class Footprint:
 
     def merge(self, other: Footprint) -> Footprint:
         """Return a footprint that covers these labels and the following ones of ``other``."""
+        # A queue stays in ``pushes`` only if neither side uses it in another way; likewise for ``pops``.
         no_push = (self.reads | self.writes) & ~self.pushes | (other.reads | other.writes) & ~other.pushes
         no_pop = (self.reads | self.writes) & ~self.pops | (other.reads | other.writes) & ~other.pops
+
         reads = self.reads | other.reads
         writes = self.writes | other.writes
         pushes = (self.pushes | other.pushes) & ~no_push
         pops = (self.pops | other.pops) & ~no_pop
-        return Footprint(self.first, other.first + other.count - self.first, reads, writes, pushes, pops)
+
+        count = other.first + other.count - self.first
+        return Footprint(first=self.first, count=count, reads=reads, writes=writes, pushes=pushes, pops=pops)
 
 
 @dataclass(frozen=True)
@@ -93,20 +97,28 @@ def footprints_of(system: TransitionSystem) -> list[Footprint]:
 
 def _footprint(instance: Instance, first: int, count: int) -> Footprint:
     check_deadlines()
-    conditions = [instance.guard, *([] if instance.message_code is None else [instance.message_code])]
+    conditions = [instance.guard]
+    if instance.message_code is not None:
+        conditions.append(instance.message_code)
     all_terms = subterms([*conditions, instance.error, *instance.updates.values()])
     queues = {cell: update for cell, update in instance.updates.items() if update.kind is Sort.FIFO}
+
     popped = {cell for cell, update in queues.items() if update.op is Op.POP and cell_of(update.args[0]) == cell}
-    other_exprs = [*conditions, instance.error, *(u for cell, u in instance.updates.items() if cell not in popped)]
-    pops = (
-        _mask(popped & _required_nonempty(instance.guard) - _inspected_queues(other_exprs, all_terms)) if popped else 0
-    )
+    pops = 0
+    if popped:
+        other_exprs = [*conditions, instance.error, *(u for cell, u in instance.updates.items() if cell not in popped)]
+        pops = _mask(popped & _required_nonempty(instance.guard) - _inspected_queues(other_exprs, all_terms))
+
+    # The error condition is left out: it reads whether the queue is full, which the module's docstring allows.
     pushes = _only_pushed(queues, [*conditions, *(u for cell, u in instance.updates.items() if cell not in queues)])
-    return Footprint(first, count, _cell_mask(all_terms), _mask(instance.updates), pushes, pops)
+    return Footprint(
+        first, count, reads=_cell_mask(all_terms), writes=_mask(instance.updates), pushes=pushes, pops=pops
+    )
 
 
 def _cell_mask(expressions: Iterable[Expr]) -> int:
-    return _mask({cell for expr in expressions if not expr.args and (cell := cell_of(expr)) is not None})
+    cells = {cell_of(expr) for expr in expressions if not expr.args}
+    return _mask(cell for cell in cells if cell is not None)
 
 
 def _mask(cells: Iterable[int]) -> int:
@@ -117,10 +129,17 @@ def _only_pushed(queues: Mapping[int, Expr], other_exprs: Sequence[Expr]) -> int
     """Return a mask of the queues that a step only appends to. ``other_exprs`` are its guard and other updates."""
     appended = {cell: _pushed_terms(cell, update) for cell, update in queues.items()}
     pushed = _mask(cell for cell, exprs in appended.items() if exprs is not None)
+
     if not pushed:
         return 0
-    inspected = [expr for cell, exprs in appended.items() for expr in ([queues[cell]] if exprs is None else exprs)]
-    return pushed & ~_cell_mask(subterms([*other_exprs, *inspected]))
+
+    inspected = list(other_exprs)
+    for cell, exprs in appended.items():
+        if exprs is None:
+            inspected.append(queues[cell])
+        else:
+            inspected += exprs
+    return pushed & ~_cell_mask(subterms(inspected))
 
 
 def _pushed_terms(cell: int, update: Expr) -> list[Expr] | None:
@@ -142,7 +161,7 @@ def _pushed_terms(cell: int, update: Expr) -> list[Expr] | None:
 
 def _required_nonempty(guard: Expr) -> set[int]:
     conditions = guard.args if guard.op is Op.AND else (guard,)
-    return {queue for condition in conditions if (queue := _nonempty_queue(condition)) is not None}
+    return {queue for queue in map(_nonempty_queue, conditions) if queue is not None}
 
 
 def _nonempty_queue(condition: Expr) -> int | None:
@@ -161,10 +180,8 @@ def _inspected_queues(roots: Iterable[Expr], subterms: Iterable[Expr]) -> set[in
 
     subterms: all subterms of ``roots``, and the new values of the popped queues.
     """
-    fifo = Op.FIFO_CELL
-    length = Op.LENGTH
-    pop = Op.POP  # enum lookups are slow
-    uses = [(expr, k) for expr in subterms for k, arg in enumerate(expr.args) if arg.op in (fifo, length, pop)]
+    about_queues = (Op.FIFO_CELL, Op.LENGTH, Op.POP)  # outside of the loop, since enum lookups are slow
+    uses = [(expr, k) for expr in subterms for k, arg in enumerate(expr.args) if arg.op in about_queues]
     cells = {_queue_in(root) for root in roots}
     cells.update(_queue_in(expr.args[k]) for expr, k in uses if not _is_harmless(expr, k))
     return {cell for cell in cells if cell is not None}
@@ -191,15 +208,19 @@ def group_footprints(footprints: Sequence[Footprint]) -> SleepSetGroups:
     """
     size = max(1, -(-len(footprints) // MAX_FOOTPRINTS))
     merged = [reduce(Footprint.merge, footprints[k : k + size]) for k in range(0, len(footprints), size)]
+
     before = [
         _mask(j for j, earlier in enumerate(merged) if j != k and earlier.left_commutes(footprint))
         for k, footprint in enumerate(merged)
     ]
     groups = _order(_cluster(before, _transpose(before)))
+
     sleep_sets = [[j for j in range(k) if groups[j].left_commutes(later)] for k, later in enumerate(groups)]
     in_masks = set(chain.from_iterable(sleep_sets))
     positions = sorted(range(len(groups)), key=lambda k: (k not in in_masks, k))
     number = {position: k for k, position in enumerate(positions)}
+
+    # Translate from positions in the order to group numbers, and from merged footprints to the given ones.
     group = [0] * len(merged)
     for position, chosen in enumerate(groups):
         for member in _bits(chosen.members):
@@ -246,6 +267,7 @@ def _cluster(before: Sequence[int], after: Sequence[int]) -> list[_Group]:
     groups = [_Group(1 << k, *masks) for k, masks in enumerate(zip(before, after, strict=True))]
     if len(groups) <= MAX_GROUPS:
         return groups
+
     losses = np.array([_losses(groups, k) for k in range(len(groups))])
     while len(groups) > MAX_GROUPS:
         j, k = divmod(int(losses.argmin()), len(groups))
@@ -270,6 +292,7 @@ def _order(groups: Sequence[_Group]) -> list[_Group]:
     """
     before = [_mask(j for j, earlier in enumerate(groups) if earlier.left_commutes(group)) for group in groups]
     after = _transpose(before)
+
     remaining = (1 << len(groups)) - 1
     order: list[int] = []
     while remaining:
@@ -279,6 +302,7 @@ def _order(groups: Sequence[_Group]) -> list[_Group]:
             order.insert(0, best)
             remaining &= ~(1 << best)
             candidates &= before[best] & ~(1 << best)
+
     moved = True
     while moved:
         moved = False

@@ -76,36 +76,14 @@ def build_graph(
     """
     if not has_expanded(search, levels):
         raise ValueError("only a search that is done has a whole graph")
+
     transitions = search.transitions
     numbering = search.numbering()
-    states = search.states if levels is None else int(numbering.starts[levels + 1].sum())
-    starts = np.ascontiguousarray(numbering.starts)
-    shifts = np.ascontiguousarray(numbering.shifts)
-
-    has_log = search.log is not None and search.log.is_complete and search.status is SearchStatus.DONE
-    max_edges = min(transitions, _CHUNK * search.fanout)
-    buffers: dict[int, _EdgeArrays] = {}  # one per scratch, reused, since fresh pages are expensive
-
-    def link(scratch: ScratchBuffers, chunks: Sequence[_StateRange]) -> list[_EdgeArrays]:
-        if id(scratch) not in buffers:
-            buffers[id(scratch)] = _EdgeArrays(np.empty(2 * _CHUNK, np.int64), *np.empty((2, max_edges), np.uint32))
-        offsets, targets, labels = buffers[id(scratch)]
-        graph = structs.Graph.new(starts=starts, shifts=shifts)
-        graph.set(offsets=offsets, targets=targets, labels=labels, capacity=targets.size)
-        link_range = partial(search.kernels.link, search.control, scratch.fields)
-        if has_log:
-            link_range = partial(search.kernels.link_from_log, search.control)
-        results = []
-        for chunk in chunks:
-            if link_range(graph, chunk.level, *chunk.span):
-                raise RuntimeError("the steps of a state differ from those that the search saw")
-            ends = chunk.end - chunk.begin + 1
-            edges = int(offsets[chunk.end - chunk.begin])
-            results.append(_EdgeArrays(offsets[:ends], targets[:edges], labels[:edges]))
-            offsets = offsets[ends:]
-            targets = targets[edges:]
-            labels = labels[edges:]
-        return results
+    if levels is None:
+        states = search.states
+    else:
+        states = int(numbering.starts[levels + 1].sum())
+    link = _linker(search)
 
     offsets = np.zeros(states + 1, np.int64)
     targets = np.empty(transitions, np.uint32)
@@ -122,11 +100,53 @@ def build_graph(
             total = end
         if report is not None:
             report(chunks[-1].first + chunks[-1].end - chunks[-1].begin, total)
+
     if levels is not None:  # the states of the next level are known, but their transitions are not
         offsets[int(numbering.starts[levels].sum()) + 1 :] = total
     elif not keeps_log:
         search.drop_log()
     return StateGraph(offsets, targets[:total], labels[:total], np.arange(search.initial_states, dtype=np.int64))
+
+
+def _linker(search: MemorySearch) -> Callable[[ScratchBuffers, Sequence[_StateRange]], list[_EdgeArrays]]:
+    """Return a task for ``_map_ranges`` that finds the transitions of each range, with offsets that start at 0.
+
+    Its results are valid until it is called again with the same scratch.
+    """
+    numbering = search.numbering()
+    starts = np.ascontiguousarray(numbering.starts)
+    shifts = np.ascontiguousarray(numbering.shifts)
+    has_log = search.log is not None and search.log.is_complete and search.status is SearchStatus.DONE
+    max_edges = min(search.transitions, _CHUNK * search.fanout)
+    buffers: dict[int, _EdgeArrays] = {}  # one per scratch, reused, since fresh pages are expensive
+
+    def link(scratch: ScratchBuffers, chunks: Sequence[_StateRange]) -> list[_EdgeArrays]:
+        if id(scratch) not in buffers:
+            buffers[id(scratch)] = _EdgeArrays(np.empty(2 * _CHUNK, np.int64), *np.empty((2, max_edges), np.uint32))
+        offsets, targets, labels = buffers[id(scratch)]
+        graph = structs.Graph.new(starts=starts, shifts=shifts)
+        graph.set(offsets=offsets, targets=targets, labels=labels, capacity=targets.size)
+
+        if has_log:
+            link_range = partial(search.kernels.link_from_log, search.control)
+        else:
+            link_range = partial(search.kernels.link, search.control, scratch.fields)
+
+        results = []
+        for chunk in chunks:
+            if link_range(graph, chunk.level, *chunk.span):
+                raise RuntimeError("the steps of a state differ from those that the search saw")
+            ends = chunk.end - chunk.begin + 1
+            edges = int(offsets[chunk.end - chunk.begin])
+            results.append(_EdgeArrays(offsets[:ends], targets[:edges], labels[:edges]))
+
+            # The kernel has advanced the pointers in ``graph`` by as much.
+            offsets = offsets[ends:]
+            targets = targets[edges:]
+            labels = labels[edges:]
+        return results
+
+    return link
 
 
 def has_expanded(search: MemorySearch, levels: int | None) -> bool:
@@ -140,7 +160,8 @@ def evaluate(
     search: MemorySearch, address: int, threads: int | None = None, levels: int | None = None, part: int = 0
 ) -> NDArray[np.uint64]:
     """Evaluate one part of the check function at ``address`` in every state, or in the first ``levels`` levels."""
-    masks = np.empty(search.states if levels is None else int(search.numbering().starts[levels].sum()), np.uint64)
+    states = search.states if levels is None else int(search.numbering().starts[levels].sum())
+    masks = np.empty(states, np.uint64)
 
     def evaluate_ranges(scratch: ScratchBuffers, chunks: Sequence[_StateRange]) -> None:
         start = masks.ctypes.data
@@ -192,10 +213,12 @@ def _map_ranges(
     search.control.threads = max(count, 1)
     headroom = (search.fanout + structs.LOOKUPS) * search.control.threads
     search.tree.grow(headroom, sys.maxsize, must_fit_root=False)  # no row will be added
+
     if count <= 1:
         for chunks in _batches(search, levels):
             yield chunks, work(search.scratch, chunks)
         return
+
     # Twice as many as threads, so that none idles while the caller processes a result.
     scratches = [search.new_scratch() for _ in range(2 * count)]
     pending: deque[tuple[Sequence[_StateRange], Future[T]]] = deque()
@@ -217,6 +240,7 @@ def _batches(search: MemorySearch, levels: int | None) -> Iterator[Sequence[_Sta
     """Yield the states in the order of their numbers, in batches of ranges with at most ``_CHUNK`` states in all."""
     numbering = search.numbering()
     batch: list[_StateRange] = []
+
     for level, starts in enumerate(numbering.starts[:-1].tolist()[:levels]):
         for shard, start in enumerate(starts):
             stop = int(numbering.starts[level + 1, shard])

@@ -18,6 +18,7 @@ class ThreadPool:
             return work(0)
         if self._executor is None:
             self._executor = ThreadPoolExecutor(self.size - 1, "explorer")
+
         self._futures = [self._executor.submit(work, thread) for thread in range(1, threads)]
         result = work(0)
         for future in self._futures:

@@ -46,48 +46,52 @@ class CompressionTree:
         self.shape = shape
         if free_address_space() is not None:
             limit = min(limit, _SCARCE_FACTOR * limit // max(shape.nodes, 1))
+
         memory = reserve(max(shape.nodes, 1) * structs.TreeNode.size, np.int64)  # aligned to a cache line
         self._memory: NDArray[np.int64] = memory.reshape(-1, structs.TreeNode.size)
         self.nodes = [structs.TreeNode(self._memory[node]) for node in range(shape.nodes)]
         self._tops = np.array([node for node, _ in shape.tops], np.int64)
+
         random = hashlib.shake_256(_SEED).digest(16 * shape.words)  # importing NumPy's generators is slow
         self._word_salts = np.frombuffer(random, np.uint64).reshape(2, -1) | np.uint64(1)
+
         self._salts: list[NDArray[np.uint64]] = []
         self._rows: list[NDArray[np.uint64]] = []
         self._hash_bytes: list[NDArray[np.uint8]] = []
         self._tables: list[NDArray[np.uint32]] = []
         self._scattered: list[NDArray[np.int64]] = []
+
         members = [1 << leaf for leaf in range(len(shape.leaves))]
         for node, fields in enumerate(self.nodes):
             fields.number = node
             if node < len(shape.leaves):
-                words = shape.leaves[node]
-                self._salts.append(self._salt(words))
-                fields.set(salt=self._salts[node], width=len(words), offset=8 * words[0])
-                self._scattered.append(8 * np.array(words, np.int64))
-                if words != tuple(range(words[0], words[0] + len(words))):
-                    fields.set(scattered=self._scattered[node])
-                fields.stride = 8 * len(words)
-                fields.reach = 8 * max(len(words), structs.LANES) - 8
-                self._hash_bytes.append(reserve(max(limit // 8, 1 << 16), np.uint8))
-                fields.set(hash_bytes=self._hash_bytes[node])
+                self._init_leaf(fields, shape.leaves[node], limit)
             else:
                 left, right = shape.pairs[node - len(shape.leaves)]
                 members.append(members[left] | members[right])
-                fields.left = left
-                fields.right = right
-                fields.members = members[node]
-                fields.stride = _PAIR_BYTES
-                fields.split = 4 * _PAIR_BYTES
-                fields.reach = 7
+                _init_pair(fields, left, right, members[node])
             self._rows.append(reserve(max(limit // 8, 1 << 16), np.uint64))
             fields.set(rows=self._rows[node])
             self._tables.append(reserve(_MIN_ENTRIES, np.uint32))
             _attach_table(fields, self._tables[node])
+
         self._change_masks = self._changes()
         self.fields = structs.Tree.new(leaves=len(shape.leaves), nodes=self._memory, node_count=shape.nodes)
         self.fields.set(tops=self._tops, top_count=len(shape.tops), changes=self._change_masks)
         self.set_root_layout(shape.tops)
+
+    def _init_leaf(self, fields: structs.TreeNode, words: tuple[int, ...], limit: int) -> None:
+        # The struct holds only addresses, so the lists keep the arrays alive.
+        self._salts.append(self._salt(words))
+        self._scattered.append(8 * np.array(words, np.int64))
+        self._hash_bytes.append(reserve(max(limit // 8, 1 << 16), np.uint8))
+
+        fields.set(salt=self._salts[-1], hash_bytes=self._hash_bytes[-1], width=len(words), offset=8 * words[0])
+        is_contiguous = words == tuple(range(words[0], words[0] + len(words)))
+        if not is_contiguous:
+            fields.set(scattered=self._scattered[-1])
+        fields.stride = 8 * len(words)
+        fields.reach = 8 * max(len(words), structs.LANES) - 8
 
     @property
     def memory(self) -> int:
@@ -104,10 +108,13 @@ class CompressionTree:
         """
         if not self.shape.tops:
             return None
+
         needed = {node: int(growth * self.nodes[node].count + headroom).bit_length() for node, _ in self.shape.tops}
         spare = -sum(needed.values()) % 4
         if sum(needed.values()) > ROOT_BITS or max(needed.values()) > MAX_ID_BITS:
             return None
+
+        # A root takes whole nibbles. The bits that this leaves over are shared out, the largest dictionaries first.
         by_size = sorted(needed, key=lambda node: -self.nodes[node].count)
         for k, node in enumerate(by_size):
             extra = min(MAX_ID_BITS - needed[node], -(-spare // (len(by_size) - k)))
@@ -120,6 +127,7 @@ class CompressionTree:
         moves = np.zeros((len(tops), 3), np.uint64)
         self.shape = replace(self.shape, tops=tops)
         self.fields.root_nibbles = self.shape.root_nibbles
+
         shift = 0
         for k, (node, bits) in enumerate(tops):
             fields = self.nodes[node]
@@ -147,6 +155,7 @@ class CompressionTree:
                 if entries >> MAX_ID_BITS or free < 0:
                     return False
                 self._grow_table(node, entries)
+
         for pair, nodes in enumerate(self.shape.pairs, len(self.shape.leaves)):
             free -= self._widen(pair, nodes, headroom + slack, free)
         return free >= 0 and self._set_limits(headroom, free, must_fit_root)
@@ -158,6 +167,7 @@ class CompressionTree:
         table: NDArray[np.uint32] = reserve(entries, np.uint32, dense=True)
         larger = fields.copy()
         _attach_table(larger, table)
+
         for begin in range(0, old.size, _REHASH_CHUNK):
             end = min(begin + _REHASH_CHUNK, old.size)
             self._kernels.grow_table(fields, larger, begin, end)
@@ -181,11 +191,14 @@ class CompressionTree:
         left_needs, right_needs = ((self.nodes[node].count + headroom).bit_length() for node in nodes)
         if left_needs <= left_bits and right_needs <= split:
             return 0
+
         wider = max(stride, -(-(left_needs + right_needs) // 8))
         extra = (wider - stride) * self.nodes[pair].count
         if wider * (fields.count + headroom) > self._rows[pair].nbytes - 16 * structs.LANES:
             return free + 1  # the wider rows exceed their reservation
+
         if extra <= free:
+            # The spare bits are divided between the two IDs.
             new_split = min(right_needs + (8 * wider - left_needs - right_needs) // 2, MAX_ID_BITS)
             moves = np.array([(0, (1 << split) - 1, 0), (split, (1 << left_bits) - 1, new_split)], np.uint64)
             rows = self._rows[pair]
@@ -200,9 +213,11 @@ class CompressionTree:
         """Set the row limit of every dictionary. Return False if one leaves less than ``headroom``."""
         row_bytes = sum(map(_row_bytes, self.nodes))
         affordable = free // row_bytes if row_bytes else 0
+
         bits = dict(self.shape.tops) if must_fit_root else {}
         for pair, nodes in enumerate(self.shape.pairs, len(self.shape.leaves)):
             bits.update(zip(nodes, self._bits_of(pair), strict=True))
+
         for node in range(self.shape.nodes):
             fields = self.nodes[node]
             rows = 8 * (self._rows[node].size - 2 * structs.LANES) // fields.stride
@@ -233,6 +248,15 @@ class CompressionTree:
         return changes
 
 
+def _init_pair(fields: structs.TreeNode, left: int, right: int, members: int) -> None:
+    fields.left = left
+    fields.right = right
+    fields.members = members
+    fields.stride = _PAIR_BYTES
+    fields.split = 4 * _PAIR_BYTES  # half of the bits of a row
+    fields.reach = 7
+
+
 def _row_bytes(node: structs.TreeNode) -> int:
     """Return the size of a row, including a leaf's hash byte but not its table entry."""
     return node.stride + (node.width > 0)
@@ -240,6 +264,7 @@ def _row_bytes(node: structs.TreeNode) -> int:
 
 def _attach_table(fields: structs.TreeNode, table: NDArray[np.uint32]) -> None:
     rows = _capacity(table.size)
+    # The bits of an entry that no row number needs.
     tags = _ENTRY_MASK >> rows.bit_length() << rows.bit_length()
     fields.set(table=table, entries=table.size, limit=rows, tags=tags)
 

@@ -24,8 +24,8 @@ LEAF_WORDS = 8
 
 MAX_LEAVES = 64
 """A set of leaves must fit in one word."""
-MAX_TUNED_LEAVES = 6
 
+MAX_TUNED_LEAVES = 6
 MAX_TUNED_NODES = 2 * MAX_TUNED_LEAVES - 1
 
 MAX_CLUSTERS = 64
@@ -89,9 +89,11 @@ def default_shape(words: int) -> TreeShape:
     """Return a balanced tree over consecutive words. Its two tops get 32 bits each, so the root never overflows."""
     if words == 1:
         return TreeShape((), (), ())
+
     leaves = 2
     while words > leaves * LEAF_WORDS and leaves < MAX_LEAVES:
         leaves *= 2
+
     ends = [k * words // leaves for k in range(leaves + 1)]
     leaf_words = tuple(tuple(range(ends[k], ends[k + 1])) for k in range(leaves))
     *pairs, tops = ((2 * k, 2 * k + 1) for k in range(leaves - 1))  # nodes are numbered level by level
@@ -106,11 +108,13 @@ class TreeSample:
         self.headroom = headroom
         random = np.random.Generator(np.random.PCG64(3))
         factors = random.integers(0, 1 << 64, (2, states.shape[1]), np.uint64) | np.uint64(1)
+
         self.states, self.words = states.shape
         self._hashes = np.empty((self.words, self.states), np.uint64)
         for word, hashes in enumerate(self._hashes):
             mixed = (states[:, word] ^ factors[0, word]) * factors[1, word]
             hashes[:] = (mixed ^ mixed >> np.uint64(29)) * factors[0, word]
+
         self._merged: dict[tuple[WordCluster, WordCluster, bool], WordCluster] = {}
         self.scale = total * PLANNED_GROWTH / self.states
         """Ratio of the planned number of states to the sample size."""
@@ -119,7 +123,9 @@ class TreeSample:
         """Estimate the rows of a leaf with these words, extrapolating their growth within the sample."""
         hashes = self._hashes[list(words)].sum(axis=0, dtype=np.uint64)
         rows = _count_distinct(hashes)
-        growth = log2(rows / _count_distinct(hashes[: self.states // 8])) / 3 if rows > 1 else 0.0
+        growth = 0.0  # the exponent with which the rows grow in the states, over the last three doublings
+        if rows > 1:
+            growth = log2(rows / _count_distinct(hashes[: self.states // 8])) / 3
         return WordCluster(tuple(words), rows * self.scale ** min(growth, 1.0), self.headroom)
 
     def merge(self, a: WordCluster, b: WordCluster, as_leaf: bool) -> WordCluster:
@@ -158,7 +164,9 @@ class WordCluster:
     @property
     def bits(self) -> int:
         """Width of a row ID, with some bits to spare."""
-        return min(MAX_ID_BITS, int(log2(self.rows * (1 << _SPARE_BITS) + self.headroom) + 1) if self.rows > 1 else 0)
+        if self.rows <= 1:
+            return 0
+        return min(MAX_ID_BITS, int(log2(self.rows * (1 << _SPARE_BITS) + self.headroom) + 1))
 
     @cached_property
     def cost(self) -> float:
@@ -190,12 +198,15 @@ def best_shape(sample: TreeSample) -> TreeShape:
     if len(clusters) < 2:
         clusters = singletons
         constant = []
+
     while len(clusters) > MAX_TUNED_LEAVES:
         clusters = _merge_cheapest(clusters, sample, leaves_only=True)
     candidates = [_fit_root(clusters, sample)]
     while len(clusters) > 2:
         clusters = _merge_cheapest(clusters, sample, leaves_only=True)
         candidates.append(_fit_root(clusters, sample))
+
+    # The candidates have fewer and fewer leaves, so the last one that is cheap enough is the fastest.
     max_cost = min(map(_cost, candidates)) + SLACK * sample.scale * sample.states
     best = next(candidate for candidate in reversed(candidates) if _cost(candidate) <= max_cost)
     return _shape_of(best, [word for cluster in constant for word in cluster.words])
@@ -216,7 +227,7 @@ def _merge_cheapest(clusters: Sequence[WordCluster], sample: TreeSample, leaves_
     """Merge the two clusters with the lowest cost per root bit saved."""
 
     def price(pair: tuple[WordCluster, WordCluster]) -> float:
-        (a, b) = pair
+        a, b = pair
         merged = sample.merge(*pair, leaves_only)
         return max(merged.cost - a.cost - b.cost, 0.0) / max(a.bits + b.bits - merged.bits, 0.25)
 
@@ -239,17 +250,22 @@ def _shape_of(clusters: Sequence[WordCluster], constant: Sequence[int]) -> TreeS
 
     for cluster in clusters:
         visit(cluster)
+
     number = {cluster.words: k for k, cluster in enumerate(leaves)}
     for k, (left, right) in enumerate(pairs):
         number[left.words + right.words] = len(leaves) + k
+
     smallest = min(range(len(leaves)), key=lambda k: leaves[k].rows)
     leaf_words = [list(leaf.words) for leaf in leaves]
     leaf_words[smallest] += constant
+
+    # The bits of the root that are left over are shared among the tops.
     spare = ROOT_BITS - sum(cluster.bits for cluster in clusters)
     tops: list[tuple[int, int]] = []
     for cluster in clusters:
         extra = min(MAX_ID_BITS - cluster.bits, spare // (len(clusters) - len(tops)))
         spare -= extra
         tops.append((number[cluster.words], cluster.bits + extra))
+
     numbered = tuple((number[left.words], number[right.words]) for left, right in pairs)
     return TreeShape(tuple(map(tuple, leaf_words)), numbered, tuple(tops))

@@ -62,7 +62,10 @@ class SymmetryGroup:
             return []
         rotation, *reflection = self.generators
         rotations = [rotation] * (self.nodes - 1)
-        return [*rotations, *(step for mirror in reflection for step in (mirror, *rotations))]
+        steps = list(rotations)
+        for mirror in reflection:
+            steps += [mirror, *rotations]
+        return steps
 
     def decompose(self, permutation: Permutation) -> list[Permutation]:
         """Return a sequence of generators or transpositions whose product is ``permutation``."""
@@ -70,6 +73,7 @@ class SymmetryGroup:
             walk = self.walk
             reached = [tuple(range(self.nodes)), *(inverse(names) for names in names_along(walk, self.nodes))]
             return walk[: reached.index(permutation)]
+
         steps: list[Permutation] = []
         names = list(range(self.nodes))
         for node, image in enumerate(permutation):
@@ -101,16 +105,21 @@ def find_group(nodes: int, is_symmetry: Callable[[Permutation], bool]) -> Symmet
     """Try transpositions, then the rotation and reflection of a ring, and keep those that ``is_symmetry`` accepts."""
     classes: list[list[int]] = []
     for node in range(nodes):
+        # Adding a node to a class of k nodes multiplies the order of the group by k + 1.
         max_size = MAX_GROUP_SIZE // math.prod(math.factorial(len(members)) for members in classes)
         candidates = (members for members in classes if len(members) < min(MAX_CLASS_SIZE, max_size))
+        # Transpositions with one member generate all permutations of a class, so the first member is enough.
         home = next((members for members in candidates if is_symmetry(transposition(nodes, members[0], node))), None)
         if home is None:
             classes.append([node])
         else:
             home.append(node)
+
     generators: list[Permutation] = []
     if len(classes) == nodes > 2:
-        for generator in (tuple((k + 1) % nodes for k in range(nodes)), tuple(-k % nodes for k in range(nodes))):
+        rotation = tuple((k + 1) % nodes for k in range(nodes))
+        reflection = tuple(-k % nodes for k in range(nodes))
+        for generator in (rotation, reflection):
             if not is_symmetry(generator):
                 break
             generators.append(generator)
@@ -130,8 +139,11 @@ def plain_changes(count: int) -> tuple[int, ...]:
 
     The last element sweeps from end to end, and the others take one step after each sweep.
     """
-    if count < 3:
-        return (0, 0) if count == 2 else ()
+    if count < 2:
+        return ()
+    if count == 2:
+        return (0, 0)
+
     steps: list[int] = []
     is_in_front = False
     for step in plain_changes(count - 1):
@@ -161,6 +173,7 @@ class GroupAction:
                 i, j = (node for node, name in enumerate(permutation) if node != name)
                 first = next(members[0] for members in self._group.classes if i in members)
                 factors = [transposition(self._group.nodes, first, node) for node in (i, j, i)]
+
             images = self(tuple(range(self._group.nodes)))
             for factor in factors:
                 images = self(factor)[images]

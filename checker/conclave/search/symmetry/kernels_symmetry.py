@@ -46,10 +46,13 @@ def canonicalize(symmetry: Symmetry, state: int, buffer: int) -> tuple[int, Word
     nodes = symmetry.nodes
     names = Word(IDENTITY)
     stabilizer = 1
+
     if symmetry.keys != 0:
         keys = Words(buffer + 8 * words)
         following = symmetry.following
         call_check(symmetry.keys, state, int(keys))
+
+        # A selection sort within each class. It swaps the fewest times, and each swap rewrites the state.
         for i in range(nodes):
             smallest = i
             j = following[i]
@@ -65,6 +68,8 @@ def canonicalize(symmetry: Symmetry, state: int, buffer: int) -> tuple[int, Word
                 names = swap_names(names, i, smallest)
         stabilizer, names = break_ties(symmetry, state, buffer, names)
         return stabilizer, names
+
+    # A ring has no keys, so all elements of its group are tried.
     best = -1
     step = 0
     copy_words(state, buffer, words)
@@ -78,6 +83,7 @@ def canonicalize(symmetry: Symmetry, state: int, buffer: int) -> tuple[int, Word
             best = step
             copy_words(buffer, state, words)
         step += 1
+
     if best >= 0:
         names = symmetry.reached[best]
     return stabilizer, names
@@ -90,6 +96,8 @@ def break_ties(symmetry: Symmetry, state: int, buffer: int, names: Word) -> tupl
     nodes = symmetry.nodes
     following = symmetry.following
     keys = Words(buffer + 8 * words)
+
+    # A run whose swaps leave the state unchanged needs no trying: all of its orders belong to the stabilizer.
     run_starts = 0  # masks of the nodes that start a run worth permuting, and that continue a run
     in_run = 0
     stabilizer = 1
@@ -110,8 +118,10 @@ def break_ties(symmetry: Symmetry, state: int, buffer: int, names: Word) -> tupl
                 run_starts |= 1 << i
             elif count > 1:
                 stabilizer *= symmetry.rounds[count + 1] - symmetry.rounds[count]
+
     if run_starts == 0:
         return stabilizer, names
+
     tied = 0
     for i in range(nodes):
         if following[i] >= 0 and keys[i] == keys[max(following[i], 0)]:
@@ -119,6 +129,8 @@ def break_ties(symmetry: Symmetry, state: int, buffer: int, names: Word) -> tupl
     for i in range(nodes):
         keys[i] = Word(0)  # from here on: the position of the run starting at i in its cycle of swaps
     copy_words(state, buffer, words)
+
+    # Count through the orders of all runs like an odometer, one swap at a time.
     current = names
     matches = 1
     tried = 0
@@ -127,11 +139,13 @@ def break_ties(symmetry: Symmetry, state: int, buffer: int, names: Word) -> tupl
         if run_starts >> i & 1 == 0:
             i += 1
             continue
+
         count = 1
         j = i
         while tied >> j & 1 == 1:
             j = following[j]
             count += 1
+
         position = int(keys[i])
         j = i
         for _ in range(symmetry.moves[symmetry.rounds[count] + position]):
@@ -139,12 +153,14 @@ def break_ties(symmetry: Symmetry, state: int, buffer: int, names: Word) -> tupl
         call_check(symmetry.exchanges[j * nodes + following[j]], buffer, buffer)
         tried += 1
         current = swap_names(current, j, following[j])
+
         if position + 1 == symmetry.rounds[count + 1] - symmetry.rounds[count]:
             keys[i] = Word(0)  # the cycle is complete: carry into the next run
             i += 1
             continue
         keys[i] = Word(position + 1)
         i = 0
+
         order = compare(buffer, state, words)
         if order == 0:
             matches += 1
@@ -152,6 +168,7 @@ def break_ties(symmetry: Symmetry, state: int, buffer: int, names: Word) -> tupl
             matches = 1
             names = current
             copy_words(buffer, state, words)
+
     if tried > _MIN_COUNTED:
         fetch_add(address_of(symmetry.tried), tried)
     return stabilizer * matches, names
@@ -222,6 +239,7 @@ def weigh_orbits(
         stabilizer, _ = canonicalize(symmetry, current, scratch.out)
         weight = symmetry.orbits[stabilizer]
         counts[0] += weight
+
         edges = call_step(symmetry.step, current, scratch.out, int(labels), _LABELS_ONLY, int(kind_of))
         situation = TERMINAL
         last = -1
@@ -232,6 +250,7 @@ def weigh_orbits(
                 counts[3 + rules + rule] += weight
             last = rule
             situation = min(situation, control.situation_of[rule])
+
         if situation != EVERY_STATE and edges >= 0:
             counts[1] += weight
             if situation == TERMINAL:

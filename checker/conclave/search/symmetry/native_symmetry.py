@@ -34,10 +34,12 @@ _PERMUTATIONS_PER_CHUNK = 1 << 24
 
 _MAX_TABLE_SIZE = 256
 """A cell with at most this many values is permuted by table lookup."""
+
 MAX_VALUES = 256
 """Cells with more values do not contribute to keys."""
 
 _BITS = 31
+"""Width of the hash of one fact. A key is a sum of many, which must not overflow."""
 
 Fact = tuple[Any, tuple[int, ...]]
 """A description that names no node, and the nodes that it refers to."""
@@ -56,6 +58,7 @@ class NativeSymmetry:
         terms = Terms()
         module = ModuleBuilder()
         cells = cells_of(terms, system)
+
         permutations = [*group.transpositions.values(), *group.generators]
         names = {permutation: f"rename{k}" for k, permutation in enumerate(permutations)}
         for permutation, name in names.items():
@@ -68,28 +71,32 @@ class NativeSymmetry:
             function.emit_void("ret i64 0")
             module.add(function)
         if group.transpositions:
-            function = FunctionBuilder(module, "i64 @keys(ptr %state, ptr %out)")
-            translator = NativeTranslator(function, layout)
-            for index, key in enumerate(_NodeKeys(terms, system, node, group.nodes).keys):
-                _store(function, index, translator.scalar(key))
-            function.emit_void("ret i64 0")
-            module.add(function)
+            _add_keys(module, terms, native, node, group.nodes)
+
         self.fields = Symmetry.new(step=native.step, words=layout.words, nodes=group.nodes)
         for name in ("canonical_step", "names_step"):
             _add_step(module, name, self.kernels.slot(name), self.fields.address)
         self._code = JitModule(module.text(), optimized=True)
+
         self.group = group
         self.concrete_step = native.unpruned_step
         self.step = self._code.address("canonical_step")
         self.names_step = self._code.address("names_step")
         self._renamings = {permutation: self._code.address(name) for permutation, name in names.items()}
+        self._arrays = self._kernel_tables()  # kept alive here, since the struct holds only their addresses
+        keys = self._code.address("keys") if group.transpositions else 0
+        self.fields.set(keys=keys, **self._arrays)
 
+    def _kernel_tables(self) -> dict[str, NDArray[Any]]:
+        """Return the arrays that describe the group to the kernels, by their field in ``Symmetry``."""
+        group = self.group
         nodes = group.nodes
         exchanges = np.zeros(nodes * nodes, np.int64)
         for (i, j), permutation in group.transpositions.items():
             exchanges[i * nodes + j] = self._renamings[permutation]
+
         rounds = [plain_changes(count) for count in range(max(map(len, group.classes)) + 1)]
-        self._arrays = {
+        return {
             "orbits": group.size // np.maximum(np.arange(group.size + 1), 1),
             "following": np.array(group.next_in_class, np.int64),
             "exchanges": exchanges,
@@ -98,7 +105,6 @@ class NativeSymmetry:
             "steps": np.array([*(self._renamings[permutation] for permutation in group.walk), 0], np.int64),
             "reached": np.array([*(pack_names(names) for names in names_along(group.walk, nodes)), 0], np.uint64),
         }
-        self.fields.set(keys=self._code.address("keys") if group.transpositions else 0, **self._arrays)
 
     @property
     def extra_states(self) -> int:
@@ -110,6 +116,7 @@ class NativeSymmetry:
         representatives = np.array(states, np.uint64, order="C")
         names = np.empty(len(states), np.uint64)
         buffer = np.empty(self.fields.words + self.fields.nodes, np.uint64)
+
         chunk_size = max(1, _PERMUTATIONS_PER_CHUNK // self.group.size)
         for begin in range(0, len(representatives), chunk_size):
             if begin:
@@ -142,6 +149,16 @@ def _store(function: FunctionBuilder, index: int, value: str) -> None:
     function.emit_void(f"store i64 {value}, ptr {address}, align 8")
 
 
+def _add_keys(module: ModuleBuilder, terms: Terms, native: NativeSystem, node: Domain[Any], nodes: int) -> None:
+    """Emit ``keys(state, out)``, which writes the sort key of each node."""
+    function = FunctionBuilder(module, "i64 @keys(ptr %state, ptr %out)")
+    translator = NativeTranslator(function, native.layout)
+    for index, key in enumerate(_NodeKeys(terms, native.system, node, nodes).keys):
+        _store(function, index, translator.scalar(key))
+    function.emit_void("ret i64 0")
+    module.add(function)
+
+
 def _add_step(module: ModuleBuilder, name: str, slot: int, fields: int) -> None:
     """Emit a step function that passes ``fields`` to the kernel whose address is stored in ``slot``."""
     function = FunctionBuilder(module, f"i64 @{name}(ptr %state, ptr %out, ptr %labels, i64 %skip, ptr %kinds)")
@@ -156,10 +173,12 @@ def _tabulate(terms: Terms, system: TransitionSystem, expr: Expr) -> Expr:
     numbers = cells_in([expr])
     if len(numbers) != 1 or expr.op is Op.CELL:
         return expr
+
     (number,) = numbers
     leaf = system.cells[number].leaf
     if not isinstance(leaf, ScalarLeaf) or leaf.high - leaf.low >= _MAX_TABLE_SIZE:
         return expr
+
     values: Sequence[int] = [int(evaluate([expr], {number: k})[0]) for k in range(leaf.low, leaf.high + 1)]  # type: ignore[arg-type]
     cell = terms.cell(number, leaf.low, leaf.high, expr.kind)
     return terms.pick(terms.sub(cell, terms.int(leaf.low)), [terms.int(value) for value in values])
@@ -187,6 +206,7 @@ class _NodeKeys:
         terms = self.terms
         if all(leaf.is_const for leaf in leaves):
             return
+
         if isinstance(declared, domains.Variable):
             self._visit(declared.of, value_type, leaves, prefix, is_present)
         elif isinstance(value_type, SentSetType):
@@ -217,21 +237,29 @@ class _NodeKeys:
                 masks = ([fact for k, fact in enumerate(facts) if mask >> k & 1] for mask in range(value_type.size))
                 self._add(leaves[0], 0, list(masks), is_present)
         elif isinstance(value_type, types.FifoType):
+            # Only the length counts. A key may leave facts out: that causes more ties, but no wrong result.
             length = terms.length(leaves[0])
             self._add(length, 0, [[((prefix[0], k), prefix[1])] for k in range(value_type.capacity + 1)], is_present)
         elif isinstance(value_type, types.BagType):
-            inner = declared.carries if isinstance(declared, Network) else declared.of
-            element_type = value_type.element_type
-            if element_type.is_numbered and 1 << element_type.bits < MAX_VALUES:
-                slots: list[list[Fact]] = [[] for _ in range(1 + (1 << element_type.bits))]
-                for value in element_type.values():
-                    fact = self._value_fact(inner, element_type, element_type.index(value), prefix)
-                    slots[1 + element_type.pack(value)] = [fact]
-                for slot in leaves:
-                    self._add(slot, 0, slots, is_present)
+            self._visit_bag(declared, value_type, leaves, prefix, is_present)
         elif value_type.size <= MAX_VALUES:
             by_value = [[self._value_fact(declared, value_type, k, prefix)] for k in range(value_type.size)]
             self._add(leaves[0], value_type.leaves[0].low, by_value, is_present)
+
+    def _visit_bag(self, declared: Any, value_type: Any, slots: Sequence[Expr], prefix: Fact, is_present: Expr) -> None:
+        inner = declared.carries if isinstance(declared, Network) else declared.of
+        element_type = value_type.element_type
+        if not (element_type.is_numbered and 1 << element_type.bits < MAX_VALUES):
+            return
+
+        by_value: list[list[Fact]] = [[] for _ in range(1 + (1 << element_type.bits))]
+        for value in element_type.values():
+            fact = self._value_fact(inner, element_type, element_type.index(value), prefix)
+            by_value[1 + element_type.pack(value)] = [fact]
+
+        # All slots share the same facts, since renaming changes their order.
+        for slot in slots:
+            self._add(slot, 0, by_value, is_present)
 
     def _endpoint_fact(self, network: Network[Any, Any], index: int, prefix: Fact) -> Fact:
         """Extend ``prefix`` by an endpoint of a link, which is a node or another party."""

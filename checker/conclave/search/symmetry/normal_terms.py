@@ -41,6 +41,7 @@ class NormalTerms(Terms):
         """Flatten and sort a sum, with the constant last."""
         if b.is_const and _is_table(a):
             return self.pick(a.args[0], [self.int(item.data + b.data) for item in a.args[1:]])
+
         parts = []
         constant = 0
         stack = [a, b]
@@ -52,11 +53,15 @@ class NormalTerms(Terms):
                 constant += part.data
             else:
                 parts.append(part)
+
         parts.sort(key=_number)
         total = parts[0] if parts else self.int(0)
         for part in parts[1:]:
+            # ``_make``, because ``add`` would flatten the sum again.
             total = self._make(Op.ADD, Sort.INT, (total, part), None, total.low + part.low, total.high + part.high)
-        return super().add(total, self.int(constant)) if constant else total
+        if constant:
+            return super().add(total, self.int(constant))
+        return total
 
     # Tables: picks among constants.
 
@@ -68,6 +73,7 @@ class NormalTerms(Terms):
         if _is_table(index):
             last = len(items) - 1
             return self.pick(index.args[0], [items[min(max(item.data, 0), last)] for item in index.args[1:]])
+
         if index.op is Op.ITE and all(item.is_const for item in items):
             return self._distribute(index, (*items,), lambda part: self.pick(part, items))
         if len(items) == 2 and items[0].kind is Sort.INT and all(item.is_const for item in items):
@@ -91,6 +97,7 @@ class NormalTerms(Terms):
                 if b.is_const:
                     indices = [k for k, item in enumerate(a.args[1:]) if item is b]
                     return self.or_(*(self.eq(a.args[0], self.int(k)) for k in indices))
+                # If both use the same table, and its items are distinct, equal items mean equal indices.
                 if _is_table(b) and a.args[1:] == b.args[1:] and len(set(a.args[1:])) == len(a.args) - 1:
                     return self.eq(a.args[0], b.args[0])
             if (a.op is Op.CONCAT or b.op is Op.CONCAT) and a.low >= 0 and b.low >= 0:
@@ -98,6 +105,7 @@ class NormalTerms(Terms):
                 return self.and_(*(self.eq(self._bit(a, k), self._bit(b, k)) for k in range(width)))
             if b.is_const and a.op is Op.ITE:
                 return self._distribute(a, ("eq", b), lambda part: self.eq(part, b))
+            # A value with two possibilities is always compared with the lower one, so that both tests share a term.
             if b.is_const and a.high == a.low + 1 == b.data:
                 return self.not_(self.eq(a, self.int(a.low)))
         return super().eq(a, b)
@@ -123,8 +131,10 @@ class NormalTerms(Terms):
         return self._bitwise(lambda x, y: self.not_(self.eq(x, y)), a, b)
 
     def bit(self, place: Expr) -> Expr:
+        if place.high < 0:
+            return self.int(0)
         if place.is_const or place.low < 0:
-            return self.int(0) if place.high < 0 else super().bit(place)
+            return super().bit(place)
         return self.concat([(self.number(self.eq(place, self.int(k))), 1) for k in range(place.high + 1)])
 
     def popcount(self, a: Expr) -> Expr:
@@ -139,7 +149,9 @@ class NormalTerms(Terms):
             return self.pick(a.args[0], [Terms.extract(self, item, shift, width) for item in a.args[1:]])
         if a.op is Op.ITE:
             return self._distribute(a, (shift, width), lambda part: self.extract(part, shift, width))
-        return self.int(0) if a.low >= 0 and a.high >> shift == 0 else super().extract(a, shift, width)
+        if a.low >= 0 and a.high >> shift == 0:
+            return self.int(0)
+        return super().extract(a, shift, width)
 
     def concat(self, parts: Sequence[tuple[Expr, builtins.int]]) -> Expr:
         """Concatenate bit fields. Consecutive slices that cover one number collapse to that number."""
@@ -160,17 +172,19 @@ class NormalTerms(Terms):
         """Normalize a conditional: min and max get sorted operands, and masks are selected field by field."""
         if condition.op in (Op.LT, Op.LE) and {a, b} == set(condition.args):
             return self._min_or_max(a is condition.args[0], a, b)
+
         if a.kind is Sort.INT and not (a.is_const or b.is_const):
-            (a_base, a_offset) = _split_constant(a)
-            (b_base, b_offset) = _split_constant(b)
+            a_base, a_offset = _split_constant(a)
+            b_base, b_offset = _split_constant(b)
             if a_base is b_base and a_offset != b_offset:
                 return self.add(a_base, self.ite(condition, self.int(a_offset), self.int(b_offset)))
+
         if a.kind is Sort.INT and a is not b and not condition.is_const:
             if a.op is Op.CONCAT or b.op is Op.CONCAT:
                 widths = (a if a.op is Op.CONCAT else b).data
                 if min(a.low, b.low) >= 0 and max(a.high, b.high) < 1 << sum(widths):
                     return self._ite_by_field(condition, a, b, widths)
-            if condition.op is Op.EQ and (a.is_const, b.is_const, condition.args[1].is_const) == (True, True, True):
+            if condition.op is Op.EQ and a.is_const and b.is_const and condition.args[1].is_const:
                 bit = condition.args[0]  # ``0 if bit == 0 else 1`` is the bit itself
                 if (bit.low, bit.high, condition.args[1].data, a.data, b.data) == (0, 1, 0, 0, 1):
                     return bit
@@ -181,7 +195,8 @@ class NormalTerms(Terms):
         parts = {part for operand in operands for part in self._extremes.get((is_min, operand), (operand,))}
         result, *rest = ordered = sorted(parts, key=_number)
         for part in rest:
-            result = super().ite(self.lt(part, result) if is_min else self.lt(result, part), part, result)
+            is_better = self.lt(part, result) if is_min else self.lt(result, part)
+            result = super().ite(is_better, part, result)  # not ``self.ite``, which would come back here
         self._extremes[is_min, result] = ordered
         return result
 
@@ -204,7 +219,9 @@ class NormalTerms(Terms):
 
 def _split_constant(expr: Expr) -> tuple[Expr, int]:
     """Split ``x + c`` into x and the constant c, which may be 0."""
-    return (expr.args[0], expr.args[1].data) if expr.op is Op.ADD and expr.args[1].is_const else (expr, 0)
+    if expr.op is Op.ADD and expr.args[1].is_const:
+        return expr.args[0], expr.args[1].data
+    return expr, 0
 
 
 def _is_table(expr: Expr) -> bool:

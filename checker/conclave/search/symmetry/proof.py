@@ -40,6 +40,7 @@ if TYPE_CHECKING:
 
 MIN_SAMPLE = 25
 MAX_SAMPLE = 100
+
 TERMS_PER_STATE = 150
 """The more ``terms`` a proof would compare, the larger the sample: a tie between nodes may show in few states."""
 
@@ -91,20 +92,27 @@ class SymmetryProver:
             )
             if not all(constant_checks) or self._is_refuted(tuple(permutation)):
                 return False  # the cheap checks come first
+
             renamed = renaming.state(system, self._cells, system.places)
             if not (self._preserves_constants(renamed) and self._preserves_initial(renamed)):
                 return False
+
             cache: dict[Expr, Expr] = {}
-            predicates = [*system.predicates, *([system.start] if system.start is not None else [])]
+            predicates = list(system.predicates)
+            if system.start is not None:
+                predicates.append(system.start)
             if not all(self._preserves(predicate, renamed, cache) for predicate in predicates):
                 return False
             if not self._commutes_with_resets(renaming, renamed):
                 return False
+
             before = [self._step_then_permute(renaming, renamed, instance) for instance in system.instances]
             after = [self._permute_then_step(renamed, cache, instance) for instance in system.instances]
             images = self._matcher.images(before, after, renamed)
         except (UnsupportedType, TooLarge, RecursionError):
+            # Without a proof, the permutation counts as no symmetry, which costs only time.
             return False
+
         if images is None:
             return False
         self.proved[tuple(permutation)] = ProvedSymmetry(renamed, cache, tuple(images))
@@ -157,6 +165,7 @@ class SymmetryProver:
         value = self._normalize(predicate.value)
         if not self._matcher.are_equal([(error, self._terms.rebuild(predicate.error, renamed, cache))]):
             return False
+        # The value matters only in states without a model error.
         image = self._terms.rebuild(predicate.value, renamed, cache)
         return self._matcher.are_equal([(value, image)], self._terms.not_(error))
 
@@ -179,6 +188,7 @@ class SymmetryProver:
         cells.update((number, self._normalize(expr)) for number, expr in instance.updates.items())
         names = dict.fromkeys(self.system.cells[number].variable for number in instance.updates)
         after = _changed(renaming.state(self.system, cells, names), renamed)
+
         message = instance.message_code
         if message is not None:
             network = self.system.rules[instance.rule].network
@@ -186,10 +196,10 @@ class SymmetryProver:
             declared = self.system.model.declared_variables[network]
             links = self.system.model.networks[network]
             message = renaming.message(declared, links.carries, self._normalize(message))
+
         return _summarize(instance, self._normalize, message, after)
 
     def _permute_then_step(self, renamed: Cells, cache: dict[Expr, Expr], instance: Instance) -> StepSummary:
-
         def rebuilt(expr: Expr) -> Expr:
             return self._terms.rebuild(expr, renamed, cache)
 
@@ -203,9 +213,17 @@ def _summarize(
 ) -> StepSummary:
     from conclave.search.symmetry.step_matching import StepSummary
 
-    advances = [] if instance.advances is None else [instance.advances]
-    observables = tuple(map(rebuild, [instance.guard, instance.error, instance.sends, *advances]))
-    return StepSummary(instance.rule, observables, message, after, (instance.rule, instance.arguments))
+    observed = [instance.guard, instance.error, instance.sends]
+    if instance.advances is not None:
+        observed.append(instance.advances)
+
+    return StepSummary(
+        rule=instance.rule,
+        observables=tuple(map(rebuild, observed)),
+        message=message,
+        after=after,
+        link=(instance.rule, instance.arguments),
+    )
 
 
 def _changed(cells: Cells, before: Cells) -> tuple[tuple[int, Expr], ...]:
@@ -240,14 +258,18 @@ class SampledStates:
         before = self._successors(state)
         after = self._successors(permuted)
         if before is None or after is None:
-            return before is not after
-        (states, rules) = before
-        (permuted_states, permuted_rules) = after
+            return before is not after  # a model error must occur in both states
+
+        states, rules = before
+        permuted_states, permuted_rules = after
         if not np.array_equal(np.sort(rules), np.sort(permuted_rules)):
             return True
+
         unpack = self._native.layout.unpack
         if evaluate(self._predicates, unpack(state)) != evaluate(self._predicates, unpack(permuted)):
             return True
+
+        # Renaming changes the order of the successors, so they are compared as multisets.
         expected = zip(rules, (self._renamed(renaming, target).tobytes() for target in states), strict=True)
         actual = zip(permuted_rules, (target.tobytes() for target in permuted_states), strict=True)
         return Counter(expected) != Counter(actual)
@@ -268,4 +290,7 @@ class SampledStates:
         control = self._search.control
         with self._native.without_probes():  # a renamed state need not be reachable
             edges = successors(self._native.address("step"), state, control.fanout, int(control.kind_of))
-        return None if edges is None else (edges[0], np.searchsorted(self._rule_start, edges[1], side="right"))
+        if edges is None:
+            return None
+        states, labels = edges
+        return states, np.searchsorted(self._rule_start, labels, side="right")

@@ -20,6 +20,12 @@ PERMUTATIONS_PER_TRANSITION = 4
 FREE_PERMUTATIONS = 10_000_000
 """An allowance of about half a second for the first levels, where ties are most common and savings smallest."""
 
+# The columns that ``weigh_orbits`` fills. The last is the start of two tables with a column for each rule.
+_EXPANDED = 0
+_QUIESCENT = 1
+_TERMINAL = 2
+_BY_RULE = 3
+
 
 class QuotientSearch(Search):
     """Presents ``quotient``, the search of representatives, as a search of all states.
@@ -40,10 +46,11 @@ class QuotientSearch(Search):
         self.prover = prover
         self.quotient = quotient
         self.before = before
+
         self.runs = ConcreteRuns(symmetry, quotient, initial)
         self._paths: dict[tuple[int, int], tuple[NDArray[np.uint64], NDArray[np.uint32]]] = {}
         self._rules = quotient.control.rules
-        self._statistics = np.zeros((SHARDS, 3 + 2 * (self._rules + 1)), np.int64)
+        self._statistics = np.zeros((SHARDS, _BY_RULE + 2 * (self._rules + 1)), np.int64)
         """By shard, the counts of ``weigh_orbits``."""
         self._state_counts = np.zeros((SHARDS, 1), np.int64)
         self._weighed = [(0, 0)] * SHARDS
@@ -85,12 +92,12 @@ class QuotientSearch(Search):
             scratch = self._scratches[thread].fields
             kernels = search.kernels
             for k in range(thread, SHARDS, threads):
-                (expanded, stored) = self._weighed[k]
-                shard = search.shards[k]
-                current = shard.fields.expanded, shard.states
-                kernels.weigh_orbits(search.control, scratch, symmetry, k, expanded, current[0], self._statistics[k])
-                kernels.count_orbits(search.control, scratch, symmetry, k, stored, current[1], self._state_counts[k])
-                self._weighed[k] = current
+                expanded_from, stored_from = self._weighed[k]
+                expanded = search.shards[k].fields.expanded
+                stored = search.shards[k].states
+                kernels.weigh_orbits(search.control, scratch, symmetry, k, expanded_from, expanded, self._statistics[k])
+                kernels.count_orbits(search.control, scratch, symmetry, k, stored_from, stored, self._state_counts[k])
+                self._weighed[k] = expanded, stored
             return 0
 
         search.pool.run(threads, weigh)
@@ -123,7 +130,7 @@ class QuotientSearch(Search):
 
     @property
     def frontier(self) -> int:
-        return self.states - int(self._statistics[:, 0].sum())
+        return self.states - int(self._statistics[:, _EXPANDED].sum())
 
     @property
     def transitions(self) -> int:
@@ -135,11 +142,11 @@ class QuotientSearch(Search):
 
     @property
     def quiescent_states(self) -> int:
-        return int(self._statistics[:, 1].sum())
+        return int(self._statistics[:, _QUIESCENT].sum())
 
     @property
     def terminal_states(self) -> int:
-        return int(self._statistics[:, 2].sum())
+        return int(self._statistics[:, _TERMINAL].sum())
 
     @property
     def taken(self) -> NDArray[np.int64]:
@@ -154,7 +161,8 @@ class QuotientSearch(Search):
         return self.quotient.fresh
 
     def _by_rule(self, table: int) -> NDArray[np.int64]:
-        counts: NDArray[np.int64] = self._statistics[:, 3 + table * self._rules :].sum(axis=0)[: self._rules]
+        start = _BY_RULE + table * self._rules
+        counts: NDArray[np.int64] = self._statistics[:, start:].sum(axis=0)[: self._rules]
         return counts
 
     # Paths. A state is identified by the number of its representative.

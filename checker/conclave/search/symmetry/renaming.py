@@ -66,12 +66,15 @@ class Renaming:
         terms = self.terms
         if not mentions_nodes(declared, self.node):
             return list(leaves)
+
         if isinstance(declared, domains.Variable | domains.Uniform):
             return self.leaves(declared.of, value_type, leaves)
+        # A network is a matrix of links, so both its rows and its columns are permuted.
         if isinstance(declared, Network):
             ends = [self.endpoint_index(declared, value_type.domain, k) for k in range(value_type.domain.size)]
             rename_link = partial(self._link, declared.carries, value_type.element_type.element_type)
             return _permute_entries(ends, leaves, lambda row: _permute_entries(ends, row, rename_link))
+
         if isinstance(value_type, types.MapType):
             images = self._images(declared.domain, value_type.domain)
             return _permute_entries(images, leaves, partial(self.leaves, declared.of, value_type.element_type))
@@ -81,14 +84,10 @@ class Renaming:
             starts = value_type.starts
             fields = zip(declared.fields.values(), value_type.types, starts, starts[1:], strict=False)
             return [leaf for field, field_type, a, b in fields for leaf in self.leaves(field, field_type, leaves[a:b])]
+
         if isinstance(value_type, types.SetType):
-            images = self._images(declared.of, value_type.element_type)
-            if images == sorted(images):
-                return list(leaves)
-            if isinstance(value_type, WideSetType):
-                return _permute_entries(images, leaves, list)
-            bits = [(terms.extract(leaves[0], images.index(k), 1), 1) for k in range(len(images))]
-            return [self._simplify(terms.concat(bits))]
+            return self._set(declared, value_type, leaves)
+
         if value_type.is_scalar:
             images = self._images(declared, value_type)
             if images == sorted(images):
@@ -100,16 +99,29 @@ class Renaming:
             return [leaves[0], *(terms.ite(leaves[0], a, b) for a, b in zip(inner, leaves[1:], strict=True))]
         raise UnsupportedType(str(value_type))
 
+    def _set(self, declared: Any, value_type: Any, leaves: Sequence[Expr]) -> list[Expr]:
+        """Rename the elements of a symbolic set, which is a mask or, if it is wide, a leaf for each element."""
+        images = self._images(declared.of, value_type.element_type)
+        if images == sorted(images):  # the identity
+            return list(leaves)
+        if isinstance(value_type, WideSetType):
+            return _permute_entries(images, leaves, list)
+
+        bits = [(self.terms.extract(leaves[0], images.index(k), 1), 1) for k in range(len(images))]
+        return [self._simplify(self.terms.concat(bits))]
+
     def value(self, declared: Any, value_type: Any, value: Any) -> Any:
         """Rename a concrete value, in agreement with ``leaves``."""
         if not mentions_nodes(declared, self.node):
             return value
+
         if isinstance(declared, domains.Variable | domains.Uniform):
             return self.value(declared.of, value_type, value)
         if isinstance(declared, Network):
             ends = [self.endpoint_index(declared, value_type.domain, k) for k in range(value_type.domain.size)]
             rename_link = partial(self._concrete_messages, declared.carries, value_type.element_type.element_type)
             return _permute_values(ends, [_permute_values(ends, list(map(rename_link, row))) for row in value])
+
         if isinstance(value_type, types.MapType):
             images = self._images(declared.domain, value_type.domain)
             return _permute_values(images, [self.value(declared.of, value_type.element_type, entry) for entry in value])
@@ -145,7 +157,9 @@ class Renaming:
         if is_same_domain(declared, self.node):
             return self.permutation[index]
         if isinstance(value_type, types.OptionalType):
-            return 0 if index == 0 else 1 + self.image_index(declared.of, value_type.element_type, index - 1)
+            if index == 0:  # None
+                return 0
+            return 1 + self.image_index(declared.of, value_type.element_type, index - 1)
         if isinstance(value_type, types.RecordType):
             fields = zip(declared.fields.values(), value_type.types, value_type.at(index), strict=True)
             return int(value_type.index(tuple(self._image(*field) for field in fields)))
@@ -173,21 +187,32 @@ class Renaming:
 
     def _messages(self, declared: Any, value_type: Any, leaves: Sequence[Expr]) -> list[Expr]:
         """Rename every element of a symbolic queue or bag."""
-        terms = self.terms
         if isinstance(value_type, types.BagType):
-            contents = [self._packed(declared, value_type.element_type, slot_content(terms, slot)) for slot in leaves]
-            if all(new is old for new, old in contents):
-                return list(leaves)
-            none = terms.int(0)
-            one = terms.int(1)
-            filled = [terms.add(new, one) for new, _ in contents]
-            slots = [terms.ite(terms.eq(old, none), none, new) for old, new in zip(leaves, filled, strict=True)]
-            return _sort_descending(terms, [self._simplify(slot) for slot in slots])
+            return self._bag(declared, value_type, leaves)
+        return self._queue(declared, value_type, leaves)
+
+    def _bag(self, declared: Any, value_type: Any, leaves: Sequence[Expr]) -> list[Expr]:
+        terms = self.terms
+        contents = [self._packed(declared, value_type.element_type, slot_content(terms, slot)) for slot in leaves]
+        if all(new is old for new, old in contents):
+            return list(leaves)
+
+        # A slot holds its element plus 1, or 0 if it is empty.
+        none = terms.int(0)
+        one = terms.int(1)
+        filled = [terms.add(new, one) for new, _ in contents]
+        slots = [terms.ite(terms.eq(old, none), none, new) for old, new in zip(leaves, filled, strict=True)]
+        return _sort_descending(terms, [self._simplify(slot) for slot in slots])
+
+    def _queue(self, declared: Any, value_type: Any, leaves: Sequence[Expr]) -> list[Expr]:
+        terms = self.terms
         queue = leaves[0]
+
         packed = [terms.item(queue, terms.int(k)) for k in range(value_type.capacity)]
         items = [self._packed(declared, value_type.element_type, item) for item in packed]
         if all(new is old for new, old in items):
             return list(leaves)
+
         renamed = terms.fifo_empty(value_type.element_type.bits, value_type.capacity)
         for k, (new, _) in enumerate(items):
             renamed = terms.ite(terms.lt(terms.int(k), terms.length(queue)), terms.push(renamed, new), renamed)
@@ -211,8 +236,10 @@ def mentions_nodes(declared: Any, node: Domain[Any]) -> bool:
     """Return whether a declared type may contain nodes or be indexed by them."""
     if is_same_domain(declared, node) or isinstance(declared, Network):
         return True
-    parts: list[Any] = list(declared.fields.values()) if isinstance(declared, domains.Record) else []
-    parts = [*parts, getattr(declared, "domain", None), getattr(declared, "of", None)]
+
+    parts: list[object] = [getattr(declared, "domain", None), getattr(declared, "of", None)]
+    if isinstance(declared, domains.Record):
+        parts = [*declared.fields.values(), *parts]
     return any(mentions_nodes(part, node) for part in parts if isinstance(part, Domain))
 
 
@@ -237,6 +264,7 @@ def _permute_entries(
 def cells_of(terms: Terms, system: TransitionSystem) -> Cells:
     """Return an expression for each cell: its value if it is constant, otherwise a variable."""
     cells: Cells = {}
+
     for cell in system.cells:
         constant = system.constants.get(cell.number)
         if isinstance(cell.leaf, FifoLeaf):

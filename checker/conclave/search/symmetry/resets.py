@@ -21,6 +21,7 @@ def after_resets(terms: Terms, system: TransitionSystem, cells: Cells) -> Cells:
 
 
 def _holds(terms: Terms, system: TransitionSystem, condition: Condition, cells: Cells) -> Expr:
+    # A decision refers to its children by their index. The two leaves come first, and the root is last.
     nodes = [terms.false, terms.true]
     for decision in condition:
         leaf = system.cells[decision.cell].leaf

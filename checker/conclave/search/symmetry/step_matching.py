@@ -54,10 +54,12 @@ class StepMatcher:
 
         renamed: the permuted cells, for those that a step leaves unchanged.
         """
+        # Identical steps are matched by hashing. Only the rest needs Z3.
         candidates: defaultdict[StepSummary, list[int]] = defaultdict(list)
         for k in reversed(range(len(rhs))):
             candidates[rhs[k]].append(k)
         matching = {k: candidates[step].pop() for k, step in enumerate(lhs) if candidates[step]}
+
         unmatched = _by_link(rhs, [k for indices in candidates.values() for k in indices])
         for group in _by_link(lhs, [k for k in range(len(lhs)) if k not in matching]):
             steps = [lhs[k] for k in group]
@@ -80,13 +82,17 @@ class StepMatcher:
             return False
         if lhs[0].message is None:
             return self._agree(lhs[0], rhs[0], terms.true, renamed)
+
         same_message = [[terms.eq(a.message, b.message) for b in rhs] for a in lhs]  # type: ignore[arg-type]
+        # A step counts as enabled if its guard or its error condition holds.
         lhs_enabled, rhs_enabled = ([terms.or_(*step.observables[:2]) for step in steps] for steps in (lhs, rhs))
         sides = (lhs_enabled, rhs_enabled, same_message), (rhs_enabled, lhs_enabled, [*zip(*same_message, strict=True)])
+
         for own_enabled, other_enabled, rows in sides:
             for enabled, row in zip(own_enabled, rows, strict=True):
                 if not self.are_equal([(terms.or_(*map(terms.and_, other_enabled, row)), terms.true)], enabled):
                     return False
+
         return all(
             self._agree(a, b, terms.and_(lhs_enabled[k], rhs_enabled[j], same_message[k][j]), renamed)
             for k, a in enumerate(lhs)
@@ -95,13 +101,15 @@ class StepMatcher:
 
     def _agree(self, a: StepSummary, b: StepSummary, condition: Expr, renamed: Cells) -> bool:
         """Return whether two steps are equivalent whenever ``condition`` holds."""
-        (guard, error, *rest) = a.observables
-        (b_guard, b_error, *b_rest) = b.observables
+        guard, error, *rest = a.observables
+        b_guard, b_error, *b_rest = b.observables
+
         no_error = self._terms.not_(error)
         a_cells = dict(a.after)
         b_cells = dict(b.after)
         cells = {**a_cells, **b_cells}
         after = [(a_cells.get(cell, renamed[cell]), b_cells.get(cell, renamed[cell])) for cell in cells]
+
         return (
             self.are_equal([(error, b_error)], condition)
             and self.are_equal([(guard, b_guard)], condition, no_error)
@@ -113,10 +121,12 @@ class StepMatcher:
         pairs = [(a, b) for a, b in pairs if a is not b]
         if not pairs or self._terms.false in conditions:
             return True
+
         with session():
             solver, translator = self._z3
             check_deadlines()
             same = z3.And([_equal(translator, a, b) for a, b in pairs])
+            # One solver serves all queries, so that the types of the cells are asserted only once.
             solver.push()
             try:
                 solver.add(*(translator.truth(condition) for condition in conditions), z3.Not(same))

@@ -18,6 +18,7 @@ if TYPE_CHECKING:
     from conclave.language.model import Model
     from conclave.native.compiled import NativeSystem
     from conclave.runs.request import Request
+    from conclave.search.memory.memory_search import MemorySearch
     from conclave.search.memory.search_problem import SearchProblem
     from conclave.search.search import Search, SearchStatus
     from conclave.search.symmetry.quotient_search import QuotientSearch
@@ -58,15 +59,19 @@ class SymmetryReduction:
         self._problem = problem
         self._decided_after = decided_after
         self._for_graph = for_graph
+
         self._should_detect = True
         self._started = time.thread_time()
         self._last_limit = self._spent = 0.0
+
         formulas = request.selection.temporal if native.system.model.counting else ()
-        self._detect_after = DETECT_AFTER * (
-            POSTPONE_FACTOR if any(not is_ctl(formula) for _, formula in formulas) else 1
-        )
         if native.system.reduction:  # its transitions are slower, and it needs no second search for temporal properties
             self._detect_after = DETECT_AFTER // 10
+        elif any(not is_ctl(formula) for _, formula in formulas):
+            self._detect_after = DETECT_AFTER * POSTPONE_FACTOR
+        else:
+            self._detect_after = DETECT_AFTER
+
         self._new_search = new_search
         self._reduced: QuotientSearch | None = None
         self.current: Search = new_search()
@@ -97,6 +102,7 @@ class SymmetryReduction:
         started = deadline.elapsed
         if node is None:
             return
+
         nodes = node.resolve(model.parameters, model).size
         least = threshold(MIN_DETECTION_SECONDS, low=_AMPLE_SECONDS)
         limit = max(least, min(budget.credit, RETRY_FACTOR * (started - self._spent)))
@@ -105,9 +111,11 @@ class SymmetryReduction:
         needed = PROOF_SECONDS_PER_TERM * self._terms * (nodes - 1)
         if needed > min(limit, earned) or limit < RETRY_FACTOR * self._last_limit:
             return
+
         self._should_detect = False
         self._last_limit = limit
-        limit = limit if deadline.remaining is None else min(limit, deadline.remaining / 2)  # time to report
+        if deadline.remaining is not None:
+            limit = min(limit, deadline.remaining / 2)  # leaves time to report
         try:
             with interruptible(Deadline(limit)):
                 self._reduced = self._quotient(node, nodes)
@@ -118,9 +126,10 @@ class SymmetryReduction:
             self._should_detect = True
         except MemoryError:  # continue without reduction
             pass
+
         cost = deadline.elapsed - started
-        self._spent = self._spent + cost
-        budget.spent = budget.spent + cost
+        self._spent += cost
+        budget.spent += cost
 
     def _quotient(self, node: Domain[Any], nodes: int) -> QuotientSearch | None:
         """Start a search of representatives, or return None if the symmetry group is trivial."""
@@ -129,12 +138,14 @@ class SymmetryReduction:
 
         system = self._native.system
         request = self._request
+
         unreduced = self.current.unreduced
         samples = None if unreduced is None else SampledStates(self._native, node, unreduced, self._terms)
         prover = SymmetryProver(system, node, lambda permutation: samples is not None and samples.refutes(permutation))
         group = find_group(nodes, prover.is_symmetry)
         if group.size == 1:
             return None
+
         import numpy as np
 
         from conclave.search.symmetry.native_symmetry import NativeSymmetry
@@ -147,13 +158,21 @@ class SymmetryReduction:
             fanout=self._problem.fanout + symmetry.extra_states,
             initial=np.unique(symmetry.canonicalize(self._problem.initial)[0], axis=0),
         )
+
         search = problem.search(request.memory, request.threads, None, self._decided_after, self._for_graph)
-        unreduced_search = self.current.unreduced if max(self.current.first_violation) >= 0 else None
-        if unreduced_search is not None and unreduced_search.memory > request.memory // 16:
-            unreduced_search = None
-        if unreduced_search is not None:
-            unreduced_search.drop_log()
-        return QuotientSearch(symmetry, prover, search, self._problem.initial, unreduced_search)
+        return QuotientSearch(symmetry, prover, search, self._problem.initial, self._search_to_keep())
+
+    def _search_to_keep(self) -> MemorySearch | None:
+        """Return the unreduced search if it has found a violation and takes little memory, otherwise None."""
+        has_violation = max(self.current.first_violation) >= 0
+        if not has_violation:
+            return None
+
+        search = self.current.unreduced
+        if search is None or search.memory > self._request.memory // 16:
+            return None
+        search.drop_log()
+        return search
 
 
 def node_domain(model: Model) -> Domain[Any] | None:
