@@ -25,6 +25,8 @@ from conclave.transitions.system import CellState, LabelBlock, Predicate
 
 Words = NDArray[np.uint64]
 
+_GOLDEN_SECTION = 0.618
+
 
 def audit_search(exploration: Exploration) -> tuple[UnreachedLines, ...]:
     """Compare the compiled model with Python, and return the lines of the author's rules that no step ran.
@@ -35,6 +37,7 @@ def audit_search(exploration: Exploration) -> tuple[UnreachedLines, ...]:
     audit = _SearchAudit(exploration)
     for sample in samples:
         audit.check_sample(sample)
+
     has_time = time_budget(exploration.seconds)
     if exploration.has_random_access:
         for state in _in_random_order(exploration):
@@ -43,9 +46,12 @@ def audit_search(exploration: Exploration) -> tuple[UnreachedLines, ...]:
                 break
     else:
         RandomRunAudit(exploration.system, ()).confirm((), exploration.seconds)
+
+    # A resumed or reduced search has not taken every step, so it cannot tell which lines are unreached.
     is_resumed = exploration.persistent is not None and exploration.persistent.resumed is not None
     if is_resumed or exploration.system.reduction or not is_user_class(type(exploration.model)):
         return ()
+
     from conclave.audit.unreached import unreached_lines
 
     taken = (sample.branches for sample in samples if not isinstance(sample.subjects[0], RuleExecution))
@@ -63,7 +69,8 @@ def audit_atoms(exploration: Exploration) -> None:
 def _in_random_order(exploration: Exploration) -> Iterator[Words]:
     """Yield all states in golden-ratio strides, so that the first few already cover all depths."""
     search = exploration.search.all_in_memory
-    stride = int(0.618 * search.states) or 1
+    stride = int(_GOLDEN_SECTION * search.states) or 1
+    # Only a stride that is coprime to the number of states visits them all.
     while gcd(stride, search.states) != 1:
         stride += 1
     return (search.state(count * stride % search.states) for count in range(1, search.states + 1))
@@ -89,27 +96,34 @@ class _SearchAudit:
         cells = self._native.layout.unpack(sample.state)
         state = self._system.decode(cells)
         if isinstance(subject, Predicate):
-            self._check_predicates(sample.state, cells, state, subject)
+            self._check_predicates(sample.state, cells, state, only=subject)
         elif subject.rule >= len(self._system.model.rules):  # the state is at the horizon
             self._check_all_steps(sample.state, cells, state)
         else:
-            rule = self._system.rules[subject.rule]
-            wanted = {instance.arguments for instance in sample.subjects if not isinstance(instance, Predicate)}
-            if rule.network is None:
-                steps = [Step(rule.name, arguments) for arguments in wanted]
-            else:
-                steps = list(self._comparison.interpreter.steps(state, [rule]))
-                steps = [step for step in steps if instance_arguments(rule, step) in wanted]
-            self._check_steps(
-                sample.state, cells, state, steps, lambda b: b.rule == subject.rule and b.arguments in wanted
-            )
+            self._check_instances(sample, subject.rule, cells, state)
+
+    def _check_instances(self, sample: Sample, rule_index: int, cells: CellState, state: State) -> None:
+        rule = self._system.rules[rule_index]
+        wanted = {instance.arguments for instance in sample.subjects if not isinstance(instance, Predicate)}
+
+        if rule.network is None:
+            steps = [Step(rule.name, arguments) for arguments in wanted]
+        else:
+            # An instance names only the link. The messages on it come from the state.
+            steps = list(self._comparison.interpreter.steps(state, [rule]))
+            steps = [step for step in steps if instance_arguments(rule, step) in wanted]
+
+        def is_wanted(block: LabelBlock) -> bool:
+            return block.rule == rule_index and block.arguments in wanted
+
+        self._check_steps(sample.state, cells, state, steps, is_wanted)
 
     def check_state(self, words: Words) -> None:
         """Compare all steps and all predicates."""
         cells = self._native.layout.unpack(words)
         state = self._system.decode(cells)
         self._check_all_steps(words, cells, state)
-        self._check_predicates(words, cells, state, None)
+        self._check_predicates(words, cells, state, only=None)
 
     def _check_all_steps(self, words: Words, cells: CellState, state: State) -> None:
         steps = list(self._comparison.interpreter.steps(state))
@@ -129,6 +143,7 @@ class _SearchAudit:
         if transitions is None:
             assert self._system.reduction, "a complete search has met no model error"
             return False  # a link is full in a state between two eager steps
+
         system = self._system
         is_at_horizon = False
         compiled: dict[Step, CellState | None] = {}
@@ -138,6 +153,7 @@ class _SearchAudit:
                 is_at_horizon = True
             elif is_wanted(block):
                 compiled[system.step(label, cells)] = self._native.layout.unpack(after)
+
         self._comparison.check_steps(state, cells, steps, compiled)
         if self._has_bounds and not is_at_horizon:
             self._comparison.check_not_at_horizon(state, (step for step in steps if step not in compiled))
@@ -147,10 +163,12 @@ class _SearchAudit:
         for index, predicate in enumerate(self._system.predicates):
             if only is None or predicate is only:
                 violated = self._check(words.ctypes.data, index // PER_CHECK)
-                compiled = (
-                    value_of(predicate, cells) if violated >> ERROR_BIT else not violated >> index % PER_CHECK & 1
-                )
+                if violated >> ERROR_BIT:  # the bit does not tell which predicate of the part has the error
+                    compiled = value_of(predicate, cells)
+                else:
+                    compiled = not violated >> index % PER_CHECK & 1
                 self._comparison.check_predicate(state, predicate, compiled)
+
         for python, predicate in self._later_predicates.items():
             if only is None or python is only.python:
                 self._comparison.check_predicate(state, predicate, value_of(predicate, cells))

@@ -23,11 +23,8 @@ def time_budget(seconds_so_far: float, minimum: float = _MIN_SECONDS) -> Callabl
 
     It measures processor time, so a busy machine compares as much as an idle one.
     """
-    end = (
-        time.thread_time()
-        + threshold(minimum, low=_LONG_SEARCH_SECONDS * _TIME_FRACTION)
-        + _TIME_FRACTION * seconds_so_far
-    )
+    seconds = threshold(minimum, low=_LONG_SEARCH_SECONDS * _TIME_FRACTION) + _TIME_FRACTION * seconds_so_far
+    end = time.thread_time() + seconds
     return lambda: time.thread_time() < end
 
 
@@ -53,6 +50,8 @@ class StateComparison:
         """
         attempts = (self.interpreter.perform(state, step) for step in steps)
         outcomes = {outcome.step: outcome for outcome in attempts if outcome is not None}
+
+        # A step that only one side enables is a difference, too.
         for step in {**outcomes, **compiled}:
             outcome = outcomes.get(step)
             cells = compiled.get(step)
@@ -63,9 +62,9 @@ class StateComparison:
 
     def check_not_at_horizon(self, state: State, disabled: Iterable[Step]) -> None:
         """Confirm that no bound cuts off these steps, which the compiled model disables."""
-        beyond = next((step for step in disabled if isinstance(self.interpreter.obstacle(state, step), Beyond)), None)
-        if beyond is not None:
-            raise step_discrepancy(self.system, state, beyond, None, {})
+        for step in disabled:
+            if isinstance(self.interpreter.obstacle(state, step), Beyond):
+                raise step_discrepancy(self.system, state, step, outcome=None, compiled={})
 
     def check_at_horizon(self, state: State, cells: CellState, steps: Iterable[Step]) -> None:
         """Confirm that a bound cuts off one of these steps, as it does in the compiled model."""
@@ -80,7 +79,9 @@ class StateComparison:
             python: bool | ModelFault = bool(self.interpreter.evaluate(predicate.python, state))
         except ModelFault as error:
             python = error
-        if (None if isinstance(python, ModelFault) else python) is not compiled:
+
+        expected = None if isinstance(python, ModelFault) else python
+        if expected is not compiled:
             raise predicate_discrepancy(self.system, state, predicate, python, compiled)
 
     def _decode(self, cells: CellState, state: State, before: CellState) -> State:
@@ -94,7 +95,9 @@ class StateComparison:
 def instance_arguments(rule: Rule, step: Step) -> tuple[Argument, ...]:
     """Return the arguments of a step without the message, which a compiled instance reads from its link."""
     has_message = rule.network is not None and not rule.is_delivery_optional
-    return (*step.arguments[:2], *step.arguments[3:]) if has_message else step.arguments
+    if has_message:
+        return (*step.arguments[:2], *step.arguments[3:])
+    return step.arguments
 
 
 def value_of(predicate: Predicate, cells: CellState) -> bool | None:

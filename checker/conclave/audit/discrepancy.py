@@ -55,23 +55,21 @@ def step_discrepancy(
     interpreter = Interpreter(model, keeps_frames=True)
     obstacle = interpreter.obstacle(state, step)
     python_lines = _executed_lines(lambda: interpreter.obstacle(state, step))
-    executions = [
-        execution
-        for execution in system.executions
-        if system.rules[execution.rule].name == step.rule and set(execution.arguments) <= set(step.arguments)
-    ]
-    reached = [entry for execution in executions for entry in _reached_in(execution.log, cells)]
+
+    reached = _reached_by(system, step, cells)
+
+    # The suspects are the lines to show if both sides take the same branches, the most likely one first.
     after = compiled.get(step)
     python_result = "the step is enabled"
     compiled_result = "the step is enabled"
     suspects: Sequence[Line | None] = []
+
     if outcome is None or outcome.fault is not None:
-        disabled = "a bound cuts off the step" if isinstance(obstacle, Beyond) else "the step is disabled"
-        python_result = (
-            disabled if outcome is None or outcome.fault is None else f"model error: {outcome.fault.problem}"
-        )
-        suspects = [_line(None if obstacle is None else exception_position(obstacle))]
-        suspects += [line for line in python_lines if isinstance(obstacle, Beyond) and "within(" in line.text]
+        python_result = _why_no_successor(outcome, is_cut_off=isinstance(obstacle, Beyond))
+        suspects = [None if obstacle is None else _line(exception_position(obstacle))]
+        if isinstance(obstacle, Beyond):
+            suspects += [line for line in python_lines if "within(" in line.text]
+
     if step not in compiled:
         compiled_result = "the step is disabled"
         suspects = [*suspects, *(_line(entry.node.position) for entry in reached if _is_failed_guard(entry, cells))]
@@ -82,12 +80,38 @@ def step_discrepancy(
         names = [name for name, a, b in zip(model.variables, outcome.state, compiled_state, strict=True) if a != b]
         python_result = _format_state(model, outcome.state, names)
         compiled_result = _format_state(model, compiled_state, names)
-        named = re.compile(rf"\.({'|'.join(names)})\b")
-        writing = [line for line in python_lines if named.search(line.text)]
-        suspects = sorted(writing, key=lambda line: bool(re.match(r"(if|elif|for|while|when)\b", line.text)))[:1]
+        suspects = _line_that_writes(names, python_lines)
+
     rule = next(rule for rule in model.rules if rule.name == step.rule)
     line = next(filter(None, [_first_divergence(python_lines, reached), *suspects, _line(rule.position)]), None)
     return _error(line, f"the step {step}", _format_state(model, state), python_result, compiled_result)
+
+
+def _reached_by(system: TransitionSystem, step: Step, cells: CellState) -> list[Reached]:
+    """Return what the compiled model executes when it attempts a step."""
+    reached: list[Reached] = []
+    for execution in system.executions:
+        if system.rules[execution.rule].name == step.rule and set(execution.arguments) <= set(step.arguments):
+            reached += _reached_in(execution.log, cells)
+    return reached
+
+
+def _why_no_successor(outcome: StepOutcome | None, is_cut_off: bool) -> str:
+    if outcome is not None and outcome.fault is not None:
+        return f"model error: {outcome.fault.problem}"
+    if is_cut_off:
+        return "a bound cuts off the step"
+    return "the step is disabled"
+
+
+def _line_that_writes(names: Sequence[str], lines: Sequence[Line]) -> list[Line]:
+    """Return the line that most likely assigns one of these variables, or none. This is a guess from the text."""
+    named = re.compile(rf"\.({'|'.join(names)})\b")
+    mentions = [line for line in lines if named.search(line.text)]
+
+    # A condition only reads the variable, so it comes last.
+    mentions.sort(key=lambda line: bool(re.match(r"(if|elif|for|while|when)\b", line.text)))
+    return mentions[:1]
 
 
 def predicate_discrepancy(
@@ -139,10 +163,13 @@ def _lines_of_predicate(model: Model, function: Callable[[Model], Any], state: S
 
 
 def _error(line: Line | None, subject: str, state: str, python_result: str, compiled_result: str) -> AuditError:
-    place = "" if line is None else f"{Position(*line, 1).short_file}:{line.number}: "
-    rows = [
-        f"{place}the compiled model differs from Python in {subject}, so there is no verdict",
-        *([] if line is None else [line.text]),
+    headline = f"the compiled model differs from Python in {subject}, so there is no verdict"
+    if line is None:
+        rows = [headline]
+    else:
+        rows = [f"{Position(*line, 1).short_file}:{line.number}: {headline}", line.text]
+
+    rows += [
         f"in the state: {state}",
         f"Python:       {python_result}",
         f"compiled:     {compiled_result}",
@@ -153,13 +180,14 @@ def _error(line: Line | None, subject: str, state: str, python_result: str, comp
 
 def _format_state(model: Model, state: State, names: Sequence[str] | None = None) -> str:
     """Format the variables ``names``; by default, all that can have more than one value."""
+    if names is None:
+        names = [name for name, value_type in model.variables.items() if value_type.size > 1]
+
     variables = zip(model.variables.items(), state, strict=True)
-    text = ", ".join(
-        f"{name} = {value_type.show(value)}"
-        for (name, value_type), value in variables
-        if (value_type.size > 1 if names is None else name in names)
-    )
-    return text if len(text) <= _MAX_STATE_CHARACTERS else f"{text[:_MAX_STATE_CHARACTERS]} ..."
+    text = ", ".join(f"{name} = {value_type.show(value)}" for (name, value_type), value in variables if name in names)
+    if len(text) > _MAX_STATE_CHARACTERS:
+        return f"{text[:_MAX_STATE_CHARACTERS]} ..."
+    return text
 
 
 def _line(position: Position | None) -> Line | None:
@@ -179,6 +207,7 @@ def _executed_lines(action: Callable[[], object]) -> list[Line]:
             lines.append(Line(file, frame.f_lineno))
         return trace
 
+    # A debugger or a coverage tool may be tracing, too, and gets its function back.
     outer_trace = sys.gettrace()
     sys.settrace(trace)
     try:
@@ -209,12 +238,14 @@ def _first_divergence(python_lines: Sequence[Line], reached: Sequence[Reached]) 
     """Return the line of the first ``if`` at which the compiled model and Python take different branches."""
     ran = set(python_lines)
     compiled = {entry.node for entry in reached}
+
     for entry in reached:
         statement = entry.node
         line = Line(entry.node.at.file, entry.node.position.line)
         if isinstance(statement, core.If) and line in ran:
             for first in (block[0] for block in (statement.then, statement.otherwise) if block):
                 first_line = Line(line.file, first.position.line)
+                # Python reports only lines, so a branch on the line of its ``if`` cannot be told from the test.
                 if first_line != line and (first in compiled) != (first_line in ran):
                     return line
     return None

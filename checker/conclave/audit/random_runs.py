@@ -23,6 +23,10 @@ from conclave.transitions.system import CellState, Instance, TransitionSystem
 
 _MIN_SECONDS = 0.025
 _MAX_RUN_LENGTH = 200
+
+_WEIGHT_DECADES = 1.5
+"""The weight of a rule is at most this many powers of ten above or below 1."""
+
 _PREDICATES_EVERY = 8
 """Steps between two comparisons of the predicates that are not state properties, such as atoms of formulas."""
 
@@ -35,8 +39,12 @@ class RandomRunAudit:
     """
 
     def __init__(self, subject: TransitionSystem | Model, properties: Sequence[Property]) -> None:
-        self._system = subject if isinstance(subject, TransitionSystem) else None
-        self._model = subject.model if isinstance(subject, TransitionSystem) else subject
+        self._system: TransitionSystem | None = None
+        if isinstance(subject, TransitionSystem):
+            self._system = subject
+            self._model = subject.model
+        else:
+            self._model = subject
         self._properties = properties
         self._contradictions: dict[str, Callable[[], AuditError]] | None = None
 
@@ -46,17 +54,23 @@ class RandomRunAudit:
         The runs take a share of ``seconds_so_far``, the time of the engine.
         """
         if self._contradictions is None:
-            has_time = time_budget(seconds_so_far, _MIN_SECONDS)
-            random = Random(0)
-            contradictions: dict[str, Callable[[], AuditError]] = {}
-            runs = _RandomRuns(self._model, self._system, self._properties, random, contradictions)
-            while has_time():
-                if runs.run(has_time) and runs.model is self._model:  # a proof may be for every size
-                    runs = _RandomRuns(with_large_sizes(self._model), None, self._properties, random, contradictions)
-            self._contradictions = contradictions
+            self._contradictions = self._find_contradictions(time_budget(seconds_so_far, _MIN_SECONDS))
+
         for name in names:
             if name in self._contradictions:
                 raise self._contradictions[name]()
+
+    def _find_contradictions(self, has_time: Callable[[], bool]) -> dict[str, Callable[[], AuditError]]:
+        random = Random(0)  # a fixed seed, so that an error can be reproduced
+        contradictions: dict[str, Callable[[], AuditError]] = {}
+        runs = _RandomRuns(self._model, self._system, self._properties, random, contradictions)
+
+        while has_time():
+            has_outgrown_size = runs.run(has_time)
+            # A proof may be for every size, so the runs go on in a larger model, which has no compiled form.
+            if has_outgrown_size and runs.model is self._model:
+                runs = _RandomRuns(with_large_sizes(self._model), None, self._properties, random, contradictions)
+        return contradictions
 
 
 class _RandomRuns:
@@ -76,6 +90,7 @@ class _RandomRuns:
         self._comparison = None if system is None else StateComparison(system)
         self._interpreter = Interpreter(model)
         self._properties = [prop for prop in properties if prop.name != NO_MODEL_ERROR.name]
+
         self._instances: defaultdict[tuple[str, tuple[Argument, ...]], list[Instance]] = defaultdict(list)
         if system is not None:
             for instance in system.instances:
@@ -85,15 +100,16 @@ class _RandomRuns:
         """Simulate one run, and return whether it ends because an open size is too small."""
         random = self._random
         state = random_initial_state(self.model, self._random)
-        weights = {rule.name: 10 ** random.uniform(-1.5, 1.5) for rule in self.model.rules}
+        weights = {rule.name: 10 ** random.uniform(-_WEIGHT_DECADES, _WEIGHT_DECADES) for rule in self.model.rules}
+
         for length in range(_MAX_RUN_LENGTH):
+            # Sorting by exponential draws is a weighted shuffle: a rule comes first in proportion to its weight.
             rules = sorted(self.model.rules, key=lambda rule: random.expovariate(weights[rule.name]))
             rule, outcome = self._enabled_step(state, rules)
             self._check_properties(state, rule)
-            if self._comparison is not None and length % _PREDICATES_EVERY == _PREDICATES_EVERY // 2:
-                cells = self._comparison.system.encode(state)
-                for predicate in self._comparison.system.later_predicates:
-                    self._comparison.check_predicate(state, predicate, value_of(predicate, cells))
+            if length % _PREDICATES_EVERY == _PREDICATES_EVERY // 2:
+                self._compare_predicates(state)
+
             if outcome is None or not has_time():
                 break
             if isinstance(outcome.fault, Overflow) and outcome.fault.size.is_open:
@@ -106,9 +122,17 @@ class _RandomRuns:
             state = outcome.state
         return False
 
+    def _compare_predicates(self, state: State) -> None:
+        if self._comparison is None:
+            return
+        cells = self._comparison.system.encode(state)
+        for predicate in self._comparison.system.later_predicates:
+            self._comparison.check_predicate(state, predicate, value_of(predicate, cells))
+
     def _enabled_step(self, state: State, rules: Sequence[Rule]) -> tuple[Rule | None, StepOutcome | None]:
         """Take a random enabled step of the first rule that has one, comparing every attempted step."""
         cells = () if self._comparison is None else self._comparison.system.encode(state)
+
         for rule in rules:
             steps = list(self._interpreter.steps(state, [rule]))
             for step in self._random.sample(steps, len(steps)):
@@ -131,6 +155,7 @@ class _RandomRuns:
             if (is_enabled or is_error) and system.step(instance.label + sum(message), cells) == step:
                 if is_error:
                     return {step: None}
+
                 updates = dict(zip(instance.updates, evaluate([*instance.updates.values()], cells), strict=True))
                 after = (updates.get(number, value) for number, value in enumerate(cells))
                 return {step: tuple(value if isinstance(value, tuple) else int(value) for value in after)}
@@ -138,15 +163,19 @@ class _RandomRuns:
 
     def _check_properties(self, state: State, enabled_rule: Rule | None) -> None:
         for prop in self._properties:
+            # One enabled rule is often enough to rule the state out. ``_is_in_scope`` tries all steps, so it is asked
+            # last.
             is_out_of_scope = enabled_rule is not None and not is_checked_if_enabled(enabled_rule, prop.scope)
             if is_out_of_scope or prop.name in self._contradictions:
                 continue
+
             try:
                 value: bool | ModelFault = bool(self._interpreter.evaluate(prop.function, state))
             except ModelFault as error:
                 value = error
             except ModelMistake:  # it speaks of earlier states, with ever(...)
                 continue
+
             if value is not True and not isinstance(value, Overflow) and self._is_in_scope(prop, state):
                 self._contradictions[prop.name] = partial(
                     property_discrepancy, self.model, state, prop.name, prop.function, value, "True in every state"

@@ -19,6 +19,9 @@ from conclave.language.classes.referenced_names import reachable_names
 from conclave.runs.coverage import UnreachedLines
 from conclave.transitions.system import TransitionSystem
 
+_SIZE_NAMES = frozenset({"n", "Node"})
+"""The number of nodes and their domain. Nearly every condition depends on them, so they count as no switch."""
+
 
 class _DeadBlock(NamedTuple):
     """Statements that no step executed, and the conditions that guard them."""
@@ -31,12 +34,10 @@ class _DeadBlock(NamedTuple):
 def unreached_lines(system: TransitionSystem, reached: Collection[core.Node | None]) -> tuple[UnreachedLines, ...]:
     """Return the lines for the note. ``reached`` holds the syntax nodes that some transition or predicate reached."""
     own_functions = _lowered([type(system.model)])
-    if all(
-        not block.conditions
-        for function in own_functions
-        for block in _dead_blocks(function, function.body, (), reached)
-    ):
+    dead = (block for function in own_functions for block in _dead_blocks(function, function.body, (), reached))
+    if not any(block.conditions for block in dead):
         return ()
+
     reached_lines = {(node.at.file, node.position.line) for node in reached if isinstance(node, core.Statement)}
     ranges = set()
     for block in _Coverage(system, reached).unexplained():
@@ -58,6 +59,7 @@ class _Coverage:
         self._system = system
         self._model = system.model
         self._reached = reached
+
         classes = type(self._model).__mro__[:-1]
         self._functions = _lowered(base for base in classes if not is_environment_class(base))
         self._environment = {name for base in classes if is_environment_class(base) for name in vars(base)}
@@ -71,7 +73,9 @@ class _Coverage:
         ]
         off = [block for block in dead if not block.conditions or self._is_switched_off(block)]
         dead = [block for block in dead if block not in off]
+
         live = _produced(node for node in self._reached if isinstance(node, core.Statement))
+        # What only switched-off code writes or sends is missing, which switches off the code that tests for it.
         while off:
             missing = _produced(core.walk(*(statement for block in off for statement in block.statements))) - live
             off = [block for block in dead if not missing.isdisjoint(self._names(block, block.conditions))]
@@ -89,14 +93,15 @@ class _Coverage:
         """Return whether a block is guarded by a constant condition on a parameter or a fault."""
         if block.statements[0] in self._compiled:
             return False
+
         parameters = self._model.parameters.keys()
         for operand in _operands(block.conditions):
             names = self._names(block, [operand])
             is_call = any(isinstance(node, core.Call) for node in core.walk(operand))
-            switches = names & (self._environment | parameters) - {"n", "Node"}
+            switches = names & (self._environment | parameters) - _SIZE_NAMES
             if switches and (is_call or names.isdisjoint(self._variables)):
                 return True
-        return self._names(block, block.conditions) <= {"n", "Node"}  # such as: if i > 2
+        return self._names(block, block.conditions) <= _SIZE_NAMES  # such as: if i > 2
 
     def _names(self, block: _DeadBlock, expressions: Iterable[core.Node]) -> set[str]:
         """Return the attributes that expressions depend on, directly or through locals and methods."""
@@ -124,11 +129,12 @@ def _dead_blocks(
     function: core.Function, block: core.Block, conditions: Sequence[core.Node], reached: Collection[core.Node | None]
 ) -> Iterator[_DeadBlock]:
     """Yield the maximal dead parts of a block that is guarded by ``conditions``."""
-    earlier: list[core.Node] = []
+    earlier: list[core.Node] = []  # the conditions of early exits, which guard the rest of the block
     for index, statement in enumerate(block):
         if statement not in reached:
             yield _DeadBlock(function, block[index:], earlier if index else conditions)
             return
+
         if isinstance(statement, core.If | core.For | core.While):
             condition = statement.over if isinstance(statement, core.For) else statement.condition
             body = statement.then if isinstance(statement, core.If) else statement.body
@@ -141,8 +147,10 @@ def _dead_blocks(
 def _operands(conditions: Iterable[core.Node]) -> Iterator[core.Node]:
     """Yield the atoms that ``and``, ``or`` and ``not`` combine."""
     for condition in conditions:
-        if isinstance(condition, core.Junction | core.Not):
-            yield from _operands(condition.operands if isinstance(condition, core.Junction) else [condition.condition])
+        if isinstance(condition, core.Junction):
+            yield from _operands(condition.operands)
+        elif isinstance(condition, core.Not):
+            yield from _operands([condition.condition])
         else:
             yield condition
 

@@ -11,25 +11,33 @@ def emit_division(function: FunctionBuilder, a: Expr, b: Expr, lhs: str, rhs: st
     The bounds of ``a`` and ``b`` select the instruction, but a failed check voids them, so safety cannot rely on them.
     """
     emit = function.emit
-    if b.is_const and b.data > 0 and b.data & (b.data - 1) == 0:
+    is_power_of_two = b.is_const and b.data > 0 and b.data & (b.data - 1) == 0
+    if is_power_of_two:
         if is_quotient:
             return emit(f"ashr i64 {lhs}, {b.data.bit_length() - 1}")
         return emit(f"and i64 {lhs}, {b.data - 1}")
     if b.is_const and b.data == 0:
         return "0"
+
     if not b.is_const:
         is_zero = emit(f"icmp eq i64 {rhs}, 0")
         rhs = emit(f"select i1 {is_zero}, i64 1, i64 {rhs}")
+
     if a.low >= 0 and b.low >= 0:
-        return emit(f"{'udiv' if is_quotient else 'urem'} i64 {lhs}, {rhs}")
+        operation = "udiv" if is_quotient else "urem"
+        return emit(f"{operation} i64 {lhs}, {rhs}")
+
     # -2^63 / -1 would trap. Replace the top bit, which only repeats the sign.
     lhs = emit(f"shl i64 {lhs}, 1")
     lhs = emit(f"ashr i64 {lhs}, 1")
+
+    # LLVM rounds toward zero, Python down. They differ if there is a remainder whose sign is not the divisor's.
     remainder = emit(f"srem i64 {lhs}, {rhs}")
     signs = emit(f"xor i64 {remainder}, {rhs}")
     signs_differ = emit(f"icmp slt i64 {signs}, 0")
     inexact = emit(f"icmp ne i64 {remainder}, 0")
     adjust = emit(f"and i1 {signs_differ}, {inexact}")
+
     if is_quotient:
         minus_one = emit(f"sext i1 {adjust} to i64")
         truncated = emit(f"sdiv i64 {lhs}, {rhs}")
@@ -55,10 +63,10 @@ def emit_mux(function: FunctionBuilder, index: str, llvm_type: str, items: list[
     while len(items) > 1:
         shifted = function.emit(f"lshr i64 {index}, {bit}") if bit else index
         odd = function.emit(f"trunc i64 {shifted} to i1")
-        pairs = [items[k : k + 2] for k in range(0, len(items), 2)]
-        items = [
-            emit_select(function, odd, llvm_type, pair[1], pair[0]) if len(pair) == 2 else pair[0] for pair in pairs
-        ]
+        chosen = [emit_select(function, odd, llvm_type, items[k + 1], items[k]) for k in range(0, len(items) - 1, 2)]
+        if len(items) % 2:  # the last item has no partner
+            chosen.append(items[-1])
+        items = chosen
         bit += 1
     return items[0]
 
@@ -75,6 +83,7 @@ def emit_table_lookup(function: FunctionBuilder, index: str, kind: Sort, items: 
         if kind is Sort.BOOL:
             return emit(f"trunc i64 {item} to i1")
         return emit(f"and i64 {item}, {const_i64((1 << width) - 1)}")
+
     size = len(items)
     in_bounds = emit(f"icmp ult i64 {index}, {size}")
     index = emit(f"select i1 {in_bounds}, i64 {index}, i64 0")

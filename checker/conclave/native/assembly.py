@@ -45,6 +45,7 @@ class ModuleBuilder:
             f"[{', '.join(f'i64 {const_i64(value)}' for value in values)}]\n"
             for values, name in self._tables.items()
         ]
+        # Sorted, so that the text is the same in every process: checkpoints store a digest of it.
         return "".join([*tables, *sorted(self._declared), *self._parts])
 
 

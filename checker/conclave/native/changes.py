@@ -15,14 +15,17 @@ def changed_words(translator: NativeTranslator, updates: Mapping[int, Expr]) -> 
     layout = translator.layout
     parts: dict[int, list[str]] = {}
     keep_masks = dict.fromkeys(range(layout.words), (1 << WORD) - 1)
+
     for number, update in updates.items():
         place = layout.places[number]
         for field, value in zip(place.fields, _encode_update(translator, update, place.low), strict=True):
             if field.width:
                 parts.setdefault(field.word, []).append(_shifted(function, field, value))
                 keep_masks[field.word] &= ~field.shifted_mask
+
     new_words = {}
     for number, values in parts.items():
+        # If every bit in use is rewritten, the old word need not be loaded.
         if keep_masks[number] & layout.used[number]:
             values.append(function.emit(f"and i64 {translator.load_word(number)}, {const_i64(keep_masks[number])}"))
         value = values[0]

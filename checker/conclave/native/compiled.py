@@ -50,15 +50,19 @@ class NativeSystem:
         self.layout = StateLayout(system)
         self.words = self.layout.words
         self.fanout = max(1, len(system.instances))
+
         module = ModuleBuilder()
         self._branches = BranchFinder()
         self._probes = Probes(module, self.layout, self._branches) if is_probed else None
         add_step(module, system, self.layout, self._probes)
-        add_check(module, "check", system.predicates, self.layout, False)
+        add_check(module, "check", system.predicates, self.layout, polarity=False)
         if self._probes is not None:
             self._probes.finish()
+
         self.assembly = module.text()
-        self.is_optimized = self.assembly.count("\n") <= MAX_EAGER_LINES if optimized is None else optimized
+        if optimized is None:
+            optimized = self.assembly.count("\n") <= MAX_EAGER_LINES
+        self.is_optimized = optimized
         self._initial_code = JitModule(self.assembly, self.is_optimized)
         self._code: JitModule | SubprocessJitModule = self._initial_code
         self._extra_code: list[tuple[JitModule, Probes | None]] = []
@@ -114,7 +118,9 @@ class NativeSystem:
     @property
     def optimization_seconds(self) -> float:
         """The estimated duration of ``compile_optimized``."""
-        return 0.0 if self.is_optimized else _PROCESS_START_SECONDS + self.assembly.count("\n") * _SECONDS_PER_LINE
+        if self.is_optimized:
+            return 0.0
+        return _PROCESS_START_SECONDS + self.assembly.count("\n") * _SECONDS_PER_LINE
 
     def relevant_bits(self, selected: int) -> list[int]:
         """Return, per word, the bits that affect the predicates in the mask ``selected`` or any predicate's model
@@ -130,20 +136,25 @@ class NativeSystem:
         from conclave.native.initial_states import initial_words
 
         words = initial_words(self.system, self.layout)
-        return words if self.system.start is None else words[self._may_start(words, self.system.start)]
+        if self.system.start is None:
+            return words
+        return words[self._may_start(words, self.system.start)]
 
     def _may_start(self, words: NDArray[np.uint64], start: Predicate) -> list[bool]:
         """Evaluate the model's initial condition on packed states. Raises ``ModelMistake`` if the evaluation fails."""
         has_error = Predicate("", start.error, (), Terms().false)
         prototype = ctypes.CFUNCTYPE(ctypes.c_uint64, ctypes.c_void_p, ctypes.c_uint64)
         holds = prototype(self.predicates_address([start, has_error]))
+
+        holds_bit = 1 << 0
+        error_bit = 1 << 1
         allowed = []
         for row, address in enumerate(range(words.ctypes.data, words.ctypes.data + words.nbytes, words.strides[0])):
             check_deadlines()
             mask = holds(address, 0)
-            if mask & 2:  # Let the model's Python code raise the detailed error.
+            if mask & error_bit:  # Let the model's Python code raise the detailed error.
                 self.system.model.may_start(self.system.decode(self.layout.unpack(words[row])))
-            allowed.append(mask == 1)
+            allowed.append(mask == holds_bit)
         return allowed
 
     def predicates_address(self, predicates: Sequence[Predicate]) -> int:
@@ -154,11 +165,12 @@ class NativeSystem:
         module = ModuleBuilder()
         is_probed = self._probes is not None and any(predicate.python for predicate in predicates)
         probes = Probes(module, self.layout, self._branches) if is_probed else None
-        add_check(module, "holds", predicates, self.layout, True, probes)
+        add_check(module, "holds", predicates, self.layout, polarity=True, probes=probes)
         if probes is not None:
             probes.finish()
+
         code = JitModule(module.text(), optimized=False)
-        self._extra_code.append((code, probes))
+        self._extra_code.append((code, probes))  # keeps the address valid
         return code.address("holds")
 
     def samples(self, remote_records: Sequence[bytes] = (), only_later: bool = False) -> Iterator[Sample]:
@@ -169,8 +181,13 @@ class NativeSystem:
         assert self._probes is not None
         for records in remote_records:
             yield from self._probes.samples(records)
-        main_code = [(code, self._probes) for code in dict.fromkeys([self._initial_code, self._code])]
-        for code, probes in self._extra_code if only_later else [*main_code, *self._extra_code]:
+
+        modules: list[tuple[JitModule | SubprocessJitModule, Probes | None]] = []
+        if not only_later:
+            # The initial code has recorded what the search reached until the switch to optimized code.
+            modules += [(code, self._probes) for code in dict.fromkeys([self._initial_code, self._code])]
+        modules += self._extra_code
+        for code, probes in modules:
             if probes is not None:
                 yield from probes.samples(read_records(code.address("recorded")))
 
@@ -203,10 +220,14 @@ class NativeWeights:
         # A step's label is its base label plus its message code, so use 0 and the weight.
         pairs = zip(system.instances, values, strict=True)
         weighted = [replace(step, label=0, updates={}, message_code=value, raw_updates=None) for step, value in pairs]
+
+        # Stubborn sets decide which transitions exist. Eager steps and resets only change the states.
+        reduction = None
+        if system.reduction:
+            reduction = Reduction({}, (), frozenset(), system.reduction.stubborn)
+        weighing = replace(system, instances=tuple(weighted), normalizer=None, reduction=reduction)
+
         module = ModuleBuilder()
-        reduction = system.reduction and Reduction({}, (), frozenset(), system.reduction.stubborn)
-        add_step(
-            module, replace(system, instances=tuple(weighted), normalizer=None, reduction=reduction), native.layout
-        )
+        add_step(module, weighing, native.layout)
         self._code = JitModule(module.text(), optimized=False)
         self.address = self._code.address("reduced_step" if reduction else "step")

@@ -24,6 +24,10 @@ MAX_EAGER_RUN = 256
 _MAX_UNCHECKED_TASKS = 4
 """Trying this many tasks in vain is cheaper than finding out which cells a step has really changed."""
 
+# Where the parts of a decision are in its word, above the child for a clear bit. ``decide`` has the same numbers.
+_IF_SET_SHIFT = 20
+_PLACE_SHIFT = 40
+
 _PROGRAM = """
 define internal fastcc i1 @decide(ptr %state, ptr %table, i64 %root) nounwind {{
 entry:
@@ -157,24 +161,28 @@ def add_reduced_step(
     chunks: for each eager instance, the function that takes it alone.
     """
     _SettleEmitter(module, system, layout, chunks).write()
-    _add_stubborn_step(module, system, layout)
+    _add_stubborn_process(module, system, layout)
+    _add_stubborn_step(module, system)
     for name, step in (("settled_step", "step"), ("reduced_step", "stubborn_step")):
         module.define(_SETTLED_STEP.format(name=name, step=step, run=MAX_EAGER_RUN, words=layout.words))
 
 
-def _add_stubborn_step(module: ModuleBuilder, system: TransitionSystem, layout: StateLayout) -> None:
-    """Emit ``stubborn_step``, and ``stubborn_process(state, unused)``, which is its process plus 1, or 0 for all."""
+def _add_stubborn_process(module: ModuleBuilder, system: TransitionSystem, layout: StateLayout) -> None:
+    """Emit ``stubborn_process(state, unused)``, which is the process of a stubborn set plus 1, or 0 for all."""
     assert system.reduction is not None
     stubborn = system.reduction.stubborn
     size = layout.words
     links = sorted({cell for condition in stubborn.values() for cell, bit, *_ in condition if bit == HAS_HEAD})
+
     function = FunctionBuilder(module, "i64 @stubborn_process(ptr %state, i64 %unused)")
     extended = function.emit(f"alloca [{size + len(links)} x i64]")  # a word for each link says if it has a head
     copy = f"ptr align 8 {extended}, ptr align 8 %state, i64 {8 * size}, i1 false"
     function.emit_void(f"call void @llvm.memcpy.p0.p0.i64({copy})")
+
     for word, link in enumerate(links, size):
         flag = function.emit(f"zext i1 {_has_head(function, layout, link)} to i64")
         function.emit_void(f"store i64 {flag}, ptr {function.emit(f'getelementptr i64, ptr {extended}, i64 {word}')}")
+
     for process, condition in stubborn.items():
         function.branch(_holds(function, condition, layout, extended, links), f"yes{process}", f"no{process}")
         function.start_block(f"yes{process}")
@@ -182,11 +190,18 @@ def _add_stubborn_step(module: ModuleBuilder, system: TransitionSystem, layout: 
         function.start_block(f"no{process}")
     function.emit_void("ret i64 0")
     module.add(function)
+
+
+def _add_stubborn_step(module: ModuleBuilder, system: TransitionSystem) -> None:
+    """Emit ``stubborn_step``, which takes the steps of the process that ``stubborn_process`` chooses."""
+    assert system.reduction is not None
+    stubborn = system.reduction.stubborn
     parameters = "ptr %state, ptr %out, ptr %labels, i64 %skip, ptr %kinds"
     function = FunctionBuilder(module, f"internal i64 @stubborn_step({parameters})")
     chosen = function.emit("call i64 @stubborn_process(ptr %state, i64 0)")
     cases = " ".join(f"i64 {process + 1}, label %step_of_{process}" for process in stubborn)
     function.emit_void(f"switch i64 {chosen}, label %step [ {cases} ]")
+
     for name in ("step", *(f"step_of_{process}" for process in stubborn)):
         function.start_block(name)
         function.emit_void(f"ret i64 {function.emit(f'call i64 @{name}({parameters})')}")
@@ -208,11 +223,14 @@ class _SettleEmitter:
         self._chunks = chunks
         self._reduction = system.reduction
         self._function = FunctionBuilder(module, "i64 @settle(ptr %parent, ptr %first, ptr %labels, ptr %kinds)")
+
         reads = [{*values, *(decision.cell for decision in condition)} for condition, values in self._reduction.resets]
         for index in chunks:
             step = system.instances[index]
             condition = self._reduction.eager[index]
             reads.append({*cells_in([step.guard, step.error]), *(decision.cell for decision in condition)})
+
+        # The pending tasks must fit in one word. If there are too many, neighbors share a bit and are tried in turn.
         self._tasks_per_bit = len(reads) // WORD + 1
         self._readers = defaultdict[int, int](int)
         """For each cell, the mask of the tasks that depend on it."""
@@ -232,11 +250,13 @@ class _SettleEmitter:
         resets = self._reduction.resets
         steps = dict(enumerate(self._chunks, len(resets)))
         self._define_helpers()
+
         initially = self._mask(task for task, index in steps.items() if index in self._reduction.initially_eager)
         function.emit_void(_SETTLE_START.format(words=words, run=MAX_EAGER_RUN, initially=const_i64(initially)))
         tasks = range(len(resets) + len(steps))
         cases = " ".join(f"i64 {bit}, label %task{task}" for bit, task in enumerate(tasks[:: self._tasks_per_bit]))
         function.emit_void(f"switch i64 %bit, label %end [ {cases} ]")
+
         for task in tasks:
             function.start_block(f"task{task}")
             shares_bit = task + 1 in tasks and (task + 1) % self._tasks_per_bit
@@ -245,6 +265,7 @@ class _SettleEmitter:
                 self._emit_step(steps[task], following, self._mask([task]) if shares_bit else 0)
             else:
                 self._emit_reset(*resets[task], following)
+
         function.emit_void(_SETTLE_END.format(bytes=8 * words))
         function.module.add(function)
 
@@ -256,6 +277,7 @@ class _SettleEmitter:
             for field in place.fields:
                 start = 2 * (WORD * field.word + field.shift)
                 fields[start : start + 2 * field.width] = [self._readers[cell], ~field.shifted_mask] * field.width
+
         wide = WORD + words  # wider than both, so that it can be extended to and truncated from
         module.declare("void @llvm.memcpy.p0.p0.i64(ptr, ptr, i64, i1)")
         for bits in (WORD, wide):
@@ -277,12 +299,15 @@ class _SettleEmitter:
         translator = NativeTranslator(self._function, self._layout)
         terms = Terms()
         new_words = changed_words(translator, {cell: terms.int(int(value)) for cell, value in values.items()})
+
+        # The cheap test comes first: cells that have their values already need no walk through the diagram.
         changes = "false"
         for word, value in new_words.items():
             differs = function.emit(f"icmp ne i64 {value}, {translator.load_word(word)}")
             changes = function.emit(f"or i1 {changes}, {differs}")
         self._require(changes, following)
         self._require(_holds(function, condition, self._layout), following)
+
         for word, value in new_words.items():
             function.emit_void(f"store i64 {value}, ptr {function.emit(f'getelementptr i64, ptr %state, i64 {word}')}")
         self._add_pending(const_i64(self._readers_of(values)))
@@ -295,10 +320,12 @@ class _SettleEmitter:
         if link is not None and isinstance(system.cells[link].leaf, FifoLeaf):
             self._require(_has_head(function, self._layout, link), following)
         self._require(_holds(function, self._reduction.eager[index], self._layout), following)
+
         arguments = "ptr %state, ptr %spare, ptr %label, i64 0, ptr %kinds, i64 0, i64 0"
         counts = function.emit(f"call fastcc {{ i64, i64 }} {self._chunks[index]}({arguments})")
         steps = function.emit(f"extractvalue {{ i64, i64 }} {counts}, 0")
         self._require(function.emit(f"icmp eq i64 {steps}, 1"), following)
+
         readers = self._readers_of(system.instances[index].updates)
         self._add_pending(const_i64(untried))
         if readers.bit_count() <= _MAX_UNCHECKED_TASKS:
@@ -329,11 +356,17 @@ def _holds(
     """
     if not condition:
         return "true"
-    words = [0, 0]
+
+    words = [0, 0]  # the children 0 and 1 are the leaves, false and true
     for cell, bit, if_set, if_clear in condition:
-        place = layout.places[cell]
-        field = place.fields[0 if place.shape is None or place.shape.is_short else 1]
-        index = WORD * (layout.words + links.index(cell)) if bit == HAS_HEAD else WORD * field.word + field.shift + bit
-        words.append(index << 40 | if_set << 20 | if_clear)
+        if bit == HAS_HEAD:
+            index = WORD * (layout.words + links.index(cell))
+        else:
+            place = layout.places[cell]
+            is_long_queue = place.shape is not None and not place.shape.is_short
+            field = place.fields[1 if is_long_queue else 0]  # a long queue begins with its length
+            index = WORD * field.word + field.shift + bit
+        words.append(index << _PLACE_SHIFT | if_set << _IF_SET_SHIFT | if_clear)
+
     table = function.module.table(tuple(words))
     return function.emit(f"call fastcc i1 @decide(ptr {state}, ptr {table}, i64 {len(words) - 1})")

@@ -42,6 +42,7 @@ class NativeTranslator:
         """Translate an expression, reusing cached subexpressions."""
         cache = self.cache
         if root not in cache:
+            # An explicit stack, because expressions can be deeper than Python's limit on recursion.
             stack = [root]
             while stack:
                 expr = stack[-1]
@@ -53,6 +54,7 @@ class NativeTranslator:
                         continue
                     cache.put(expr, _TRANSLATE[expr.op](self, expr))
                 stack.pop()
+
         value: Value = cache[root]
         return value
 
@@ -80,12 +82,14 @@ class NativeTranslator:
                 self.cache.put(condition.args[0], ("false",))
             self.cache.put(condition, ("true",))
             if condition.op is Op.LT and condition.args[1].op is Op.LENGTH and condition.args[0].low >= 0:
+                # The queue is not empty, which saves ``_pop`` a test.
                 self.cache.put(("filled", condition.args[1].args[0]), True)
 
     def _raw(self, root: Expr) -> tuple[str, int]:
         """Return (value, bias) such that ``root`` is their sum. Cells are stored relative to their lower bound."""
         if root.op is not Op.CELL:
             return self.scalar(root), 0
+
         value: str | None = self.cache.get(("raw", root))
         place = self.layout.places[root.data]
         if value is None:
@@ -107,12 +111,13 @@ class NativeTranslator:
         """Return the subexpressions that must be translated before ``expr``."""
         op = expr.op
         args = expr.args
+
         if op is Op.EQ or op is Op.LT or op is Op.LE:
             length = _compared_length(expr)
             if length is not None:
                 return length.args
             if args[0].kind is Sort.INT:
-                return [root for arg in args for root, _ in (_split_offset(arg),) if not _is_leaf(root)]
+                return _roots_to_translate(args)
         elif op is Op.ADD or op is Op.NARROW:
             root, _ = _split_offset(expr)
             if root is not expr:
@@ -120,10 +125,10 @@ class NativeTranslator:
         elif op is Op.OR:
             queries, rest = self._split_disjunction(expr)
             if queries:
-                wanted = (root for query in queries for root, _ in (_split_offset(query.value),))
-                roots = [root for root in wanted if not _is_leaf(root)]
+                roots = _roots_to_translate(query.value for query in queries)
                 return [*(query.queue for query in queries), *roots, *rest]
         elif op is Op.ITE:
+            # If the condition is known, as after ``assume``, the other value needs no code.
             condition = self.cache.get(args[0])
             if condition == ("true",):
                 return args[1:2]
@@ -141,10 +146,12 @@ class NativeTranslator:
     def _cell(self, expr: Expr) -> Value:
         if expr.kind is Sort.INT:
             return (self.minus(expr, 0),)
+
         place = self.layout.places[expr.data]
         field = place.fields[0]
         if field.width == 0:
             return ("true" if place.low else "false",)
+
         source = self.load_word(field.word)
         if field.shift:
             source = self._emit(f"lshr i64 {source}, {field.shift}")
@@ -184,16 +191,21 @@ class NativeTranslator:
         queue = self.translate(query.queue)
         field = (query.shift, query.width)
         field_max = (1 << query.width) - 1
+
         wanted = query.value
         low = wanted.low - query.offset
         high = wanted.high - query.offset
+
         if wanted.is_const:
             if 0 <= low <= field_max:
                 return code.any_element(queue, indices, field, str(low), query.equal)
             return self._out_of_range_result(query, indices)
+
         value = self.minus(wanted, query.offset)
         if low >= 0 and high <= field_max:
             return code.any_element(queue, indices, field, value, query.equal)
+
+        # The value may not fit in the field, and only the running code can tell.
         fits = self._emit(f"icmp ule i64 {value}, {const_i64(field_max)}")
         value = self._emit(f"and i64 {value}, {const_i64(field_max)}")
         matches = code.any_element(queue, indices, field, value, query.equal)
@@ -212,6 +224,7 @@ class NativeTranslator:
             return (self._compare_length(expr, length),)
         if left.kind is Sort.BOOL:
             return (self._emit(f"icmp eq i1 {self.scalar(left)}, {self.scalar(right)}"),)
+
         relation = {Op.EQ: "eq", Op.LT: "slt", Op.LE: "sle"}[expr.op]
         # Subtract the same bias from both sides: it folds into a literal, and a cell can be compared as stored.
         bias = self._bias(left if right.is_const or left.op is Op.CELL else right)
@@ -239,7 +252,9 @@ class NativeTranslator:
 
     def _add(self, expr: Expr) -> Value:
         root, _ = _split_offset(expr)
-        return self._binary(expr) if root is expr else (self.minus(expr, 0),)
+        if root is expr:
+            return self._binary(expr)
+        return (self.minus(expr, 0),)
 
     def _division(self, expr: Expr) -> Value:
         a, b = expr.args
@@ -281,6 +296,7 @@ class NativeTranslator:
     def _concat(self, expr: Expr) -> Value:
         result = ""
         offset = 0
+
         for arg, width in zip(expr.args, expr.data, strict=True):
             value = self.scalar(arg)
             if not (arg.low >= 0 and arg.high < 1 << width):
@@ -337,6 +353,16 @@ def _split_offset(expr: Expr) -> tuple[Expr, int]:
             offset += expr.args[1].data
         expr = expr.args[0]
     return expr, offset
+
+
+def _roots_to_translate(exprs: Iterable[Expr]) -> list[Expr]:
+    """Return what must be translated before ``minus`` can read these expressions."""
+    roots = []
+    for expr in exprs:
+        root, _ = _split_offset(expr)
+        if not _is_leaf(root):
+            roots.append(root)
+    return roots
 
 
 def _is_leaf(root: Expr) -> bool:

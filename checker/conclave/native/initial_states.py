@@ -24,10 +24,12 @@ def initial_words(system: TransitionSystem, layout: StateLayout) -> Words:
     """
     if not system.initial_is_enumerable:
         raise UsageError("there are more than ten million initial states: too many to search one by one")
+
     states = np.zeros((1, layout.words), np.uint64)
     for name, (_, cells) in system.places.items():
         if any(cell in layout.places for cell in cells):
             variable_words = _pack_variable(system.model.initial_values[name], cells, layout)
+            # Variables have disjoint bits, so OR combines every state so far with every value of this one.
             states = (states[:, None, :] | variable_words[None, :, :]).reshape(-1, layout.words)
     return np.ascontiguousarray(states)
 
@@ -62,6 +64,7 @@ def _leaf_columns(values: InitialValues) -> list[Column]:
         order = permutation_table(len(rows), length)
         columns = _columns(rows)
         return [column[order[:, i]] for i in range(length) for column in columns]
+
     if values.kind is InitialKind.ANYTHING:
         return _all_leaves(values.type)
     return _columns([values.type.split(value) for value in values.listed])
@@ -71,7 +74,9 @@ def _columns(rows: Sequence[Sequence[Any]]) -> list[Column]:
     """Transpose rows of leaf values. Columns of queues hold tuples."""
     columns: list[Column] = []
     for values in zip(*rows, strict=True):
-        column: Column = np.empty(len(values), object if isinstance(values[0], tuple) else np.int64)
+        dtype = object if isinstance(values[0], tuple) else np.int64
+        column: Column = np.empty(len(values), dtype)
+        # One by one, since NumPy would take the tuples for a second dimension.
         for row, value in enumerate(values):
             column[row] = value
         columns.append(column)
@@ -83,8 +88,10 @@ def permutation_table(n: int, k: int) -> NDArray[np.int64]:
     if k == 0:
         return np.zeros((1, 0), np.int64)
     shorter = permutation_table(n - 1, k - 1)
+
     blocks = []
     for first in range(n):
+        # Renumber the rest so that it skips ``first``, which preserves its order.
         rest = shorter + (shorter >= first)
         blocks.append(np.column_stack([np.full(len(rest), first), rest]))
     return np.concatenate(blocks)
@@ -105,6 +112,7 @@ def _product(factors: Sequence[list[Column]]) -> list[Column]:
     """Return the columns of the Cartesian product, with the last factor varying fastest."""
     factors = [columns for columns in factors if columns]
     sizes = [len(columns[0]) for columns in factors]
+
     product = []
     for k, columns in enumerate(factors):
         before = math.prod(sizes[:k])

@@ -43,10 +43,14 @@ class CellPlace:
     shape: QueueShape | None = None
 
     def encode(self, value: Any) -> tuple[int, ...]:
-        return (int(value) - self.low,) if self.shape is None else self.shape.encode(value)
+        if self.shape is not None:
+            return self.shape.encode(value)
+        return (int(value) - self.low,)
 
     def decode(self, parts: Sequence[int]) -> Any:
-        return parts[0] + self.low if self.shape is None else self.shape.decode(parts)
+        if self.shape is not None:
+            return self.shape.decode(parts)
+        return parts[0] + self.low
 
 
 class StateLayout:
@@ -63,13 +67,16 @@ class StateLayout:
         items = [CellPart(cell.number, k, width) for cell, widths in parts for k, width in enumerate(widths) if width]
         words = pack_into_words(items, [list(instance.updates) for instance in system.instances])
         self.words = max(1, len(words))
+
         fields: dict[tuple[int, int], BitField] = {}
         for number, word in enumerate(words):
             shift = 0
             for item in word:
-                fields[item.cell, item.part] = BitField(number, shift, item.width, item is word[-1])
+                fields[item.cell, item.part] = BitField(number, shift, item.width, is_top=item is word[-1])
                 shift += item.width
         self.used = [(1 << sum(item.width for item in word)) - 1 for word in words] or [0]
+
+        # A part without bits is in no word, but its cell still needs a place.
         empty_field = BitField(0, 0, 0)
         self.places: dict[int, CellPlace] = {}
         for cell, widths in parts:
@@ -104,6 +111,7 @@ class StateLayout:
     def unpack(self, words: NDArray[np.uint64]) -> CellState:
         """Return the values of all cells of a packed state, including constants."""
         values = [int(word) for word in words]
+
         cells: list[Any] = [None] * len(self.system.cells)
         for number, value in self.system.constants.items():
             cells[number] = value

@@ -25,21 +25,26 @@ def add_normalize(module: ModuleBuilder, normalization: Normalizer, layout: Stat
     function.start_block("stays")
     function.emit_void("ret i64 0")
     function.start_block("falls")
+
     minimums: Sequence[str] = [translator.scalar(minimum) for minimum in normalization.minima]
     for links in normalization.links:
         for queue in links.queues:
             update = partial(_update_minimums, translator, links)
             minimums = _fold_queue(translator, links, queue, minimums, update, ends_at_zero=True)
+
+    # From here on, the placeholders for the shifts stand for the minimums just computed.
     for shift, value in zip(normalization.shifts, minimums, strict=True):
         translator.cache.put(shift, (value,))
     raises = translator.scalar(normalization.advances)
     updates = {number: value for number, value in normalization.updates.items() if number in layout.places}
+
     # If no minimum rose, the messages on the links need no rewriting.
     function.branch(function.emit(f"icmp eq i64 {raises}, 0"), "forgets", "rises")
     function.start_block("forgets")
     mark = translator.cache.mark()
     _store_and_return(translator, updates, raises)
     translator.cache.rollback(mark)
+
     function.start_block("rises")
     for links in normalization.links:
         for queue in links.queues:
@@ -87,7 +92,9 @@ def _fold_queue(
     cache = translator.cache
     emitter = _queue_emitter(translator, queue)
     inputs = (*initial, *translator.translate(queue))
-    preheader, header, body, end = function.block, *(function.new_block(stem) for stem in ("head", "turn", "end"))
+    preheader = function.block
+    header, body, end = (function.new_block(stem) for stem in ("head", "turn", "end"))
+
     function.jump(header)
     function.start_block(header)
     phis = [function.emit(f"phi i64 [ {v}, %{preheader} ], [ %{body}.{k}, %{body} ]") for k, v in enumerate(inputs)]
@@ -98,6 +105,7 @@ def _fold_queue(
         bits = reduce(lambda a, b: function.emit(f"or i64 {a}, {b}"), accumulators)
         continues = function.emit(f"and i1 {continues}, {function.emit(f'icmp ne i64 {bits}, 0')}")
     function.branch(continues, body, end)
+
     function.start_block(body)
     mark = cache.mark()
     cache.put(links.message, (emitter.item(rest, 0),))
@@ -105,6 +113,7 @@ def _fold_queue(
         # An identity operation, to define the value that the phi already names.
         function.emit_void(f"%{body}.{k} = add i64 {value}, 0")
     cache.rollback(mark)
+
     function.jump(header)
     function.start_block(end)
     return accumulators

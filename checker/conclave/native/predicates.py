@@ -28,10 +28,11 @@ def add_check(
     Bit k is set if the part's k-th predicate equals ``polarity``. A predicate with a model error counts as false and
     sets ``ERROR_BIT``. With ``probes``, the function also records the predicates' values and branches.
     """
-    parts = [predicates[k : k + PER_CHECK] for k in range(0, len(predicates) or 1, PER_CHECK)]
+    parts = [predicates[k : k + PER_CHECK] for k in range(0, len(predicates) or 1, PER_CHECK)]  # at least one
     function = FunctionBuilder(module, f"i64 @{name}(ptr readonly %state, i64 %part) nounwind")
     cases = " ".join(f"i64 {number}, label %part{number}" for number in range(1, len(parts)))
     function.emit_void(f"switch i64 %part, label %part0 [{cases}]")
+
     for number, part in enumerate(parts):
         function.start_block(f"part{number}")
         _emit_part(NativeTranslator(function, layout), part, polarity, probes)
@@ -49,7 +50,8 @@ def _emit_part(code: NativeTranslator, predicates: Sequence[Predicate], polarity
 
     for bit, predicate in enumerate(predicates):
         value = code.scalar(predicate.value)
-        if not (predicate.error.is_const and not predicate.error.data):
+        can_fail = not predicate.error.is_const or bool(predicate.error.data)
+        if can_fail:
             error = code.scalar(predicate.error)
             set_bit_if(error, ERROR_BIT)
             is_defined = function.emit(f"xor i1 {error}, true")
@@ -57,6 +59,7 @@ def _emit_part(code: NativeTranslator, predicates: Sequence[Predicate], polarity
         if not polarity:
             value = function.emit(f"xor i1 {value}, true")
         set_bit_if(value, bit)
+
     for predicate in predicates:
         if probes is not None and predicate.python is not None:
             probes.add_predicate(code, predicate, with_value=True)

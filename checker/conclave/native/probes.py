@@ -61,6 +61,9 @@ done:
 _RARE = '!{!"branch_weights", i32 1000000, i32 1}'
 """Branch weights that keep the call of ``record`` and its register spills off the hot path."""
 
+_HEADER_WORDS = 2
+"""A record has the number of its probe and the mask of the branches, and then the state."""
+
 _MAX_SUBJECTS = 32
 """Maximum number of instances that share a probe; the audit compares all of them in a recorded state."""
 
@@ -91,6 +94,7 @@ class Probes:
         """Plan the probes of transitions, and emit ``void observe(state)`` for disabled steps and predicates."""
         for rule, instances in groupby(enumerate(system.instances), key=lambda numbered: numbered[1].rule):
             self._groups_of_rule[rule] = list(map(self._add_group, self._branches.for_transitions(instances)))
+
         function = FunctionBuilder(self._module, "internal fastcc void @observe(ptr %state) nounwind")
         translator = NativeTranslator(function, self._layout)
         executions = sorted(enumerate(system.executions), key=lambda numbered: numbered[1].rule)
@@ -99,13 +103,15 @@ class Probes:
                 self._while_pending(translator, group, system.executions)
         for predicate in system.predicates:
             self.add_predicate(translator, predicate)
+
         function.emit_void("ret void")
         self._module.add(function)
 
     def branch_masks(self, translator: NativeTranslator, index: int, rule: int) -> Iterator[tuple[int, str]]:
         """Emit and yield, per group, the mask of branches that an instance takes. Its guard must hold at this point."""
         for number in self._groups_of_rule[rule]:
-            if (tree := self._groups[number].trees.get(index)) is not None:
+            tree = self._groups[number].trees.get(index)
+            if tree is not None:
                 yield number, _mask(translator, tree, 0)
 
     def add_predicate(self, translator: NativeTranslator, predicate: Predicate, with_value: bool = False) -> None:
@@ -117,10 +123,12 @@ class Probes:
         """Emit a probe that records the state if ``mask`` contains a pending branch of the group."""
         pending = function.emit(f"load i64, ptr {_pending(group)}, align 8")
         new = function.emit(f"and i64 {pending}, {mask}")
+
         record = function.new_block("record")
         done = function.new_block("done")
         is_known = function.emit(f"icmp eq i64 {new}, 0")
         function.emit_void(f"br i1 {is_known}, label %{done}, label %{record}, !prof {_RARE}")
+
         function.start_block(record)
         function.emit_void(f"call void @record(i64 {group}, i64 {len(self._probes)}, i64 {new}, ptr %state)")
         function.jump(done)
@@ -130,9 +138,11 @@ class Probes:
     def finish(self) -> None:
         """Emit the probes' global arrays and their accessors ``recorded`` and ``awaited``."""
         pending = [(1 << len(group.branches)) - 1 for group in self._groups]
-        width = 2 + self._layout.words
+
+        width = _HEADER_WORDS + self._layout.words
         self._module.declare("void @llvm.memcpy.p0.p0.i64(ptr, ptr, i64, i1)")
         masks = ", ".join(f"i64 {const_i64(mask)}" for mask in pending)
+        # The first word counts the words in use. Each record claims at least one pending bit, so they all fit.
         size = 1 + width * sum(mask.bit_count() for mask in pending)
         state_bytes = 8 * self._layout.words
         record = _RECORD.format(groups=len(pending), pending=masks, size=size, width=width, bytes=state_bytes)
@@ -141,11 +151,11 @@ class Probes:
     def samples(self, records: bytes) -> Iterator[Sample]:
         import numpy as np
 
-        for record in np.frombuffer(records, np.uint64).reshape(-1, 2 + self._layout.words):
-            (group, subjects) = self._probes[int(record[0])]
+        for record in np.frombuffer(records, np.uint64).reshape(-1, _HEADER_WORDS + self._layout.words):
+            group, subjects = self._probes[int(record[0])]
             mask = int(record[1])
             taken = [branch for bit, branches in enumerate(group.branches) if mask >> bit & 1 for branch in branches]
-            yield Sample(record[2:], subjects, taken)
+            yield Sample(record[_HEADER_WORDS:], subjects, taken)
 
     @contextmanager
     def suspended(self, awaited: int) -> Iterator[None]:
@@ -168,19 +178,23 @@ class Probes:
         function = translator.function
         number = self._add_group(group)
         indexes = list(group.trees)
+
         probes = function.new_block("probes")
         done = function.new_block("done")
         mark = translator.cache.mark()
         pending = function.emit(f"load i64, ptr {_pending(number)}, align 8")
         function.branch(function.emit(f"icmp eq i64 {pending}, 0"), done, probes)
         function.start_block(probes)
+
         for start in range(0, len(indexes), _MAX_SUBJECTS):
             batch = indexes[start : start + _MAX_SUBJECTS]
             masks = (_mask(translator, group.trees[index], 0) for index in batch)
             mask = reduce(lambda left, right: function.emit(f"or i64 {left}, {right}"), masks)
             self.add_probe(function, number, mask, [subjects[index] for index in batch])
+
         function.jump(done)
         function.start_block(done)
+        # The probes may be skipped, so the code after them cannot use the values that they computed.
         translator.cache.rollback(mark)
 
 
@@ -199,6 +213,7 @@ def _mask(translator: NativeTranslator, tree: DecisionTree, inherited: int) -> s
     select.
     """
     function = translator.function
+
     bits = inherited | tree.bits
     mask = None
     for condition in dict.fromkeys(condition for condition, _ in tree.subtrees):
@@ -208,5 +223,5 @@ def _mask(translator: NativeTranslator, tree: DecisionTree, inherited: int) -> s
         if then != otherwise:
             chosen = function.emit(f"select i1 {translator.scalar(condition)}, i64 {then}, i64 {otherwise}")
         mask = chosen if mask is None else function.emit(f"or i64 {mask}, {chosen}")
-        bits = 0
+        bits = 0  # the first select carries them
     return const_i64(bits) if mask is None else mask

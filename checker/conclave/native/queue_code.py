@@ -37,20 +37,22 @@ class QueueEmitter:
             return "false"
         if not self._shape.is_short:
             return self._emit(f"icmp eq i64 {queue[0]}, {count}")
-        high = self._emit(f"lshr i64 {queue[0]}, {self._bits * count}") if count else queue[0]
+        # Shifting out ``count`` elements leaves exactly the marker.
+        high = self._shifted("lshr", queue[0], self._bits * count)
         return self._emit(f"icmp eq i64 {high}, 1")
 
     def is_shorter(self, queue: Parts, count: int) -> str:
-        return self._compare("ult", queue, count, "false", "true")
+        return self._compare("ult", queue, count, if_nonpositive="false", if_over_capacity="true")
 
     def has_at_least(self, queue: Parts, count: int) -> str:
-        return self._compare("uge", queue, count, "true", "false")
+        return self._compare("uge", queue, count, if_nonpositive="true", if_over_capacity="false")
 
     def _compare(self, relation: str, queue: Parts, count: int, if_nonpositive: str, if_over_capacity: str) -> str:
         if count <= 0:
             return if_nonpositive
         if count > self._shape.capacity:
             return if_over_capacity
+        # The marker is the highest bit, so a longer queue is a larger number.
         bound = 1 << self._bits * count if self._shape.is_short else count
         return self._emit(f"icmp {relation} i64 {queue[0]}, {const_i64(bound)}")
 
@@ -60,9 +62,12 @@ class QueueEmitter:
             delta = self._emit(f"add i64 {element}, {self._mask}")
             delta = self._emit(f"shl i64 {delta}, {self._marker(queue[0])}")
             return (self._emit(f"add i64 {queue[0]}, {delta}"),)
+
         length = queue[0]
         if element == "0":  # Unused slots already hold 0.
             return (self._emit(f"add i64 {length}, 1"), *queue[1:])
+
+        # The word is known only at run time, so each word gets either the element or 0.
         word_index, shift = self._locate(length)
         placed = self._emit(f"shl i64 {element}, {shift}")
         parts = [self._emit(f"add i64 {length}, 1")]
@@ -75,11 +80,14 @@ class QueueEmitter:
     def prepend(self, queue: Parts, element: str) -> Parts:
         if self._shape.is_short:
             return (self._shift_in(queue[0], element),)
+
         parts = [self._emit(f"add i64 {queue[0]}, 1")]
         carry = element
         for part, width in zip(queue[1:], self._shape.widths[1:], strict=True):
             moved = self._shift_in(part, carry)
-            parts.append(self._emit(f"and i64 {moved}, {const_i64((1 << width) - 1)}") if width < WORD else moved)
+            if width < WORD:
+                moved = self._emit(f"and i64 {moved}, {const_i64((1 << width) - 1)}")
+            parts.append(moved)
             carry = self._emit(f"lshr i64 {part}, {width - self._bits}")
         return tuple(parts)
 
@@ -89,8 +97,10 @@ class QueueEmitter:
             rest = self._shift_out(queue[0])
             if is_nonempty:
                 return (rest,)
+            # An empty queue has just lost its marker, and gets it back.
             is_empty = self._emit(f"icmp eq i64 {rest}, 0")
             return (self._emit(f"select i1 {is_empty}, i64 1, i64 {rest}"),)
+
         has_head = self._emit(f"icmp ne i64 {queue[0]}, 0")
         decrement = self._emit(f"zext i1 {has_head} to i64")
         parts = [self._emit(f"sub i64 {queue[0]}, {decrement}")]
@@ -108,13 +118,19 @@ class QueueEmitter:
         if isinstance(index, int):
             if not 0 <= index < self._shape.capacity:
                 return "0"
-            k, offset = (0, index) if self._shape.is_short else divmod(index, self._shape.per_word)
-            part = queue[0] if self._shape.is_short else queue[1 + k]
+            if self._shape.is_short:
+                part = queue[0]
+                offset = index
+            else:
+                word, offset = divmod(index, self._shape.per_word)
+                part = queue[1 + word]
             return self._masked(self._shifted("lshr", part, offset * self._bits))
+
         if self._shape.is_short:
             shift = self._emit(f"mul i64 {index}, {self._bits}")
             shift = self._emit(f"and i64 {shift}, {WORD - 1}")
             return self._masked(self._emit(f"lshr i64 {queue[0]}, {shift}"))
+
         word_index, shift = self._locate(index)
         selected = queue[1]
         for k, part in enumerate(queue[2:], 1):
@@ -136,10 +152,12 @@ class QueueEmitter:
             below = self._emit(f"sub i64 {lowest}, 1")
             half = self._emit(f"lshr i64 {queue[0]}, 1")
             return self._emit(f"icmp ult i64 {below}, {half}")
+
         per_word = self._shape.per_word
         # Unused slots hold 0, so they need no masking if 0 cannot match.
         skip_masking = value.isdigit() and (value != "0") == equal
         all_hits = "0"
+
         for k, part in enumerate(queue[1:]):
             slots = [index - k * per_word for index in indices if index // per_word == k]
             if slots:
@@ -154,12 +172,15 @@ class QueueEmitter:
         shift, width = field
         ones = sum(1 << self._bits * slot for slot in slots)
         tops = ones << self._bits - 1
+
         if value.isdigit():
             pattern = const_i64((int(value) << shift) * ones)
         else:
             pattern = self._emit(f"mul i64 {value}, {const_i64(ones << shift)}")
+
         diff = self._emit(f"xor i64 {part}, {pattern}")
         diff = self._emit(f"and i64 {diff}, {const_i64((((1 << width) - 1) << shift) * ones)}")
+
         # Adding all ones to the lower bits carries into the top bit if any of them is set.
         low = const_i64(tops - ones)
         carried = self._emit(f"and i64 {diff}, {low}")
@@ -174,11 +195,14 @@ class QueueEmitter:
         if mask is None:
             first_index = number * self._shape.per_word
             width = self._shape.widths[1 + number]
+
             count = self._emit(f"sub i64 {length}, {first_index}")
             bits = self._emit(f"mul i64 {count}, {self._bits}")
             bits = self._emit(f"and i64 {bits}, {WORD - 1}")
             ones = self._emit(f"shl i64 1, {bits}")
             ones = self._emit(f"sub i64 {ones}, 1")
+
+            # The shift wraps for a word that is full or empty, so these two cases are selected separately.
             is_full = self._emit(f"icmp uge i64 {length}, {first_index + width // self._bits}")
             ones = self._emit(f"select i1 {is_full}, i64 {const_i64((1 << width) - 1)}, i64 {ones}")
             is_empty = self._emit(f"icmp ule i64 {length}, {first_index}")

@@ -48,7 +48,10 @@ class QueueShape:
         if self.is_short:
             return (self.bits * self.capacity + 1,)
         full, rest = divmod(self.capacity, self.per_word)
-        words = [self.per_word * self.bits] * full + ([rest * self.bits] if rest else [])
+
+        words = [self.per_word * self.bits] * full
+        if rest:
+            words.append(rest * self.bits)
         return (self.capacity.bit_length(), *words)
 
     def encode(self, elements: Sequence[int]) -> tuple[int, ...]:

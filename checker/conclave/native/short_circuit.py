@@ -16,6 +16,7 @@ def emit_short_circuit(translator: NativeTranslator, condition: Expr) -> str:
     function = translator.function
     if_true, if_false, merge = (function.new_block(stem) for stem in ("yes", "no", "told"))
     emit_branch(translator, condition, if_true, if_false)
+
     for block in (if_true, if_false):
         function.start_block(block)
         function.jump(merge)
@@ -29,23 +30,33 @@ def emit_branch(
     """Terminate the current basic block with a branch on ``condition``. The value cache is left unchanged."""
     function = translator.function
     mark = translator.cache.mark()
-    if not depth or not _is_large(condition):
-        function.branch(translator.scalar(condition), if_true, if_false)
+    if depth and _is_large(condition):
+        _emit_operands(translator, condition, if_true, if_false, depth)
     else:
-        is_and = condition.op is Op.AND
-        for group in _groups(condition.args):
-            next_block = function.new_block("more")
-            targets = (next_block, if_false) if is_and else (if_true, next_block)
-            if len(group) == 1 and depth > 1 and _is_large(group[0]):
-                emit_branch(translator, group[0], *targets, depth - 1)
-            else:
-                value = translator.scalar(group[0])
-                for part in group[1:]:
-                    value = function.emit(f"{'and' if is_and else 'or'} i1 {value}, {translator.scalar(part)}")
-                function.branch(value, *targets)
-            function.start_block(next_block)
-        function.jump(if_true if is_and else if_false)
+        function.branch(translator.scalar(condition), if_true, if_false)
     translator.cache.rollback(mark)
+
+
+def _emit_operands(translator: NativeTranslator, condition: Expr, if_true: str, if_false: str, depth: int) -> None:
+    """Branch on the operands of an AND or OR, group by group, until one of them decides it."""
+    function = translator.function
+    is_and = condition.op is Op.AND
+    opcode = "and" if is_and else "or"
+
+    for group in _groups(condition.args):
+        next_block = function.new_block("more")
+        targets = (next_block, if_false) if is_and else (if_true, next_block)
+        if len(group) == 1 and depth > 1 and _is_large(group[0]):
+            emit_branch(translator, group[0], *targets, depth - 1)
+        else:
+            value = translator.scalar(group[0])
+            for part in group[1:]:
+                value = function.emit(f"{opcode} i1 {value}, {translator.scalar(part)}")
+            function.branch(value, *targets)
+        function.start_block(next_block)
+
+    # No operand has decided: all were true in an AND, or all were false in an OR.
+    function.jump(if_true if is_and else if_false)
 
 
 def _is_large(condition: Expr) -> bool:

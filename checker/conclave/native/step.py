@@ -55,28 +55,38 @@ def add_step(
         probes.add_observer(system)
     if system.normalizer is not None and any(is_normalized_separately(step, layout) for step in system.instances):
         add_normalize(module, system.normalizer(), layout)
-    # An eager instance has a function of its own, which ``settle`` calls too. No two stubborn sets share one.
-    eager, stubborn = ({}, {}) if system.reduction is None else (system.reduction.eager, system.reduction.stubborn)
+
+    eager = {} if system.reduction is None else system.reduction.eager
+    stubborn = {} if system.reduction is None else system.reduction.stubborn
     owners = [system.process_of(instance) if stubborn else SHARED for instance in system.instances]
+
+    # An eager instance has a function of its own, which ``settle`` calls too. No two stubborn sets share one.
     starts = {*range(0, len(owners), INSTANCES_PER_FUNCTION), *eager, *(k + 1 for k in eager)}
     starts |= {k for k in range(1, len(owners)) if owners[k - 1] != owners[k]}
     chunks: dict[int, str] = {}
     for number, (first, end) in enumerate(pairwise(sorted({*starts, len(owners)}))):
-        emitter = _ChunkEmitter(module, layout, number, system.normalizer is not None, probes)
+        emitter = _ChunkEmitter(module, layout, number, has_counters=system.normalizer is not None, probes=probes)
         emitter.write(system.instances[first:end], first)
         chunks[first] = f"@chunk{number}"
+
     _add_calls(module, "i64 @step", [*chunks.values()], probes is not None)
     for process in stubborn:
         own = [chunk for first, chunk in chunks.items() if owners[first] == process]
         _add_calls(module, f"internal i64 @step_of_{process}", own, probes is not None)
     if system.reduction is not None:
         add_reduced_step(module, system, layout, {first: chunks[first] for first in eager})
+
     if system.normalizer is not None:
-        function = FunctionBuilder(module, "i64 @advances(ptr %state, ptr %out, ptr %labels, i64 %skip, ptr %kinds)")
-        arguments = f"ptr %state, ptr %out, ptr %labels, i64 {const_i64(_ADVANCES_BIT)}, ptr %kinds"
-        count = function.emit(f"call i64 @{'stubborn_step' if stubborn else 'step'}({arguments})")
-        function.emit_void(f"ret i64 {count}")
-        module.add(function)
+        _add_advances(module, "stubborn_step" if stubborn else "step")
+
+
+def _add_advances(module: ModuleBuilder, step: str) -> None:
+    """Emit ``advances`` as a call of the function ``step``, so that the code of the instances exists only once."""
+    function = FunctionBuilder(module, "i64 @advances(ptr %state, ptr %out, ptr %labels, i64 %skip, ptr %kinds)")
+    arguments = f"ptr %state, ptr %out, ptr %labels, i64 {const_i64(_ADVANCES_BIT)}, ptr %kinds"
+    count = function.emit(f"call i64 @{step}({arguments})")
+    function.emit_void(f"ret i64 {count}")
+    module.add(function)
 
 
 def _add_calls(module: ModuleBuilder, head: str, chunks: Sequence[str], is_probed: bool) -> None:
@@ -85,6 +95,7 @@ def _add_calls(module: ModuleBuilder, head: str, chunks: Sequence[str], is_probe
     count = skipped = "0"
     if is_probed:
         function.emit_void("call fastcc void @observe(ptr %state)")
+
     for chunk in chunks:
         counts = function.emit(
             f"call fastcc {_COUNTS} {chunk}"
@@ -96,6 +107,7 @@ def _add_calls(module: ModuleBuilder, head: str, chunks: Sequence[str], is_probe
         next_block = function.new_block("next")
         function.branch(failed, "error", next_block)
         function.start_block(next_block)
+
     upper = function.emit(f"shl i64 {skipped}, 32")
     function.emit_void(f"ret i64 {function.emit(f'or i64 {upper}, {count}')}")
     if chunks:
@@ -142,6 +154,7 @@ class _ChunkEmitter:
                 self._emit_instance(index, instance)
             while self.probes is not None and self.branches:
                 self.probes.add_probe(function, *self.branches.popitem(), list(rule_instances.values()))
+
         counts = function.emit(f"insertvalue {_COUNTS} poison, i64 {self.step_count}, 0")
         counts = function.emit(f"insertvalue {_COUNTS} {counts}, i64 {self.skip_count}, 1")
         function.emit_void(f"ret {_COUNTS} {counts}")
@@ -157,6 +170,7 @@ class _ChunkEmitter:
         parts = split_guard(instance)
         exits: list[str] = []
         mark = cache.mark()
+
         for conditions in filter(None, [*cheap_first(parts.shared), parts.error, *cheap_first(parts.rest)]):
             value = self._conjunction(conditions)
             next_block = function.new_block("on")
@@ -172,16 +186,22 @@ class _ChunkEmitter:
             function.start_block(next_block)
         if not exits:
             mark = cache.mark()
+
         self._emit_successor(instance)
         step_count = function.emit(f"add i64 {self.step_count}, 1")
         skip_count = function.emit(f"add i64 {self.skip_count}, {self._skip_bit(instance)}")
-        masks = dict(() if self.probes is None else self.probes.branch_masks(self.translator, index, instance.rule))
+        masks: dict[int, str] = {}
+        if self.probes is not None:
+            masks = dict(self.probes.branch_masks(self.translator, index, instance.rule))
         for group in masks.keys() & self.branches.keys():
             masks[group] = function.emit(f"or i64 {self.branches[group]}, {masks[group]}")
+
         last_block = function.block
         function.jump(done)
         function.start_block(done)
         cache.rollback(mark)
+
+        # Wherever the guard has failed, the counts and the masks keep their values.
         step_inputs = "".join(f"[ {self.step_count}, %{block} ], " for block in exits)
         skip_inputs = "".join(f"[ {self.skip_count}, %{block} ], " for block in exits)
         self.step_count = function.emit(f"phi i64 {step_inputs}[ {step_count}, %{last_block} ]")
@@ -216,9 +236,12 @@ class _ChunkEmitter:
         words = self.layout.words
         unnormalized = instance.raw_updates if is_normalized_separately(instance, self.layout) else None
         changed = changed_words(self.translator, instance.updates if unnormalized is None else unnormalized)
+
+        # A skipped successor does not count, so the next one overwrites it.
         written = function.emit(f"sub i64 {self.step_count}, {self.skip_count}")
         offset = function.emit(f"mul i64 {written}, {words}") if words > 1 else written
         target = function.emit(f"getelementptr i64, ptr %out, i64 {offset}")
+
         if len(changed) < words:
             function.module.declare("void @llvm.memcpy.p0.p0.i64(ptr, ptr, i64, i1)")
             function.emit_void(
@@ -227,18 +250,28 @@ class _ChunkEmitter:
         for number, value in changed.items():
             pointer = function.emit(f"getelementptr i64, ptr {target}, i64 {number}") if number else target
             function.emit_void(f"store i64 {value}, ptr {pointer}, align 8")
+
+        self._emit_label(instance, target, needs_normalizing=unnormalized is not None)
+
+    def _emit_label(self, instance: Instance, target: str, needs_normalizing: bool) -> None:
+        """Write the label of a step, or its advances. These come from normalizing the successor at ``target``."""
+        function = self.function
         label = const_i32(instance.label)
         if instance.message_code is not None:
             code = function.emit(f"trunc i64 {self.translator.scalar(instance.message_code)} to i32")
             label = function.emit(f"add i32 {code}, {label}")
+
         if self.has_counters:
-            if unnormalized is not None:
+            if needs_normalizing:
                 advances = function.emit(f"call fastcc i64 @normalize(ptr {target})")
+            elif instance.advances is None:
+                advances = "0"
             else:
-                advances = "0" if instance.advances is None else self.translator.scalar(instance.advances)
-            is_requested = function.emit("icmp slt i64 %skip, 0")
+                advances = self.translator.scalar(instance.advances)
+            is_requested = function.emit("icmp slt i64 %skip, 0")  # ``_ADVANCES_BIT`` is the sign
             advances = function.emit(f"trunc i64 {advances} to i32")
             label = function.emit(f"select i1 {is_requested}, i32 {advances}, i32 {label}")
+
         pointer = function.emit(f"getelementptr i32, ptr %labels, i64 {self.step_count}")
         function.emit_void(f"store i32 {label}, ptr {pointer}, align 4")
 
@@ -263,7 +296,8 @@ def cheap_first(conditions: Sequence[Expr]) -> list[list[Expr]]:
     """Split conditions into a cheap and an expensive group, so that the second is evaluated only if the first holds."""
     costs = {condition: len(subterms([condition])) for condition in conditions}
     cheap = [condition for condition in conditions if costs[condition] <= MAX_CHEAP_NODES]
-    return [group for group in (cheap, [condition for condition in conditions if condition not in cheap]) if group]
+    expensive = [condition for condition in conditions if condition not in cheap]
+    return [group for group in (cheap, expensive) if group]
 
 
 def _operands(expr: Expr, op: Op) -> list[Expr]:

@@ -19,4 +19,6 @@ def successors(step: int, state: Words, fanout: int, kinds: int) -> tuple[Words,
     states = np.empty((fanout + 1, state.size), np.uint64)
     labels = np.empty(fanout + 1, np.uint32)
     count = _STEP(step)(state.ctypes.data, states.ctypes.data, labels.ctypes.data, 0, kinds)
-    return None if count < 0 else (states[:count], labels[:count])
+    if count < 0:
+        return None
+    return states[:count], labels[:count]

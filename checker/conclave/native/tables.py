@@ -73,6 +73,7 @@ class HashedColumn:
             array = self._arrays[-1]
             self._words[key] = self._column.word(key)
             self._put(array, key, publish)
+
             if 16 * len(self._words) > len(array):
                 array = _empty(4 * (len(array) - 2))
                 for cached_key in self._words:
@@ -86,6 +87,8 @@ class HashedColumn:
             if array[index + 2] == key + _OFFSET:  # Another thread missed the same key.
                 return
             index = index + 2 & array[0]
+
+        # The word first: a reader that sees the key must find its word.
         array[index + 3] = self._words[key]
         publish(ctypes.addressof(array) + 8 * (index + 2), key + _OFFSET)
 
@@ -98,6 +101,7 @@ def emit_table_entry(function: FunctionBuilder, column: Column, key: str) -> str
     """Emit a lookup in a column. The code embeds addresses that are valid in this process while the column lives."""
     with ROW_LOCK:
         hashed = column.native = column.native or HashedColumn(column)
+
     function.module.define(_PROBE)
     addresses = ctypes.addressof(hashed.current), ctypes.cast(hashed.callback, ctypes.c_void_p).value
     pointers = ", ".join(f"ptr inttoptr (i64 {address} to ptr)" for address in addresses)

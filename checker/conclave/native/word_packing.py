@@ -49,18 +49,23 @@ def pack_into_words(items: Sequence[CellPart], changes: Sequence[Sequence[int]])
     for number, cells in enumerate(changes):
         for cell in cells:
             writers[cell] = writers.get(cell, 0) | 1 << number
+
     groups = _merge_identical([_Group((item,), writers.get(item.cell, 0)) for item in items])
     words = _first_fit(_merge_similar(groups))
+
+    # A smaller state is worth more than keeping together what changes together.
     first_fit = _first_fit([_Group((item,), 0) for group in words for item in sorted(group.items, key=_order)])
     if len(first_fit) < len(words):
         words = first_fit
+
     ordered = [sorted(group.items, key=_order) for group in words]
     return sorted(ordered, key=lambda word: min((item.cell, item.part) for item in word))
 
 
 def _order(item: CellPart) -> tuple[int, int, int]:
     """Sort wide parts into the top bits, where they can be read without a mask."""
-    return (item.width if item.width > WORD // 8 else 0, item.cell, item.part)
+    is_wide = item.width > WORD // 8
+    return (item.width if is_wide else 0, item.cell, item.part)
 
 
 def _merge_identical(groups: Sequence[_Group]) -> list[_Group]:
@@ -82,9 +87,11 @@ def _merge_similar(groups: Sequence[_Group]) -> list[_Group]:
     for a, b in combinations(alive, 2):
         if len(alive) <= MAX_ALL_PAIRS or b - a <= MAX_ALL_PAIRS // 8:
             _push_pair(heap, alive, a, b)
+
     next_id = len(alive)
     while heap:
         _, a, b = heappop(heap)
+        # The pairs of a group that has been merged stay in the heap, and are passed over here.
         if a in alive and b in alive:
             alive[next_id] = alive.pop(a).merge(alive.pop(b))
             for candidate in list(alive):

@@ -37,9 +37,14 @@ class StructField:
             return self
         if self.count:
             return struct.memory[self.offset : self.offset + self.count]
-        return int(struct.memory[self.offset]) & (_WORD_MASK if self.type_name == "Word" else -1)
+
+        value = int(struct.memory[self.offset])
+        if self.type_name == "Word":
+            return value & _WORD_MASK
+        return value
 
     def __set__(self, struct: Struct, value: Any) -> None:
+        # The memory is an array of int64, so an unsigned word is stored as the signed number with the same bits.
         struct.memory[self.offset] = (as_number(value) + _SIGN_BIT & _WORD_MASK) - _SIGN_BIT
 
 
@@ -73,14 +78,23 @@ class Struct:
         """Lay out the fields. If ``lines`` is set, pad the struct to whole cache lines."""
         cls.fields = dict(cls.fields)
         offset = cls.size
+
         for name, type_name in own_annotations(cls).items():
             options = cls.__dict__.get(name, _FieldOptions())
-            offset = _align_to_cache_line(offset) if options.is_padded else offset
+            if options.is_padded:
+                offset = _align_to_cache_line(offset)
             cls.fields[name] = StructField(offset, type_name, options.count)
             setattr(cls, name, cls.fields[name])
-            offset = _align_to_cache_line(offset + 1) if options.is_padded else offset + max(1, options.count)
-        cls.size = _align_to_cache_line(offset) if lines else offset
+            if options.is_padded:
+                offset = _align_to_cache_line(offset + 1)
+            else:
+                offset += max(1, options.count)
+
+        if lines:
+            offset = _align_to_cache_line(offset)
+        cls.size = offset
         cls.bytes = 8 * cls.size
+
         if cls.__name__ in structs:
             raise TypeError(f"there are two structs {cls.__name__}, and kernels know them by their names")
         structs[cls.__name__] = cls
@@ -96,12 +110,14 @@ class Struct:
 
     def __init__(self, memory: NDArray[np.int64] | int) -> None:
         """Wrap an array of ``size`` words or, in a kernel, an address."""
+        # Not by assignment, since ``__setattr__`` accepts only fields.
         self.__dict__.update(memory=memory, address=as_number(memory))
 
     def __int__(self) -> int:
         return self.address
 
     def __setattr__(self, name: str, value: Any) -> None:
+        # A misspelled field would otherwise become an attribute that no kernel sees.
         if name not in self.fields:
             raise AttributeError(f"{type(self).__name__} has no field {name}")
         super().__setattr__(name, value)

@@ -82,16 +82,26 @@ class KernelSignature:
     @property
     def llvm(self) -> str:
         """The LLVM return type."""
+        if not self.results:
+            return "void"
         kinds = ", ".join(map(_llvm, self.results))
-        return f"{{ {kinds} }}" if len(self.results) > 1 else kinds or "void"
+        if len(self.results) == 1:
+            return kinds
+        return f"{{ {kinds} }}"
 
 
 def _signature(function: Callable[..., Any]) -> KernelSignature:
     hints = own_annotations(function)
     names = function.__code__.co_varnames[: function.__code__.co_argcount]
-    result = hints["return"]
-    results = () if result == "None" else tuple(result[6:-1].split(", ") if result.startswith("tuple[") else [result])
-    return KernelSignature(tuple(hints[name] for name in names), results)
+    return KernelSignature(tuple(hints[name] for name in names), _result_types(hints["return"]))
+
+
+def _result_types(annotation: str) -> tuple[str, ...]:
+    if annotation == "None":
+        return ()
+    if annotation.startswith("tuple["):
+        return tuple(annotation.removeprefix("tuple[").removesuffix("]").split(", "))
+    return (annotation,)
 
 
 def compile_kernels(kernels: Sequence[Kernel]) -> str:
@@ -111,6 +121,7 @@ def _definitions(file: str) -> dict[int, ast.FunctionDef]:
     worklist = list(ast.parse(Path(file).read_bytes()).body)
     for node in worklist:
         if isinstance(node, ast.FunctionDef):
+            # The code object of a decorated function begins at its first decorator.
             definitions[min([node.lineno, *(decorator.lineno for decorator in node.decorator_list)])] = node
         worklist += getattr(node, "body", ())
     return definitions
@@ -132,17 +143,21 @@ class _KernelTranslator:
         self.lines: list[str] = []
         self.next_id = 0
         self.loops: list[tuple[str, str]] = []
+        """For each enclosing loop, the labels to which ``continue`` and ``break`` jump."""
         self.is_terminated = False
 
     def text(self) -> str:
         code = self.function.__code__
         tree = _definitions(code.co_filename)[code.co_firstlineno]
+
         arguments = []
         for argument, kind in zip(tree.args.args, self.signature.arguments, strict=True):
             arguments.append(f"{_llvm(kind)} %{argument.arg}")
             self.assign(argument.arg, KernelValue(f"%{argument.arg}", kind), tree)
+
         self.block(tree.body)
         self.emit_void("unreachable" if self.signature.results else "ret void")
+
         linkage = "" if self.kernel.is_exported else "internal "
         header = f"define {linkage}{self.signature.llvm} @{self.kernel.name}({', '.join(arguments)}) nounwind"
         return "\n".join([f"{header} {self.kernel.hint} {{", "entry.:", *self.allocations, *self.lines, "}", ""])
@@ -176,12 +191,15 @@ class _KernelTranslator:
         self.is_terminated = True
 
     def start_block(self, label: str) -> None:
+        # LLVM has no fall-through, so a block that is still open must jump to the next one.
         self.jump(label)
         self.is_terminated = False
         self.lines.append(f"{label}:")
 
     def assign(self, name: str, value: KernelValue, node: ast.AST) -> None:
         if name not in self.slots:
+            # The first assignment fixes the type. LLVM promotes a slot to a register only if the entry block
+            # allocates it.
             kind = INT if value.type is LITERAL else value.type
             self.slots[name] = kind
             self.allocations.append(f"  %slot.{name} = alloca {_llvm(kind)}")
@@ -224,11 +242,14 @@ class _KernelTranslator:
         elif isinstance(node, ast.Return):
             self.return_statement(node)
         elif isinstance(node, ast.Break):
-            self.jump(self.loops[-1][1])
+            _, break_label = self.loops[-1]
+            self.jump(break_label)
         elif isinstance(node, ast.Continue):
-            self.jump(self.loops[-1][0])
+            continue_label, _ = self.loops[-1]
+            self.jump(continue_label)
         elif isinstance(node, ast.Expr):
-            if not (isinstance(node.value, ast.Constant) and isinstance(node.value.value, str)):
+            is_docstring = isinstance(node.value, ast.Constant) and isinstance(node.value.value, str)
+            if not is_docstring:
                 self.call(node.value)
         else:
             raise self.error(node, f"no {type(node).__name__} in kernels")
@@ -256,13 +277,16 @@ class _KernelTranslator:
                 raise self.error(node, f"{struct.type} has no field {node.attr}")
             pointer = self.element_pointer(struct, "i64", str(field.offset))
             return LValue(pointer, field.type_name, is_aggregate=field.count > 0)
+
         if not isinstance(node, ast.Subscript):
             raise self.error(node, "only variables, elements of arrays and fields can be assigned")
         array = self.expression(node.value)
         index = self.coerce(self.expression(node.slice), INT, node).text
+
         if array.type.startswith(_STRUCT_ARRAY_PREFIX):
             name = array.type[len(_STRUCT_ARRAY_PREFIX) : -1]
             return LValue(self.element_pointer(array, f"[{structs[name].bytes} x i8]", index), name, is_aggregate=True)
+
         if array.type not in arrays:
             raise self.error(node, f"{array.type} has no elements")
         kind = arrays[array.type]
@@ -279,7 +303,8 @@ class _KernelTranslator:
         loaded = self.emit(f"load i{place.bits}, ptr {place.pointer}, align {place.bits // 8}", place.type)
         if place.bits == 64:
             return loaded
-        return self.emit(f"{'sext' if place.is_signed else 'zext'} i{place.bits} {loaded.text} to i64", place.type)
+        extend = "sext" if place.is_signed else "zext"
+        return self.emit(f"{extend} i{place.bits} {loaded.text} to i64", place.type)
 
     def store(self, place: LValue, value: KernelValue, node: ast.AST) -> None:
         """Store a value, truncated to the width of the location."""
@@ -290,17 +315,23 @@ class _KernelTranslator:
             value = self.emit(f"trunc i64 {value.text} to i{place.bits}", INT)
         self.emit_void(f"store i{place.bits} {value.text}, ptr {place.pointer}, align {place.bits // 8}")
 
+    # Control flow
+
     def if_statement(self, node: ast.If) -> None:
         then_label = self.new_label()
         else_label = self.new_label()
         after = self.new_label()
         self.branch(self.condition(node.test), then_label, else_label)
+
         self.start_block(then_label)
         self.block(node.body)
         then_terminated = self.is_terminated
         self.jump(after)
+
         self.start_block(else_label)
         self.block(node.orelse)
+
+        # If neither branch falls through, nothing reaches the code after the statement.
         if not (then_terminated and self.is_terminated):
             self.start_block(after)
 
@@ -308,17 +339,20 @@ class _KernelTranslator:
         header = self.new_label()
         body = self.new_label()
         after = self.new_label()
+
         self.start_block(header)
         is_infinite = isinstance(node.test, ast.Constant) and node.test.value is True
         if is_infinite:
             self.jump(body)
         else:
             self.branch(self.condition(node.test), body, after)
+
         self.start_block(body)
         self.loops.append((header, after))
         self.block(node.body)
         self.loops.pop()
         self.jump(header)
+
         self.start_block(after)
         if is_infinite and not any(isinstance(child, ast.Break) for part in node.body for child in ast.walk(part)):
             self.emit_void("unreachable")
@@ -329,10 +363,15 @@ class _KernelTranslator:
         if not (isinstance(call, ast.Call) and isinstance(call.func, ast.Name) and call.func.id == "range"):
             raise self.error(node, "for needs a range")
         assert isinstance(node.target, ast.Name)
+
         bounds = [self.coerce(self.expression(argument), INT, node) for argument in call.args]
-        begin = bounds[0] if len(bounds) > 1 else KernelValue("0", INT)
-        end = bounds[1] if len(bounds) > 1 else bounds[0]
-        step = bounds[2] if len(bounds) > 2 else KernelValue("1", INT)
+        if len(bounds) == 1:
+            bounds.insert(0, KernelValue("0", INT))
+        if len(bounds) == 2:
+            bounds.append(KernelValue("1", INT))
+        begin, end, step = bounds[:3]
+
+        # The loop counts in a slot of its own, so that the body may assign to the loop variable, as in Python.
         self.next_id += 1
         counter_slot = f"count{self.next_id}"
         self.assign(counter_slot, begin, node)
@@ -340,14 +379,17 @@ class _KernelTranslator:
         body = self.new_label()
         latch = self.new_label()
         after = self.new_label()
+
         self.start_block(header)
         count = self.load_local(counter_slot)
         self.branch(self.emit(f"icmp slt i64 {count.text}, {end.text}", BOOL), body, after)
+
         self.start_block(body)
         self.assign(node.target.id, count, node)
         self.loops.append((latch, after))
         self.block(node.body)
         self.loops.pop()
+
         self.start_block(latch)
         self.assign(counter_slot, self.emit(f"add i64 {self.load_local(counter_slot).text}, {step.text}", INT), node)
         self.jump(header)
@@ -424,9 +466,11 @@ class _KernelTranslator:
     def binary(self, operator: ast.operator, left: KernelValue, right: KernelValue, node: ast.AST) -> KernelValue:
         if left.type is LITERAL and right.type is LITERAL and type(operator) in _CONSTANT_FOLDERS:
             return _literal(_CONSTANT_FOLDERS[type(operator)](int(left.text), int(right.text)))
+
         left, right = self.unify(left, right, node)
         if left.type == BOOL and not isinstance(operator, ast.BitAnd | ast.BitOr | ast.BitXor):
             raise self.error(node, "arithmetic with truth values")
+
         if isinstance(operator, ast.RShift):
             name = "ashr" if left.type == INT else "lshr"
         elif type(operator) in _OPERATORS:
@@ -447,12 +491,17 @@ class _KernelTranslator:
         slot = f"truth{self.next_id}"
         after = self.new_label()
         self.assign(slot, self.condition(node.values[0]), node)
+
         for part in node.values[1:]:
             next_label = self.new_label()
             so_far = self.load_local(slot)
-            self.branch(so_far, *((next_label, after) if isinstance(node.op, ast.And) else (after, next_label)))
+            if isinstance(node.op, ast.And):
+                self.branch(so_far, next_label, after)
+            else:
+                self.branch(so_far, after, next_label)
             self.start_block(next_label)
             self.assign(slot, self.condition(part), node)
+
         self.start_block(after)
         return self.load_local(slot)
 
@@ -469,9 +518,11 @@ class _KernelTranslator:
         raise self.error(node, f"no {type(node.op).__name__} in kernels")
 
     def if_expression(self, node: ast.IfExp) -> KernelValue:
+        # This becomes a ``select``, which has no branch to mispredict but evaluates both values.
         unsafe = (ast.Call, ast.Subscript)
         if any(isinstance(part, unsafe) for value in (node.body, node.orelse) for part in ast.walk(value)):
             raise self.error(node, "both values of a choice are computed, so that nothing can be called or read there")
+
         condition = self.condition(node.test)
         if_true, if_false = self.unify(self.expression(node.body), self.expression(node.orelse), node)
         kind = _llvm(if_true.type)
@@ -485,34 +536,45 @@ class _KernelTranslator:
             if not isinstance(node.args[0], ast.Attribute):
                 raise self.error(node, "only fields have addresses")
             return [self.emit(f"ptrtoint ptr {self.lvalue(node.args[0]).pointer} to i64", INT)]
+
         args = [self.expression(argument) for argument in node.args]
         if name in ("min", "max"):
             left, right = self.unify(args[0], args[1], node)
             sign = "u" if left.type == WORD else "s"
             return [self.emit(f"call i64 @llvm.{sign}{name}.i64(i64 {left.text}, i64 {right.text})", left.type)]
+
         if name in arrays or name in structs:
+            # A cast: arrays and structs are addresses, so only the type changes.
             return [KernelValue(self.coerce(args[0], INT, node).text, name)]
         if name in ("int", "Word"):
             kind = INT if name == "int" else WORD
             if args[0].type == BOOL:
                 return [self.emit(f"zext i1 {args[0].text} to i64", kind)]
             return [KernelValue(args[0].text, kind)]
+
+        return self.call_function(name, args, node)
+
+    def call_function(self, name: str, args: Sequence[KernelValue], node: ast.AST) -> list[KernelValue]:
+        """Call another kernel, or emit the instructions of an operation in place."""
         signature = self.signatures.get(name) or self.operations.get(name)
         if signature is None:
             raise self.error(node, f"{name} is neither a kernel nor an operation")
         if len(args) != len(signature.arguments):
             raise self.error(node, f"{name} takes {plural(len(signature.arguments), 'argument')}")
         values = [self.coerce(arg, kind, node) for arg, kind in zip(args, signature.arguments, strict=True)]
+
         if name in self.operations:
             result = self.new_register()
             instructions = kernel_machine.operations[name].format(*(value.text for value in values), r=result)
             for line in instructions.split("\n"):
                 self.emit_void(line)
             return [KernelValue(result, kind) for kind in signature.results]
+
         arguments = ", ".join(f"{_llvm(value.type)} {value.text}" for value in values)
         if not signature.results:
             self.emit_void(f"call void @{name}({arguments})")
             return []
+
         returned = self.emit(f"call {signature.llvm} @{name}({arguments})", signature.results[0])
         if len(signature.results) == 1:
             return [returned]

@@ -58,12 +58,15 @@ class Kernels:
         functions = dict[tuple[int, int], Any]()
 
         def call(*arguments: Any) -> int:
+            # The address is part of the key, since it changes when the optimized code arrives.
             key = slot.value, len(arguments)
             native = functions.get(key)
             if native is None:
-                native = functions[key] = ctypes.CFUNCTYPE(ctypes.c_int64, *[ctypes.c_int64] * key[1])(key[0])
+                address, arity = key
+                native = functions[key] = ctypes.CFUNCTYPE(ctypes.c_int64, *[ctypes.c_int64] * arity)(address)
             if self._poll_optimized is None:
                 return int(native(*map(as_number, arguments)))
+
             if self._seconds_since_poll >= OPTIMIZE_AFTER_SECONDS:
                 self._try_upgrade()
             started = time.thread_time()
@@ -71,7 +74,7 @@ class Kernels:
             self._seconds_since_poll += time.thread_time() - started
             return result
 
-        setattr(self, name, call)
+        setattr(self, name, call)  # so that ``__getattr__`` runs only once for each kernel
         return call
 
     def _try_upgrade(self) -> None:
@@ -95,7 +98,10 @@ def load_kernels(report: Callable[[str], None] | None = None) -> Kernels:
     if not _loaded:
         path = kernel_cache_path()
         code = read_cached(path)
-        _loaded.append(_load_unoptimized(path, report) if code is None else Kernels(code))
+        if code is None:
+            _loaded.append(_load_unoptimized(path, report))
+        else:
+            _loaded.append(Kernels(code))
     return _loaded[0]
 
 
@@ -124,6 +130,7 @@ def compile_kernels(processor: Processor | None = None, optimized: bool = True) 
     from conclave.native.kernels.kernel_compiler import compile_kernels
     from conclave.native.kernels.kernel_language import kernels as all_kernels
 
+    # Importing a module registers its kernels.
     for path in _kernel_files():
         import_module(".".join(["conclave", *path.relative_to(_PACKAGE).with_suffix("").parts]))
     return compile_object(compile_kernels(all_kernels), processor, optimized)
@@ -146,6 +153,7 @@ def compile_object(assembly: str, processor: Processor | None = None, optimized:
     machine = processor.target_machine(3 if optimized else 0)
     module = parse_module(assembly + pause_definition(processor.architecture), machine)
     module.verify()
+
     if optimized:
         options = binding.create_pipeline_tuning_options(speed_level=3)
         options.loop_vectorization = False  # Kernel loops are short.

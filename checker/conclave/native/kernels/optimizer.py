@@ -34,12 +34,17 @@ class BackgroundOptimizer:
         """Return the optimized code if it is ready. Otherwise make sure that it is being compiled, and return None."""
         if not self._lock.acquire(blocking=False):
             return None
+
         try:
             has_ended = self._process is not None and self._process.poll() is not None
+            # Read after the poll: a process that has ended has written the file by then, if it ever does.
             code = read_cached(self._path)
-            if code is None and (has_ended or (self._process is None and not self._start())):
+            if code is not None:
+                return code
+
+            if has_ended or (self._process is None and not self._start()):
                 return self._fallback()
-            return code
+            return None
         finally:
             self._lock.release()
 
