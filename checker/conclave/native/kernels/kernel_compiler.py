@@ -138,6 +138,7 @@ class _KernelTranslator:
         self.signatures = signatures
         self.operations = operations
         self.signature = signatures[kernel.name]
+
         self.slots: dict[str, str] = {}
         self.allocations: list[str] = []
         self.lines: list[str] = []
@@ -263,6 +264,7 @@ class _KernelTranslator:
                 assert isinstance(part, ast.Name)
                 self.assign(part.id, result, part)
         else:
+            # As in Python, the value is evaluated before the target.
             rhs = self.expression(value)
             self.store(self.lvalue(target), rhs, target)
 

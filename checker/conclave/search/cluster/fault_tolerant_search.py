@@ -139,6 +139,7 @@ class FaultTolerantSearch:
     def _save(self) -> None:
         started = time.perf_counter()
         search = self.current
+
         try:
             progress = search.level_start()
             # A copy, so that a restart never uses the levels of a save that failed.

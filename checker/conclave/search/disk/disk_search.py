@@ -78,10 +78,27 @@ class DiskSearch(ExternalSearch):
         self._block = np.empty((rows_per_block(words), words), np.uint64)
         self._skips = np.zeros((rows_per_block(1), 1), np.uint64)
 
-        self._fields = DiskControl.new(
-            step=problem.step,
+        self._fields = self._new_control()
+
+        self._buffer_bytes = 3 * self._block.nbytes + self._skips.nbytes + self._out.nbytes + 2 * self._labels.nbytes
+        self._candidates = Candidates(self._kernels, self._fields, words, batch, 0)
+        self.set_memory_limit(memory_limit)
+
+        self._levels: list[RowFile] = []
+        self._visited: list[RowFile] = []
+        self._spilled: list[RowFile] = []
+        self._masks: RowFile | None = None
+        """Sleep sets of the current level, by state. Without this file, no edge is skipped."""
+        self._position = 0
+        self._work = self._search()
+        self._can_save = False
+
+    def _new_control(self) -> DiskControl:
+        """Return the struct for the kernels. It holds only addresses, so the arrays must stay attributes."""
+        return DiskControl.new(
+            step=self._problem.step,
             checks=self._checks.fields,
-            words=words,
+            words=self._words,
             situation_of=self._situation_of,
             kind_of=self._kinds.by_label,
             sleep_sets=self._kinds.sleep_sets,
@@ -96,19 +113,6 @@ class DiskSearch(ExternalSearch):
             violations=self._violated.rows,
             error=-1,
         )
-
-        self._buffer_bytes = 3 * self._block.nbytes + self._skips.nbytes + self._out.nbytes + 2 * self._labels.nbytes
-        self._candidates = Candidates(self._kernels, self._fields, words, batch, 0)
-        self.set_memory_limit(memory_limit)
-
-        self._levels: list[RowFile] = []
-        self._visited: list[RowFile] = []
-        self._spilled: list[RowFile] = []
-        self._masks: RowFile | None = None
-        """Sleep sets of the current level, by state. Without this file, no edge is skipped."""
-        self._position = 0
-        self._work = self._search()
-        self._can_save = False
 
     # Starting
 

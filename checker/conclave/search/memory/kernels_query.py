@@ -137,6 +137,7 @@ def link(control: Control, scratch: Scratch, graph: Graph, level: int, index: in
     keys = Words(scratch.queues[0])
     records = scratch.successors
     stride = successor_bytes(control)
+
     offsets = graph.offsets
     targets = graph.targets
     labels = graph.labels
@@ -196,6 +197,8 @@ def advance_graph(graph: Graph, states: int, transitions: int) -> None:
 def number_offset(graph: Graph, level: int, index: int, state: int, shards: int) -> int:
     """Return the offset from a state's ID to its global number. Levels near ``level`` are tried first."""
     starts = graph.starts
+
+    # Most transitions lead to the next level or stay in this one. The others need a binary search.
     low = 0
     high = level + 1
     if state >= starts[shards * high + index]:
