@@ -18,6 +18,8 @@ _BY_CASES: dict[Op, Callable[[int, int], int]] = {
     Op.FLOORDIV: lambda a, b: a // b if b else 0,
     Op.MOD: lambda a, b: a % b if b else 0,
 }
+_MASK_BITS = 62
+"""``Op.BIT`` is 0 for a position outside of this many bits."""
 
 
 @dataclass(frozen=True)
@@ -60,6 +62,7 @@ class Arithmetic:
                 return reduce(and_, map(Bdd.equiv, *self._aligned(*args)), self._true)
             case Op.LT | Op.LE:
                 is_less = self._true if expr.op is Op.LE else self._false
+                # From the least significant bit up, so that the highest bit that differs decides.
                 for x, y in zip(*self._aligned(*args), strict=True):
                     is_less = (x ^ y).ite(y, is_less)
                 return is_less
@@ -72,16 +75,13 @@ class Arithmetic:
             size = max(arg.high for arg in expr.args).bit_length()
             masks = (self.rebased(arg, 0, size) for arg in args)
             return self.rebased(BitVector(tuple(map(_BITWISE[op], *masks)), 0), low, width)
-        if op is Op.MUL and expr.args[1].is_const and (factor := expr.args[1].data) > 0:
-            product = self._constant(-low, width)
-            operand = self.rebased(args[0], 0, width)
-            for shift in (k for k in range(width) if factor >> k & 1):
-                product = self._sum(product, [*[self._false] * shift, *operand[: width - shift]], self._false)
-            return product
+        if op is Op.MUL and expr.args[1].is_const and expr.args[1].data > 0:
+            return self._scaled(args[0], expr.args[1].data, low, width)
         if op in _BY_CASES:
             right = list(self.cases(args[1]))
             pairs = ((_BY_CASES[op](x, y), p & q) for x, p in self.cases(args[0]) for y, q in right)
             return self._from_cases(pairs, low, width)
+
         match op:
             case Op.CONST:
                 return ()
@@ -94,11 +94,12 @@ class Arithmetic:
                 return self._pick(args[0], [self.rebased(item, low, width) for item in args[1:]])
             case Op.ADD:
                 return self._sum(self.rebased(args[0], low, width), self.rebased(args[1], 0, width), self._false)
-            case Op.SUB:
+            case Op.SUB:  # in two's complement: invert the bits, and add 1 as the carry
                 negated = [~bit for bit in self.rebased(args[1], 0, width)]
                 return self._sum(self.rebased(args[0], low, width), negated, self._true)
             case Op.BIT:
-                return self._from_cases(((1 << k, p) for k, p in self.cases(args[0]) if 0 <= k < 62), low, width)
+                masks_by_case = ((1 << k, p) for k, p in self.cases(args[0]) if 0 <= k < _MASK_BITS)
+                return self._from_cases(masks_by_case, low, width)
             case Op.POPCOUNT:
                 total = self._constant(-low, width)
                 for bit in self.rebased(args[0], 0, expr.args[0].high.bit_length()):
@@ -110,12 +111,24 @@ class Arithmetic:
                 return [bit for arg, size in zip(args, expr.data, strict=True) for bit in self.rebased(arg, 0, size)]
         raise Unsupported(f"the operator {op.value}")
 
+    def _scaled(self, number: BitVector, factor: int, low: int, width: int) -> Sequence[Bdd]:
+        """Return the bits of ``number * factor - low``, by shifting and adding."""
+        product = self._constant(-low, width)
+        operand = self.rebased(number, 0, width)
+        for shift in range(width):
+            if (factor >> shift) & 1:
+                shifted = [self._false] * shift + [*operand[: width - shift]]
+                product = self._sum(product, shifted, self._false)
+        return product
+
     def rebased(self, number: BitVector, low: int, width: int) -> Sequence[Bdd]:
         """Return the bits of ``number - low``, modulo ``2 ** width``."""
         if not number.bits:
             return self._constant(number.low - low, width)
         bits = [*number.bits[:width], *[self._false] * (width - len(number.bits))]
-        return bits if number.low == low else self._sum(bits, self._constant(number.low - low, width), self._false)
+        if number.low == low:
+            return bits
+        return self._sum(bits, self._constant(number.low - low, width), self._false)
 
     def cases(self, number: BitVector, care_set: Bdd | None = None) -> Iterator[tuple[int, Bdd]]:
         """Yield each value that ``number`` takes in ``care_set``, with the condition under which it does."""
@@ -134,6 +147,7 @@ class Arithmetic:
         return [self._true if value >> k & 1 else self._false for k in range(width)]
 
     def _aligned(self, a: BitVector, b: BitVector) -> tuple[Sequence[Bdd], Sequence[Bdd]]:
+        """Return the bits of two numbers with a common offset and width, so that they compare as unsigned."""
         low = min(a.low, b.low)
         width = max(operand.low + (1 << len(operand.bits)) - 1 - low for operand in (a, b)).bit_length()
         return self.rebased(a, low, width), self.rebased(b, low, width)
@@ -146,6 +160,7 @@ class Arithmetic:
         return bits
 
     def _pick(self, index: BitVector, items: list[Sequence[Bdd]]) -> Sequence[Bdd]:
+        """Return the item at ``index``, or the first one if there is no such item."""
         bits = items[0]
         for k, condition in self.cases(index):
             if 0 < k < len(items):
@@ -156,5 +171,6 @@ class Arithmetic:
         bits = self._constant(0, width)
         for value, condition in cases:
             check_deadlines()
-            bits = [bit | condition if value - low >> k & 1 else bit for k, bit in enumerate(bits)]
+            offset = value - low
+            bits = [bit | condition if (offset >> k) & 1 else bit for k, bit in enumerate(bits)]
         return bits

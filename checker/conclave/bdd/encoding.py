@@ -5,7 +5,7 @@ is never full. This over-approximates the runs of the model, so proofs carry ove
 """
 
 from collections import defaultdict
-from collections.abc import Callable, Iterator, Mapping
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 
 from conclave.base.deadline import check_deadlines
@@ -73,13 +73,20 @@ class Encoding:
         self.system = system
         self.terms = Terms()
         self.variables = VariableTable(system, self.terms)
-        self.alphabets: dict[int, list[int]] = {link: [] for link in links_of(system)} if has_sets else {}
+        self.alphabets: dict[int, list[int]] = {}
+        if has_sets:
+            self.alphabets = {link: [] for link in links_of(system)}
         self.steps: list[EncodedStep] = []
         self.horizon: list[EncodedStep] = []
         self.conditions: dict[Expr, Expr] = {}
         self.starts = list(self._initial_values())
-        starts = [start for options in self.starts for start in options]
-        messages = [(cell, m) for start in starts for cell in self.alphabets for m in start.get(cell, ())]
+
+        # The alphabets begin with the messages that are in transit initially.
+        messages: list[tuple[int, int]] = []
+        for options in self.starts:
+            for start in options:
+                for link in self.alphabets:
+                    messages += [(link, message) for message in start.get(link, ())]
         self.admit(messages)
 
     def admit(self, messages: list[tuple[int, int]]) -> None:
@@ -88,11 +95,13 @@ class Encoding:
             self.alphabets[link] = sorted({*self.alphabets[link], message})
             if len(self.alphabets[link]) > MAX_MESSAGES:
                 raise Unsupported(f"a link carries more than {MAX_MESSAGES} different messages")
+
         self.conditions.clear()
         self._flattener = QueueFlattener(self.terms, self.variables, self.alphabets)
         system = self.system
         real = [(i, system.block_of(i.label)) for i in system.instances if system.rules[i.rule] not in HORIZONS]
         self.steps = [step for instance, block in real for step in self._steps(instance, block)]
+
         never = self.terms.false
         zero = self.terms.int(0)
         self.horizon = []
@@ -119,13 +128,16 @@ class Encoding:
         """Return the assignment of a cell's variables that represents ``value``."""
         if not isinstance(value, tuple):
             return {self.variables.intern(Role.SCALAR, cell): int(value)}
+
         assignment = {}
         for var in self.variables_of(cell):
             is_used = var.index < len(value)
             if var.role is Role.ITEM:
                 assignment[var] = value[var.index] if is_used else 0
+            elif var.role is Role.HAS:
+                assignment[var] = int(var.index in value)
             else:
-                assignment[var] = int(var.index in value if var.role is Role.HAS else is_used)
+                assignment[var] = int(is_used)
         return assignment
 
     # Conditions on states.
@@ -154,13 +166,17 @@ class Encoding:
         for opts in self.starts:
             cases = ([self.equals(*pair) for kv in opt.items() for pair in self.values(*kv).items()] for opt in opts)
             parts.append(terms.or_(*(terms.and_(*opt) for opt in cases)))
+
         start = self.system.start
-        return parts if start is None else [*parts, self.condition(Terms().or_(start.value, start.error))]
+        if start is not None:
+            parts.append(self.condition(Terms().or_(start.value, start.error)))
+        return parts
 
     def equals(self, variable: EncodedVariable, value: int) -> Expr:
         terms = self.terms
         expr = variable.expr
-        return terms.eq(expr, terms.bool(bool(value)) if expr.kind is Sort.BOOL else terms.int(value))
+        constant = terms.bool(bool(value)) if expr.kind is Sort.BOOL else terms.int(value)
+        return terms.eq(expr, constant)
 
     def all_disabled(self, is_selected: Callable[[EncodedStep], bool]) -> list[Expr]:
         """Return conditions stating that no selected step is enabled or exceeds the horizon."""
@@ -169,7 +185,12 @@ class Encoding:
         by_head: dict[int, dict[int | None, list[Expr]]] = defaultdict(lambda: defaultdict(list))
         for step in filter(is_selected, (*self.steps, *self.horizon)):
             disabled = terms.and_(step.precondition, terms.not_(step.guard))
-            (parts if step.link is None else by_head[step.link][step.head]).append(disabled)
+            if step.link is None:
+                parts.append(disabled)
+            else:
+                by_head[step.link][step.head].append(disabled)
+
+        # Only the head of a link can be received, so a link is blocked if it is empty or if one message is.
         for link, heads in by_head.items():
             is_empty = terms.not_(terms.or_(*(var.expr for var in self.variables_of(link))))
             parts.append(terms.or_(is_empty, *(terms.and_(*disabled) for disabled in heads.values())))
@@ -198,22 +219,40 @@ class Encoding:
         name = f"{rule.name}({', '.join(map(str, instance.arguments))})"
         checks = [check for check in instance.checks if not self.is_capacity_check(check)]
         link = block.queue if block.queue in self.alphabets else None
-        for head in [None] if link is None else self.alphabets[link]:
+
+        heads: Sequence[int | None] = [None] if link is None else self.alphabets[link]
+        for head in heads:
             check_deadlines()
             flattener = self._flattener
             precondition = terms.true
             if link is not None and head is not None:
                 flattener = QueueFlattener(terms, self.variables, self.alphabets, (link, head))
                 precondition = self.variables.intern(Role.HAS, link, head).expr
+
             scalar = flattener.scalar
             guard = scalar(instance.guard)
             failures = (terms.and_(scalar(c.path), scalar(c.guard), terms.not_(scalar(c.holds))) for c in checks)
             error = terms.or_(*failures)
-            updates, sends = self._updates(instance, flattener) if guard is not terms.false else ({}, {})
+            updates: dict[EncodedVariable, Expr] = {}
+            sends: dict[int, list[Entry]] = {}
+            if guard is not terms.false:
+                updates, sends = self._updates(instance, flattener)
             sent = [part for entries in sends.values() for entry in entries for part in entry]
+
             precondition = terms.and_(precondition, flattener.constraint([guard, error, *updates.values(), *sent]))
             title = name if head is None else f"{name} of message {head}"
-            yield EncodedStep(title, instance, rule, block, head, precondition, guard, error, updates, sends)
+            yield EncodedStep(
+                name=title,
+                instance=instance,
+                rule=rule,
+                block=block,
+                head=head,
+                precondition=precondition,
+                guard=guard,
+                error=error,
+                updates=updates,
+                sends=sends,
+            )
 
     def _updates(
         self, instance: Instance, flattener: QueueFlattener
@@ -227,6 +266,7 @@ class Encoding:
                 updates[variables[0]] = flattener.scalar(expr)
             elif cell in self.alphabets:
                 entries = dict(entries_of(flattener.queue(expr)))
+                # The entries that were on the link are taken out here, so those that remain are sent by the step.
                 kept = {var: entries.pop((cell, var.index), (terms.false,))[0] for var in variables}
                 sends[cell] = sent = [entry for entry in entries.values() if entry[0] is not terms.false]
                 for var, stays in kept.items():
@@ -234,18 +274,21 @@ class Encoding:
             elif isinstance(slots := flattener.queue(expr), MessageSet):
                 raise Unsupported("a step copies a link into a queue")
             else:
-                updates |= {var: slots[var.index][var.role is Role.ITEM] for var in variables}
+                for var in variables:
+                    is_used, item = slots[var.index]
+                    updates[var] = item if var.role is Role.ITEM else is_used
         return {var: new for var, new in updates.items() if new is not var.expr}, sends
 
     def is_capacity_check(self, check: Check) -> bool:
         """Return whether ``check`` is the compiler's test for a free slot on an abstracted link."""
-        queues = () if check.capacity_of is None else spine(check.capacity_of)
-        return any(queue.op is Op.FIFO_CELL and queue.data[0] in self.alphabets for queue in queues)
+        if check.capacity_of is None:
+            return False
+        return any(queue.op is Op.FIFO_CELL and queue.data[0] in self.alphabets for queue in spine(check.capacity_of))
 
 
 def spine(queue: Expr) -> list[Expr]:
     """Return a queue expression and all queue expressions that it is built from."""
     queues = [queue]
-    for expr in queues:
+    for expr in queues:  # the list grows while it is read
         queues += [arg for arg in expr.args if arg.kind is Sort.FIFO and arg not in queues]
     return queues

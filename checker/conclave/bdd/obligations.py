@@ -6,7 +6,7 @@ infinitely often decreases some rank and increases no earlier one.
 """
 
 from collections import defaultdict
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from typing import Any
 
 import z3
@@ -62,7 +62,10 @@ class Obligations:
         self._names: dict[object, str] = {}
         self._sets: dict[int, tuple[str, list[EncodedVariable]]] = {}
         self._invariant = proof.invariant
-        obligations = [*self._invariant_obligations(needs_no_horizon or any(prop.runs for prop in props))]
+
+        # An argument about runs is sound only if no bound cuts a run off.
+        has_no_horizon = needs_no_horizon or any(prop.runs for prop in props)
+        obligations = [*self._invariant_obligations(has_no_horizon)]
         for prop in props:
             obligations.append(self._excluded(f"{prop.name}: no bad state", prop.bad_states(encoding)))
             arguments = proof.arguments[prop.name]
@@ -70,7 +73,10 @@ class Obligations:
                 raise LookupError(f"{plural(len(prop.runs), 'argument')} about the runs that violate {prop.name}")
             for shape, argument in zip(prop.runs, arguments, strict=True):
                 obligations += self._run_obligations(prop.name, shape, argument)
-        self.obligations = list({obligation.parts: obligation for obligation in reversed(obligations)}.values())[::-1]
+
+        # Properties share obligations. Of those with the same formulas, one is enough.
+        distinct = {obligation.parts: obligation for obligation in reversed(obligations)}
+        self.obligations = list(reversed(distinct.values()))
 
     def preamble(self) -> list[str]:
         variables = [self._encoding.variables[number] for number in sorted(self._constants)]
@@ -83,6 +89,7 @@ class Obligations:
         encoding = self._encoding
         invariant = self._member(self._invariant)
         yield Obligation("initiation", (*self._all(encoding.initial()), _not(invariant)))
+
         for step in encoding.steps:
             check_deadlines()
             taken = self._terms.and_(step.precondition, step.guard)
@@ -92,8 +99,10 @@ class Obligations:
             if step.updates:
                 leaves = (self._truth(taken), _not(self._inline_member(self._invariant, step)))
                 yield Obligation(f"{CONSECUTION_PREFIX} {step.name}", (invariant, *leaves))
-        for step in encoding.horizon if has_no_horizon else ():
-            yield self._excluded(f"{step.name} stays before the horizon", [step.precondition, step.guard])
+
+        if has_no_horizon:
+            for step in encoding.horizon:
+                yield self._excluded(f"{step.name} stays before the horizon", [step.precondition, step.guard])
 
     def _excluded(self, name: str, parts: Iterable[Expr]) -> Obligation:
         return Obligation(name, (self._member(self._invariant), *self._all(parts)))
@@ -106,6 +115,7 @@ class Obligations:
         inv = self._member(self._invariant)
         within = self._all(map(encoding.condition, shape.within))
         inside = [] if region is None else [self._member(region)]
+
         if region is not None:
             start = self._all(encoding.initial()) if shape.from_start else ()
             trigger = self._all(map(encoding.condition, shape.trigger))
@@ -114,10 +124,16 @@ class Obligations:
                 leaves = (*self._all([step.precondition, step.guard]), _not(self._inline_member(region, step)))
                 title = f"{CONSECUTION_PREFIX} {step.name} in a region of {name}"
                 yield Obligation(title, (inv, *inside, *within, *leaves))
+
         yield Obligation(f"{name}: no bad run ends", (inv, *inside, *self._all(shape.end(encoding))))
-        lasting = () if argument.is_general else (*inside, *within, *self._all(map(encoding.condition, shape.lasting)))
+
+        # A general argument holds in all reachable states, so it may assume nothing about the run.
+        lasting: tuple[str, ...] = ()
+        if not argument.is_general:
+            lasting = (*inside, *within, *self._all(map(encoding.condition, shape.lasting)))
         uses_fairness = any(rank.kind is RankKind.FAIR for rank in argument.ranks)
         fairness = fairness_constraints(encoding, shape) if uses_fairness else {}
+
         for step in shape.loop_steps(encoding):
             check_deadlines()
             fails = "true"  # if no rank decreases
@@ -139,12 +155,17 @@ class Obligations:
         else:
             now = self._member(rank.states)
             after = self._member(rank.states, step)
-            rises, falls = ("false", "false") if now == after else (_and(now, _not(after)), _and(_not(now), after))
+            if now == after:
+                rises = falls = "false"
+            else:
+                rises = _and(now, _not(after))
+                falls = _and(_not(now), after)
             if rank.kind is RankKind.FAIR:
                 fair = fairness[rank.name]
                 done = _and(self._truth(fair.steps.get(step, terms.false)), _not(after))
                 rises = _or(rises, _or(done, _and(self._truth(fair.excused), _not(now))))
                 falls = _not(now)
+
         applies = self._member(rank.where)
         applies_after = self._member(rank.where, step)
         crosses = "false" if applies == applies_after else f"(xor {applies} {applies_after})"
@@ -160,7 +181,7 @@ class Obligations:
             return "true" if expr.data else "false"
         return self._define(expr, "Bool", lambda: self._translator.truth(expr).sexpr())
 
-    def _define(self, key: object, sort: str, text: Any) -> str:
+    def _define(self, key: object, sort: str, text: Callable[[], str]) -> str:
         """Return the name of a term, defining it on first use."""
         if key not in self._names:
             body = text()
@@ -172,8 +193,9 @@ class Obligations:
     def _value(self, variable: EncodedVariable, step: EncodedStep | None) -> str:
         """Return the value of ``variable`` after ``step``, or its current value if ``step`` is None."""
         if step is None or variable not in step.updates:
-            self._constants[variable.expr.data]
+            self._constants[variable.expr.data]  # the lookup creates the constant, so that the preamble declares it
             return _name(variable)
+
         new = step.updates[variable]
         if variable.expr.kind is Sort.BOOL:
             return self._truth(new)
@@ -186,15 +208,19 @@ class Obligations:
     def _member(self, states: Diagram, after: EncodedStep | None = None) -> str:
         """Return a named formula stating that the state, or its successor under ``after``, is in ``states``."""
         text = self._inline_member(states, after)
-        return text if states.root < 2 else self._define(text, "Bool", lambda: text)
+        if _is_constant(states):
+            return text
+        return self._define(text, "Bool", lambda: text)
 
     def _inline_member(self, states: Diagram, after: EncodedStep | None) -> str:
         """Like ``_member``, but unnamed, for a single query: a solver retains named terms, and this is a whole BDD."""
-        if states.root < 2:
+        if _is_constant(states):
             return "true" if states.root else "false"
+
         if id(states) not in self._sets:
             read = [self._named[name] for name in dict.fromkeys(node[0] for node in states.nodes)]
-            self._sets[id(states)] = name, _ = symbol(f"set{len(self._sets)}"), read
+            name = symbol(f"set{len(self._sets)}")
+            self._sets[id(states)] = name, read
             parameters = " ".join(f"({_name(var)} {_sort(var)})" for var in read)
             self._definitions.append(f"(define-fun {name} ({parameters}) Bool\n{self._formula(states)})")
         name, read = self._sets[id(states)]
@@ -205,6 +231,7 @@ class Obligations:
         names = ["false", "true"]
         heights = [0, 0]
         layers = defaultdict[int, list[str]](list)
+
         for name, k, high, low in states.nodes:
             var = self._named[name]
             if not 0 <= k < var.width or min(high, low) < 0:
@@ -214,8 +241,14 @@ class Obligations:
             heights.append(1 + max(heights[high], heights[low]))
             layers[heights[-1]].append(f"(n{len(names)} (ite {bit} {names[high]} {names[low]}))")
             names.append(f"n{len(names)}")
+
         lets = "\n".join(f"(let ({' '.join(layers[height])})" for height in sorted(layers))
         return f"{lets} {names[states.root]}{')' * len(layers)}"
+
+
+def _is_constant(states: Diagram) -> bool:
+    """Return whether a diagram is one of the two leaves, which have the numbers 0 and 1."""
+    return states.root < 2
 
 
 def _name(variable: EncodedVariable) -> str:
@@ -227,7 +260,11 @@ def _sort(variable: EncodedVariable) -> str:
 
 
 def _not(a: str) -> str:
-    return {"true": "false", "false": "true"}.get(a) or f"(not {a})"
+    if a == "true":
+        return "false"
+    if a == "false":
+        return "true"
+    return f"(not {a})"
 
 
 def _and(a: str, b: str) -> str:

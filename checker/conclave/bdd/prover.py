@@ -31,7 +31,7 @@ from conclave.language.steps import Step
 from conclave.runs.memory_limit import fit_address_space
 from conclave.transitions.evaluate_expr import StepEvaluator
 from conclave.transitions.expr import Expr, Sort
-from conclave.transitions.system import CellState
+from conclave.transitions.system import CellState, TransitionSystem
 
 HEAD_START = 1_000_000_000
 """Work (in visited nodes, about a minute) before the exact encoding starts. One exact step may take as long."""
@@ -49,6 +49,9 @@ FIRST_CHECK_WORK = 20_000
 """Work after which an attempt is first checked for obstacles. The check repeats whenever the work doubles."""
 COMPACTNESS_CHECK_RATE = 8
 """Compactness is tested again whenever the work has grown by the reciprocal of this."""
+MIN_NODES = 1 << 12
+MAX_NODES = 1 << 30
+"""The range of the node limit of one attempt, whatever the memory."""
 
 FULL_LINK = "no step goes wrong if links have no capacity; whether one can be full is not checked"
 
@@ -85,6 +88,7 @@ class Attempt:
             return "a state may violate it"
         if prop.runs and self.meets_horizon():
             return "runs may reach the horizon"
+
         for shape in prop.runs:
             # Without losses, a region around the initial states may still exclude this end, so it is no obstacle yet.
             is_conclusive = not shape.from_start or not (shape.trigger or shape.within) or self.is_lossy
@@ -102,8 +106,10 @@ class Attempt:
         """Prove that no such run exists. The search must be complete. Raises ``NotProved``."""
         encoding = self.encoding
         diagrams = self.search.diagrams
-        steps = shape.loop_steps(self.encoding)
+        steps = shape.loop_steps(encoding)
         end = shape.end(encoding)
+
+        # The region takes a fixpoint to compute, so it is left out if the argument works for all reachable states.
         region = None
         general = self._termination_ranks(steps)
         if general is None or self.has_state(end):
@@ -113,6 +119,7 @@ class Attempt:
         exported = None if region is None else diagrams.export_diagram(region)
         if general is not None:
             return Argument(exported, general, is_general=True)
+
         states = self.search.states if region is None else region
         states = diagrams.restrict(states, map(encoding.condition, (*shape.within, *shape.lasting)))
         ranking = Ranking(self.search, states, steps, self._on_progress)
@@ -125,6 +132,7 @@ class Attempt:
         """Return ranks showing that all runs of ``steps`` are finite, or None. They are shared by all properties."""
         key = frozenset(steps)
         for cached_steps, ranks in self._general_ranks.items():
+            # Ranks for more steps also serve for fewer. A failure says nothing about fewer steps.
             if key <= cached_steps and (ranks is not None or key == cached_steps):
                 return ranks
         ranking = Ranking(self.search, self.search.states, steps, self._on_progress)
@@ -141,6 +149,7 @@ class Attempt:
         constraints = [encoding.condition(expr) for expr in shape.within]
         if shape.from_start and not shape.trigger and not constraints:
             return None
+
         before = None
         steps = shape.steps(encoding)
         while states != before:
@@ -221,23 +230,37 @@ class BddProver:
         self.reasons = dict[str, str]()
         self._on_progress = notify
         sets = [subject for subject in subjects if subject.has_sets]
-        self._tasks = [_ScheduledAttempt(subject, is_lossy, 0) for subject in sets for is_lossy in (False, True)]
-        self._tasks += [_ScheduledAttempt(s, False, HEAD_START if sets else 0) for s in subjects if not s.has_sets]
+        exact = [subject for subject in subjects if not subject.has_sets]
+        exact_delay = HEAD_START if sets else 0
+        self._tasks: list[_ScheduledAttempt] = []
+        for subject in sets:
+            self._tasks.append(_ScheduledAttempt(subject, is_lossy=False, delay=0))
+            self._tasks.append(_ScheduledAttempt(subject, is_lossy=True, delay=0))
+        for subject in exact:
+            self._tasks.append(_ScheduledAttempt(subject, is_lossy=False, delay=exact_delay))
+
         for task in self._tasks:
             for name, reason in task.subject.refused.items():
                 self._rule_out(task, [name], reason)
+
         memory = fit_address_space(memory)  # OxiDD reserves all nodes at once, and aborts if that fails
-        self._max_nodes = min(max(memory // BYTES_PER_NODE // len(self._tasks), 1 << 12), 1 << 30)
+        nodes_per_task = memory // BYTES_PER_NODE // len(self._tasks)
+        self._max_nodes = min(max(nodes_per_task, MIN_NODES), MAX_NODES)
 
     def findings(self) -> Iterator[Proved | Refuted]:
         while tasks := [task for task in self._tasks if self._undecided(task)]:
             task = min(tasks, key=self._virtual_time)
             try:
-                yield from self._probe(task) if self._is_probe(task) else iterate_in_thread(self._run_slice(task))
+                if self._is_probe(task):
+                    yield from self._probe(task)
+                else:
+                    yield from iterate_in_thread(self._run_slice(task))
             except Unsupported as error:
                 self._rule_out(task, self._undecided(task), f"not with {task.title}: {error}")
             except MemoryError:
                 self._rule_out(task, self._undecided(task), f"out of memory with {task.title}; give more with --memory")
+
+            # Free the diagrams of the attempts that have nothing left to decide.
             for peer in self._tasks:
                 if not self._undecided(peer):
                     peer.attempt = peer.search = None
@@ -270,7 +293,9 @@ class BddProver:
             return task.delay + task.work * EXACT_SHARE
         sets = (peer for peer in self._tasks if peer.subject is task.subject and not peer.is_lossy)
         proves_less = task.is_lossy and any(len(self._undecided(peer)) > len(self._undecided(task)) for peer in sets)
-        return task.work * (1 if task.is_compact else NON_COMPACT_PENALTY) + (LOSSY_DELAY if proves_less else 0)
+        penalty = 1 if task.is_compact else NON_COMPACT_PENALTY
+        delay = LOSSY_DELAY if proves_less else 0
+        return task.work * penalty + delay
 
     def _rule_out(self, task: _ScheduledAttempt, names: Sequence[str], reason: str) -> None:
         task.ruled_out.update(names)
@@ -279,6 +304,7 @@ class BddProver:
                 self.reasons[name] = reason
 
     def _is_probe(self, task: _ScheduledAttempt) -> bool:
+        """Return whether all that is left for an attempt is to find out whether a link can be full."""
         return all(self.reasons.get(name) == FULL_LINK for name in self._undecided(task))
 
     def _probe(self, task: _ScheduledAttempt) -> list[Proved | Refuted]:
@@ -303,14 +329,17 @@ class BddProver:
             task.attempt = Attempt(Encoding(task.subject.system, task.has_sets), task.is_lossy, nodes, report)
             task.search = task.attempt.search.search()
         is_complete = next(task.search, True)
+
         if task.work > task.next_compactness_check:
             task.next_compactness_check = task.work + task.work // COMPACTNESS_CHECK_RATE
             task.is_compact = task.attempt.search.is_compact()
+
         vtime = self._virtual_time(task)
         report()
         if is_complete or task.work > task.next_check:
             task.next_check = 2 * task.work
             yield from self._check_obstacles(task, task.attempt, report)
+
         # If the obstacles have set the attempt back, a better one comes first.
         if is_complete and self._undecided(task) and self._virtual_time(task) <= vtime:
             yield from self._conclude(task, task.attempt)
@@ -327,10 +356,13 @@ class BddProver:
             self._rule_out(task, self.open, f"with {task.title}, a step may be a model error")
         elif subject.counter_limit is not None and attempt.meets_horizon():
             self._rule_out(task, self.open, f"with {task.title}, a counter may pass {subject.counter_limit} or a bound")
+
         for name in self._undecided(task):
             prop = subject.properties.get(name)
-            obstacle = "" if prop is None else attempt.obstacle(prop)
-            if prop is not None and obstacle:
+            if prop is None:
+                continue
+            obstacle = attempt.obstacle(prop)
+            if obstacle:
                 bad = prop.bad_states(attempt.encoding)
                 if refutes and not prop.runs and attempt.has_state(bad):
                     yield shortest_refutation(attempt.search, name, bad, on_progress)
@@ -346,12 +378,14 @@ class BddProver:
                 arguments[name] = [attempt.refute_runs(shape) for shape in props[name].runs]
             except NotProved as error:
                 self._rule_out(task, [name], f"with {task.title}, {error}")
+
         task.subject.require_capacity_independence(attempt.encoding)
         if task.subject.may_overflow:
             self.reasons[NO_MODEL_ERROR.name] = FULL_LINK
         if arguments or (not task.subject.may_overflow and NO_MODEL_ERROR.name in self.open):
             vacuous = (name for name in arguments if not attempt.has_state(props[name].in_scope(attempt.encoding)))
             yield Proved(task.subject, attempt.proof(arguments), attempt.meets_horizon(), frozenset(vacuous))
+
         for peer in self._tasks:  # lossy sets include all states of plain sets, so they prove no more
             if peer is task or (peer.is_lossy and task.has_sets):
                 peer.ruled_out.update(self.open)
@@ -369,9 +403,12 @@ def shortest_refutation(
     """
     diagrams = search.diagrams
     encoding = search.encoding
-    system = search.encoding.system
+    system = encoding.system
     relations = [search.relation(step) for step in encoding.steps if step.updates]
-    layers = [seen := search.initial()]
+    seen = search.initial()
+    layers = [seen]
+
+    # Forward: each layer holds the states that are first reached after that many steps.
     while True:
         violating = diagrams.false if bad is None else diagrams.restrict(layers[-1], bad)
         errors = (diagrams.restrict(layers[-1], [step.error]) for step in encoding.steps)
@@ -386,15 +423,33 @@ def shortest_refutation(
         layers.append(image & ~seen)
         assert layers[-1].satisfiable()
         seen |= image
+
+    # Backward: pick one predecessor in each earlier layer.
     run = [_pick_state(search, violating if failing is None else failing)]
-    for layer in layers[-2::-1]:
+    for layer in reversed(layers[:-1]):
         diagrams.collect_garbage()
-        run.append(_pick_state(search, reduce(or_, (layer & relation.preimage(run[-1][1]) for relation in relations))))
+        _, later = run[-1]
+        predecessors = reduce(or_, (layer & relation.preimage(later) for relation in relations))
+        run.append(_pick_state(search, predecessors))
+
     states = [cells for cells, _ in reversed(run)]
+    steps = _steps_through(system, states, ends_in_error=failing is not None)
+    refuted = name if failing is None else NO_MODEL_ERROR.name
+    return Refuted(refuted, system.decode(states[0]), steps)
+
+
+def _steps_through(system: TransitionSystem, states: list[CellState], ends_in_error: bool) -> list[Step]:
+    """Return the steps that lead from each of ``states`` to the next, and then the failing step, if there is one."""
     successors = StepEvaluator(system).successors
-    moves = zip(states, states[1:] if failing is None else [*states[1:], None], strict=False)
-    steps = [system.step(next(k for _, k, to in successors(before) if to == after), before) for before, after in moves]
-    return Refuted(name if failing is None else NO_MODEL_ERROR.name, system.decode(states[0]), steps)
+    targets: list[CellState | None] = [*states[1:]]
+    if ends_in_error:
+        targets.append(None)  # a step that fails has no successor
+
+    steps = []
+    for before, after in zip(states, targets, strict=False):
+        instance = next(k for _, k, target in successors(before) if target == after)
+        steps.append(system.step(instance, before))
+    return steps
 
 
 def _pick_state(search: ReachabilitySearch, states: Bdd) -> tuple[CellState, Bdd]:
@@ -408,11 +463,13 @@ def _pick_state(search: ReachabilitySearch, states: Bdd) -> tuple[CellState, Bdd
         var: var.expr.low + sum(bool(bits[bit]) << k for k, bit in enumerate(diagrams.bits[var]))
         for var in encoding.state
     }
+
     cells: dict[int, Any] = dict(system.constants)
     for cell in system.variable_cells:
         variables = encoding.variables_of(cell)
         items = {var.index: values[var] for var in variables if var.role is Role.ITEM}
         queue = tuple(items.get(var.index, 0) for var in variables if var.role is Role.USED and values[var])
         cells[cell] = queue if system.cells[cell].kind is Sort.FIFO else values[variables[0]]
+
     singleton = diagrams.restrict(diagrams.true, [encoding.equals(*pair) for pair in values.items()])
     return tuple(cells[cell.number] for cell in system.cells), singleton

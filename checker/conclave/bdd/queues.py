@@ -61,9 +61,11 @@ class QueueFlattener:
         """Constrain the inputs of translated expressions: a message that is peeked at is on its link."""
         terms = self._terms
         facts = dict[EncodedVariable, Expr]()
-        while self._sources and (
-            new := [v for v in self._variables.read_by(roots) if v in self._sources.keys() - facts]
-        ):
+        # A fact may itself read inputs that peek, so this repeats until no new one appears.
+        while self._sources:
+            new = [var for var in self._variables.read_by(roots) if var in self._sources and var not in facts]
+            if not new:
+                break
             for peek in new:
                 link = self._sources[peek]
                 facts[peek] = terms.or_(
@@ -83,6 +85,7 @@ class QueueFlattener:
         for arg, value in zip(expr.args, args, strict=True):
             if arg.op is Op.LENGTH and arg.high == UNBOUNDED and not value.is_const:
                 raise Unsupported(COUNTING_UNSUPPORTED)
+
         if expr.kind is Sort.FIFO:
             return self._queue(expr, args)
         match expr.op:
@@ -113,8 +116,10 @@ class QueueFlattener:
                 (var(Role.USED, cell, k).expr, var(Role.ITEM, cell, k).expr if bits else free[1])
                 for k in range(capacity)
             ]
+
         if expr.op is Op.ITE:
             return self._ite(*args)
+
         queue = args[0]
         if isinstance(queue, MessageSet):
             if expr.op is Op.POP:
@@ -124,6 +129,8 @@ class QueueFlattener:
             return [*queue[1:], free]
         if expr.op is Op.PREPEND:
             return [(terms.true, args[1]), *queue[:-1]]
+
+        # Appending fills the first free slot, and a slot is used afterwards if the one ahead of it was used.
         ahead = [terms.true, *(used for used, _ in queue[:-1])]
         slots = zip(ahead, queue, strict=True)
         return [(before, terms.ite(used, item, terms.ite(before, args[1], free[1]))) for before, (used, item) in slots]
@@ -136,6 +143,7 @@ class QueueFlattener:
             return [
                 (terms.ite(condition, p, q), terms.ite(condition, x, y)) for (p, x), (q, y) in zip(a, b, strict=True)
             ]
+
         left = entries_of(a)
         right = entries_of(b)
         merged = {}
@@ -157,14 +165,18 @@ class QueueFlattener:
         return MessageSet(queue.cell, entries)
 
     def _known_head(self, queue: Expr) -> Expr | None:
-        is_head_link = self._head is not None and queue.op is Op.FIFO_CELL and queue.data[0] == self._head[0]
-        return self._terms.int(self._head[1]) if self._head is not None and is_head_link else None
+        if self._head is None:
+            return None
+        link, message = self._head
+        if queue.op is Op.FIFO_CELL and queue.data[0] == link:
+            return self._terms.int(message)
+        return None
 
     # Queries on queues.
 
     def _length(self, source: Expr, queue: Slots | MessageSet) -> Expr:
         terms = self._terms
-        result = self._terms.int(0)
+        result = terms.int(0)
         if isinstance(queue, MessageSet):
             length = self._variables.intern(Role.LENGTH, queue.cell, source=source).expr
             positive = terms.ite(terms.lt(result, length), length, terms.int(1))
@@ -175,13 +187,16 @@ class QueueFlattener:
 
     def _length_compared(self, expr: Expr) -> Expr:
         terms = self._terms
-        (a, b) = expr.args
-        source, k = (b.args[0], a.data) if a.is_const else (a.args[0], b.data)
+        a, b = expr.args
+        constant, length = (a, b) if a.is_const else (b, a)
+        source = length.args[0]
+        k = constant.data
+
         if expr.op is Op.EQ:
             return terms.and_(self._at_least(source, k), terms.not_(self._at_least(source, k + 1)))
-        if a.is_const:
-            return self._at_least(source, k + (expr.op is Op.LT))
-        return terms.not_(self._at_least(source, k + (expr.op is Op.LE)))
+        if a.is_const:  # k < length, or k <= length
+            return self._at_least(source, k + 1 if expr.op is Op.LT else k)
+        return terms.not_(self._at_least(source, k + 1 if expr.op is Op.LE else k))
 
     def _at_least(self, src: Expr, k: int) -> Expr:
         terms = self._terms
@@ -190,6 +205,8 @@ class QueueFlattener:
             return terms.true
         if not isinstance(queue, MessageSet):
             return queue[k - 1][0] if k <= len(queue) else terms.false
+
+        # The set says whether the link is empty. It does not count copies, so any greater length is an input.
         has_any = is_nonempty(terms, queue) if self._known_head(src) is None else terms.true
         if k == 1:
             return has_any
@@ -198,7 +215,10 @@ class QueueFlattener:
     def _item(self, expr: Expr, queue: Slots | MessageSet, index: Expr) -> Expr:
         if not isinstance(queue, MessageSet):
             items = [item for _, item in queue]
-            return items[0] if index.is_const and not 0 <= index.data < len(items) else self._terms.pick(index, items)
+            if index.is_const and not 0 <= index.data < len(items):
+                return items[0]
+            return self._terms.pick(index, items)
+
         head = self._known_head(expr.args[0])
         if head is not None and index.is_const and index.data == 0:
             return head
@@ -210,11 +230,13 @@ class QueueFlattener:
         """Rewrite a junction's arguments so that ``any`` or ``all`` over a link's slots ranges over its messages."""
         terms = self._terms
         is_any = expr.op is Op.OR
+
         quantifiers: dict[tuple[Expr, Expr], dict[int, int]] = {}
         for index, arg in enumerate(expr.args):
             slot = match_slot(arg, is_any)
             if slot is None or not isinstance(queue := self.queue(slot[1].args[0]), MessageSet):
                 continue
+
             used, item = slot
             cases = []
             for present, message in queue.entries.values():
@@ -224,6 +246,7 @@ class QueueFlattener:
             inputs = [var.source for var in self._variables.read_by([whole]) if var.source is not None]
             if item not in subterms(inputs):  # such an input would differ from message to message
                 quantifiers.setdefault((item.args[0], whole), {})[item.args[1].data] = index
+
         for (source, whole), indices in quantifiers.items():
             if len(indices) == terms.shape(source)[1]:  # with fewer slots, the result would depend on the order
                 args = [whole if index in indices.values() else arg for index, arg in enumerate(args)]
@@ -232,13 +255,18 @@ class QueueFlattener:
 
 def match_slot(expr: Expr, is_any: bool) -> tuple[Expr, Expr] | None:
     """Match ``k < length(q) and p(item(q, k))`` or its dual, and return the comparison and the item."""
-    for used in expr.args if expr.op is (Op.AND if is_any else Op.OR) else ():
-        if used.op is (Op.LT if is_any else Op.LE):
-            k, length = used.args if is_any else used.args[::-1]
-            if k.is_const and length.op is Op.LENGTH:
-                items = (part for part in subterms([expr]) if part.op is Op.ITEM and part.args == (length.args[0], k))
-                if item := next(items, None):
-                    return used, item
+    junction, comparison = (Op.AND, Op.LT) if is_any else (Op.OR, Op.LE)
+    if expr.op is not junction:
+        return None
+
+    for used in expr.args:
+        if used.op is not comparison:
+            continue
+        k, length = used.args if is_any else used.args[::-1]
+        if k.is_const and length.op is Op.LENGTH:
+            items = (part for part in subterms([expr]) if part.op is Op.ITEM and part.args == (length.args[0], k))
+            if item := next(items, None):
+                return used, item
     return None
 
 

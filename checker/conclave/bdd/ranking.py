@@ -23,6 +23,8 @@ from conclave.transitions.expr import Expr
 
 MAX_THRESHOLD_VALUES = 64
 """For a variable with more values, only single bits are tried as ranks."""
+MAX_EQUALITY_VALUES = 8
+"""For a variable with at most this many values, each single value is tried as a rank, too."""
 
 Edges = dict[EncodedStep, Bdd]
 """A set of transitions: for each step, the states and inputs from which it is taken."""
@@ -45,9 +47,13 @@ class Ranking:
     def prune_by_predicates(self) -> bool:
         """Prune with ranks from variables, guards and messages. Return whether no transition remains."""
         candidates: list[tuple[Edges, Edges, Bdd | EncodedVariable]] = [*self._drains(), *self._flags()]
+
+        # Ranks are first applied to all states at once. Only if none helps is each valuation of the constant bits
+        # considered separately.
         is_split = False
         while self.remaining:
             varying = self._varying() if is_split else None
+            # A sum, not ``any``: every candidate is applied, also after one has removed something.
             if sum(self._apply_rank(*candidate, varying) for candidate in candidates):
                 is_split = False
             elif is_split:
@@ -92,6 +98,7 @@ class Ranking:
         for step in self.remaining:
             for var in step.updates:
                 writers[var].append(step)
+
         seen = {diagrams.true, diagrams.false}
         for flag, read in self._candidate_sets([var for var in writers if var.role is Role.SCALAR]):
             if flag not in seen:
@@ -100,21 +107,25 @@ class Ranking:
                 leaving = {step: flag & self._relations[step].preimage(~flag) for step in steps}
                 entering = {step: ~flag & self._relations[step].preimage(flag) for step in steps}
                 yield leaving, entering, flag
+                # The dicts are copied, because ``_still_remaining`` deletes from them.
                 yield dict(entering), dict(leaving), ~flag
 
     def _candidate_sets(self, scalars: list[EncodedVariable]) -> Iterator[tuple[Bdd, list[EncodedVariable]]]:
         """Yield simple sets that may serve as ranks, each with the variables that it depends on."""
         diagrams = self._diagrams
         encoding = self._encoding
-        terms = self._encoding.terms
+        terms = encoding.terms
         for var in scalars:
             yield from ((diagrams.manager.var(bit), [var]) for bit in diagrams.bits[var])
             low = var.expr.low
             high = var.expr.high
-            for value in range(low, high + 1) if 1 < high - low < MAX_THRESHOLD_VALUES else ():
+            if not 1 < high - low < MAX_THRESHOLD_VALUES:
+                continue
+            for value in range(low, high + 1):
                 yield diagrams.truth(terms.le(var.expr, terms.int(value))), [var]
-                if high - low < 8:
+                if high - low < MAX_EQUALITY_VALUES:
                     yield diagrams.truth(encoding.equals(var, value)), [var]
+
         for guard in dict[Expr, None].fromkeys(step.guard for step in self.remaining):
             read = encoding.variables.read_by([guard])
             if all(var.role is Role.SCALAR for var in read):
@@ -134,17 +145,19 @@ class Ranking:
         If ``varying`` is given, each valuation of the other bits is considered separately.
         """
         diagrams = self._diagrams
-        applies = self._diagrams.true
+        applies = diagrams.true
         if not any(self._still_remaining(decreasing)):
             return False
         for _, states in self._still_remaining(increasing):
             if varying is None:
                 return False
             applies &= ~states.exists(varying)
+
         steps = [step for step, _ in self._still_remaining(decreasing)]
         pruned = {step: self.remaining[step] & ~(decreasing[step] & applies) for step in steps}
         if all(states == self.remaining[step] for step, states in pruned.items()):
             return False
+
         self._keep(pruned)
         if isinstance(target, EncodedVariable):
             self.ranks.append(Rank(RankKind.DRAINS, diagrams.export_diagram(applies), name=target.name))
@@ -185,6 +198,7 @@ class Ranking:
         for step, when in constraint.steps.items():
             if step in self.remaining:
                 seeds |= self._relations[step].image(self.remaining[step] & diagrams.truth(when))
+
         after = self._closure(seeds, sources)
         if not (sources & ~after).satisfiable():
             return False

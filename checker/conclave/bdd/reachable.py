@@ -15,6 +15,10 @@ from conclave.bdd.encoding import EncodedStep, Encoding
 FIRST_REORDER_NODES = 1_000
 LAST_REORDER_NODES = 20_000
 """BDD sizes between which the order is reconsidered. A copy costs one Python call per node."""
+REORDER_GROWTH = 4
+"""The factor by which the BDD must grow until the order is reconsidered."""
+BETTER_ORDER_RATIO = 0.9
+"""Another order is taken only if it shrinks the BDD to less than this share of its size."""
 NEW_NODE_COST = 4
 """The work of creating a node, relative to visiting one."""
 COMPACT_NODES = 200_000
@@ -53,6 +57,7 @@ class ReachabilitySearch:
         if self.size >= COMPACT_NODES:
             return False
         bits = self.diagrams.manager.num_vars()
+        # Each variable that is no bit of the state doubles the count of assignments.
         unused = bits - sum(var.width for var in self.encoding.state)
         return self.states.sat_count(bits) >> unused > COMPACT_STATES * self.size
 
@@ -73,12 +78,14 @@ class ReachabilitySearch:
                         has_grown = True
                         self.states = states
                         self.size = states.node_count()
+
                     new_nodes = max(self.diagrams.manager.approx_num_inner_nodes() - count, 0)
                     self.work += self.size + NEW_NODE_COST * new_nodes
                     if self._choose_at < self.size and self._choose_at < LAST_REORDER_NODES:
                         self._choose_order()
                     self.diagrams.collect_garbage()
                     yield
+            # A new message may enable more steps, even if this round has added no state.
             if not self._discover() and not has_grown:
                 return
 
@@ -94,29 +101,35 @@ class ReachabilitySearch:
                     messages |= {(link, m) for m, _ in diagrams.arithmetic.cases(diagrams.number(message), sending)}
                     self.work += self.size
                     diagrams.collect_garbage()
+
         if messages:
             old = set(encoding.state)
             encoding.admit(sorted(messages))
             new = [var for var in encoding.state if var not in old]
             diagrams.declare(new)
+            # The new messages are in transit in none of the states found so far.
             self.states &= diagrams.truth(encoding.terms.not_(encoding.terms.or_(*(var.expr for var in new))))
         return bool(messages)
 
     def _choose_order(self) -> None:
+        """Continue in the candidate order in which the states found so far have the smallest BDD."""
         copy = self.diagrams.export_diagram(self.states)
         variables = self.encoding.variables
         best = self.diagrams.order
         for order in self._orders:
             if order is not self.diagrams.order:
-                trial = Diagrams(variables, order, 1 << 16 + (self.size // 1000).bit_length())
+                # An order in which the copy does not fit into this budget is no better anyway.
+                budget = 1 << (16 + (self.size // 1000).bit_length())
+                trial = Diagrams(variables, order, budget)
                 trial.declare(self.encoding.state)
                 with suppress(MemoryError):
                     size = trial.import_diagram(copy).node_count()
-                    if size < 0.9 * self.size:
+                    if size < BETTER_ORDER_RATIO * self.size:
                         best = order
                         self.size = size
+
         if best is not self.diagrams.order:
             self.diagrams = Diagrams(variables, best, self._max_nodes)
             self.diagrams.declare(self.encoding.state)
             self.states = self.diagrams.import_diagram(copy)
-        self._choose_at = 4 * max(self.size, self._choose_at)
+        self._choose_at = REORDER_GROWTH * max(self.size, self._choose_at)

@@ -19,6 +19,7 @@ from conclave.bdd.proof import Diagram
 from conclave.bdd.variables import EncodedVariable, Role
 from conclave.language.model import RuleAction
 from conclave.language.rules import RuleKind
+from conclave.language.steps import Step
 from conclave.runs.interpreter import Interpreter
 from conclave.smt import numbers, queue_slots
 from conclave.smt.numbers import Number, Term
@@ -31,8 +32,13 @@ from conclave.smt.variables import state_vector
 from conclave.transitions.expr import Expr, cells_in
 
 RANDOM_STEPS = 120
+"""Number of steps in all random runs together."""
 LONGEST_RUN = 60
-"""Number of steps in all random runs together, and in a single run."""
+"""Number of steps in a single random run."""
+MAX_STARTS = 100
+"""Random runs begin in one of the first initial states, up to this many."""
+FAULT_HANDICAP = 10
+"""Factor on the random sort key of a fault, so that runs mostly take other steps."""
 SIMULATION_PREFIX = "the encoding has"
 """Name prefix of the simulation obligations."""
 
@@ -46,11 +52,13 @@ class Simulation(dict[int, Any]):
     def __init__(self, encoding: Encoding) -> None:
         self._encoding = encoding
         self._state = state_vector(encoding.system, " in the model")
-        self._model, self._encoded = Translator(self._state.values), Translator(self)
+        self._model = Translator(self._state.values)
+        self._encoded = Translator(self)
         self._message = {cell: z3.BitVec(f"any message {cell}", self._bits(cell)) for cell in encoding.alphabets}
         self._definitions: list[str] = []
         self._functions: dict[str, Any] = {}
         self._typed: dict[int, str] = {}
+
         by_instance: dict[int, list[EncodedStep]] = defaultdict(list)
         for step in (*encoding.steps, *encoding.horizon):
             by_instance[id(step.instance)].append(step)
@@ -78,6 +86,7 @@ class Simulation(dict[int, Any]):
                 return queue_slots.item(value, numbers.constant(var.index))
             case Role.HAS:
                 return self._holds(value, z3.BitVecVal(var.index, self._bits(var.cell)))
+
         assert var.source is not None
         if var.role is Role.PEEK:
             queue, index = self._model.values(var.source.args)
@@ -88,7 +97,9 @@ class Simulation(dict[int, Any]):
         queue = self._model.value(var.source)
         if var.role is Role.STAYS:
             return self._holds(queue_slots.pop(queue), queue.items[0] if queue.items else z3.BitVecVal(0, 1))
-        return queue_slots.length(queue) if var.role is Role.LENGTH else queue_slots.at_least(queue, var.index)
+        if var.role is Role.LENGTH:
+            return queue_slots.length(queue)
+        return queue_slots.at_least(queue, var.index)
 
     def _slots(self, queue: SlotQueue, messages: list[int]) -> Iterator[tuple[str, str]]:
         """For each slot, yield SMT-LIB text stating that it is used, and that it holds one of ``messages``."""
@@ -103,11 +114,13 @@ class Simulation(dict[int, Any]):
             value = self._state.values[cell]
             parts = []
             if isinstance(value, SlotQueue):
+                # Used slots come first, and a free slot holds 0.
                 ahead = "true"
                 free = self._slots(value, [0])
                 known = self._slots(value, self._encoding.alphabets.get(cell, []))
                 for (used, is_zero), (_, is_known) in zip(free, known, strict=True):
-                    is_known = is_known if cell in self._encoding.alphabets else "true"
+                    if cell not in self._encoding.alphabets:
+                        is_known = "true"
                     parts.append(f"(ite {used} (and {ahead} {is_known}) {is_zero})")
                     ahead = used
             elif isinstance(value, Number) and value.term is not None:
@@ -133,6 +146,7 @@ class Simulation(dict[int, Any]):
         given = [z3.Or(truth(start.value), truth(start.error))] if start else []
         for opts in self._encoding.starts:
             given.append(z3.Or(False, *(z3.And(True, *(equals(values[c], v) for c, v in opt.items())) for opt in opts)))
+
         typed = [z3.Bool(self._is_typed(cell)) for cell in self._state.values]
         formula = z3.Implies(
             z3.And(True, *given), z3.And([True, *typed, *self._encoded.values(self._encoding.initial())])
@@ -154,9 +168,11 @@ class Simulation(dict[int, Any]):
         error = model(instance.error)
         checks = [check for check in instance.checks if encoding.is_capacity_check(check)]
         overflows = z3.Or([False] + [z3.And(model(c.path), model(c.guard), z3.Not(model(c.holds))) for c in checks])
+
         queue = None if link is None else self._state.values[link]
         conjuncts = [] if queue is None else [z3.Or(queue.used[0], z3.Not(z3.Or(guard, error)))]
         after = {cell: self._after(cell, expr, steps[0]) for cell, expr in instance.updates.items()}
+
         for step in steps:
             check_deadlines()
             effects = [part for cell, value in after.items() for part in self._effect(step, cell, value)]
@@ -166,10 +182,13 @@ class Simulation(dict[int, Any]):
             same = z3.And(
                 encoded(step.precondition), z3.Or(overflows, encoded(step.error), z3.And(z3.Not(error), agrees))
             )
-            is_case = (
-                True if queue is None else z3.And(queue.used[0], queue.items[0] == step.head if queue.bits else True)
-            )
+            # A step that receives from a set has one case for each message at the head of the link.
+            if queue is None:
+                is_case = True
+            else:
+                is_case = z3.And(queue.used[0], queue.items[0] == step.head if queue.bits else True)
             conjuncts.append(z3.Implies(is_case, same))
+
         read = [instance.guard, instance.error, *instance.updates.values()]
         cells = cells_in(read) | instance.updates.keys() | {link or 0}
         return self._obligation(steps[0].name.partition(" of message")[0], cells, z3.And(True, *conjuncts))
@@ -183,6 +202,7 @@ class Simulation(dict[int, Any]):
         value = self._model.value(expr)
         if cell not in self._encoding.alphabets:
             return value
+
         message = self._message[cell]
         before = self._state.values[cell]
         if step.link != cell:
@@ -199,7 +219,10 @@ class Simulation(dict[int, Any]):
         The formula is defined once as an SMT function, because building it for each step takes seconds in Z3's API.
         """
         queues = [queue] if before is None else [queue, before]
-        name = f"holds{queue.bits}x{queue.capacity}" + ("" if before is None else f"anew{shift + 1}")
+        name = f"holds{queue.bits}x{queue.capacity}"
+        if before is not None:
+            name += f"anew{shift + 1}"
+
         if name not in self._functions:
 
             def at(q: int, k: int) -> str:
@@ -223,14 +246,16 @@ class Simulation(dict[int, Any]):
         value = self._encoded.value
         variables = encoding.variables_of(cell)
         if cell in encoding.alphabets:
-            (was, is_present, is_new) = after
+            was, is_present, is_new = after
             message = self._message[cell]
             width = self._bits(cell)
             for var in variables:
-                was = z3.If(message == var.index, value(step.updates[var]), was) if var in step.updates else was
+                if var in step.updates:
+                    was = z3.If(message == var.index, value(step.updates[var]), was)
             sends = step.sends.get(cell, ())
             sent = [z3.And(value(when), message == numbers.rebase(value(m), 0, width)) for when, m in sends]
             return [is_present == was, z3.Implies(is_new, z3.Or(False, *sent))]
+
         equalities = []
         for var in variables:
             real = after
@@ -248,7 +273,12 @@ def find_escaping_step(encoding: Encoding, invariant: Diagram) -> str:
     rng = random.Random(0)
     interpreter = Interpreter(system.model)
     rules = {rule.name: rule for rule in system.model.rules}
-    starts = [state for state, _ in zip(system.model.initial_states(), range(100), strict=False)]
+    starts = [state for state, _ in zip(system.model.initial_states(), range(MAX_STARTS), strict=False)]
+
+    def random_rank(step: Step) -> float:
+        is_fault = rules[step.rule].kind is RuleKind.FAULT
+        return rng.random() * (FAULT_HANDICAP if is_fault else 1)
+
     budget = RANDOM_STEPS if starts else 0
     while budget > 0:
         state = rng.choice(starts)
@@ -258,9 +288,10 @@ def find_escaping_step(encoding: Encoding, invariant: Diagram) -> str:
             budget -= 1
             if not _contains(encoding, invariant, system.encode(state)):
                 return name
-            steps = list(interpreter.steps(state))
-            steps.sort(key=lambda step: rng.random() * (10 if rules[step.rule].kind is RuleKind.FAULT else 1))
-            taken = next((outcome for step in steps if (outcome := interpreter.perform(state, step)) is not None), None)
+
+            steps = sorted(interpreter.steps(state), key=random_rank)
+            outcomes = (interpreter.perform(state, step) for step in steps)
+            taken = next((outcome for outcome in outcomes if outcome is not None), None)
             if taken is None or taken.state is None:
                 break
             state = taken.state
@@ -273,6 +304,8 @@ def _contains(encoding: Encoding, states: Diagram, cells: tuple[Any, ...]) -> bo
         return False
     assignments = (encoding.values(cell, cells[cell]).items() for cell in encoding.system.variable_cells)
     values = {var.name: value - var.expr.low for pairs in assignments for var, value in pairs}
+
+    # The numbers 0 and 1 are the leaves false and true; the inner nodes follow.
     node = states.root
     while node > 1:
         name, k, high, low = states.nodes[node - 2]

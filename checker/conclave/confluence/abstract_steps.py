@@ -47,6 +47,9 @@ from conclave.transitions.system import Instance, Normalizer
 MAX_ROWS = 50_000
 """Rows of a live table that a proof may have computed. Many of them are for states that are not reachable."""
 
+_NO_KIND = -1
+"""Stands for the kind of counters in the shift that lowers none."""
+
 LENGTH_UNSUPPORTED = "the model computes with the number of messages on a link without a capacity"
 _CHANGED_LINK_UNSUPPORTED = "a step reads a link without a capacity after changing it, or selects it by a variable"
 _CONTENT_UNSUPPORTED = (
@@ -117,7 +120,9 @@ def appended(slots: Sequence[Slot], message: Slot) -> list[Slot]:
         lands = is_next & ~is_used
         result.append(Slot(is_used | lands, [lands.ite(new, old) for new, old in zip(message.bits, bits, strict=True)]))
         is_next &= is_used
-    return result if result[-1].is_used.satisfiable() else result[:-1]
+    if not result[-1].is_used.satisfiable():  # the message never needs the extra slot
+        result.pop()
+    return result
 
 
 def side_by_side(first: Sequence[Slot], second: Sequence[Slot], false: Bdd) -> Iterator[tuple[Slot, Slot]]:
@@ -166,14 +171,22 @@ class Abstraction:
         leaf = self.variables.system.cells[cell].leaf
         number = self.variables.number(cell)
         assert isinstance(leaf, ScalarLeaf)
+
+        # Compare with the largest offset, from the least significant bit up, so that higher bits overrule lower ones.
+        largest = leaf.high - leaf.low
         at_most = self.variables.true
         for k, bit in enumerate(number.bits):
-            at_most = ~bit | at_most if leaf.high - leaf.low >> k & 1 else ~bit & at_most
+            if (largest >> k) & 1:
+                at_most = ~bit | at_most
+            else:
+                at_most = ~bit & at_most
         return at_most
 
     def _bits(self, expr: Expr, low: int, width: int, values: dict[Expr, Any]) -> Sequence[Bdd]:
         value = self._value(expr, values)
-        return [value][:width] if isinstance(value, Bdd) else self.variables.arithmetic.rebased(value, low, width)
+        if isinstance(value, Bdd):
+            return [value][:width]  # a Boolean that can have only one value takes no bit
+        return self.variables.arithmetic.rebased(value, low, width)
 
     def _value(self, expr: Expr, values: dict[Expr, Any]) -> Any:
         if expr not in values:
@@ -185,25 +198,31 @@ class Abstraction:
         variables = self.variables
         args = expr.args
         if expr.op is Op.CELL:
-            return variables.of(expr.data)[0] if expr.kind is Sort.BOOL else variables.number(expr.data)
+            if expr.kind is Sort.BOOL:
+                return variables.of(expr.data)[0]
+            return variables.number(expr.data)
+
         if expr.op in (Op.EQ, Op.LT, Op.LE) and {arg.op for arg in args} == {Op.LENGTH, Op.CONST}:
             return self._length_compared(expr)
         if expr.op in (Op.EQ, Op.LT, Op.LE) and any(arg.op is Op.ITE and arg.high == UNBOUNDED for arg in args):
             return self._new_opaque(expr, 1)[0]
+        # The head of a link is the only item that has variables of its own.
         if expr.op is Op.ITEM and args[1].high == 0 and (link := cell_of(args[0])) in variables.links:
             return variables.number(link)
         if expr.op in (Op.ITEM, Op.LENGTH):
             if expr.high == UNBOUNDED or any(cell in self._open_links for cell in cells_in(args[:1])):
                 raise Unsupported(_why_unsupported(expr))
             return BitVector(tuple(self._new_opaque(expr, expr.high.bit_length())), 0)
+
         if expr.op is Op.ENTRY:
             return self._entry(expr, self._value(args[0], values))
+
         quantified = self._quantified(expr) if expr.op in (Op.AND, Op.OR) else {}
-        return variables.arithmetic.apply(
-            expr, [quantified[arg] if arg in quantified else self._value(arg, values) for arg in args]
-        )
+        operands = [quantified[arg] if arg in quantified else self._value(arg, values) for arg in args]
+        return variables.arithmetic.apply(expr, operands)
 
     def _entry(self, expr: Expr, key: BitVector) -> BitVector:
+        """Translate a lookup in a live table, by a case distinction over the known values of its key."""
         false = self.variables.false
         column = expr.data
         keys_by_word = defaultdict[int, Bdd](lambda: false)
@@ -211,6 +230,7 @@ class Abstraction:
             if max(count, len(column.table.rows)) > MAX_ROWS:
                 raise Unsupported("the actors have too many combinations of states and messages")
             keys_by_word[column.word(number)] |= states
+
         bits = (reduce(or_, (s for word, s in keys_by_word.items() if word >> k & 1), false) for k in range(WORD_BITS))
         return BitVector(tuple(bits), 0)
 
@@ -243,17 +263,24 @@ class Abstraction:
         is_any = junction.op is Op.OR
         groups: dict[tuple[Expr, Bdd], dict[int, Expr]] = {}
         for operand in junction.args:
-            used, item = slot = match_slot(operand, is_any) or (operand, operand)
-            if item.op is not Op.ITEM or (link := cell_of(item.args[0])) not in variables.links:
+            slot = match_slot(operand, is_any) or (operand, operand)
+            used, item = slot
+            if item.op is not Op.ITEM:
                 continue
+            link = cell_of(item.args[0])
+            if link not in variables.links:
+                continue
+            # The property has to be fixed: apart from the slot, it may read no cell.
             if all(cell_of(part) is None for part in postorder([operand], slot)):
                 known = {used: variables.true if is_any else variables.false, item: variables.number(link)}
                 test = self._value(operand, known)
                 groups.setdefault((item.args[0], test if is_any else ~test), {})[item.args[1].data] = operand
+
         values = dict[Expr, Bdd]()
         for (queue, test), operands in groups.items():
-            if len(operands) == Terms.shape(queue)[1]:
-                if (key := (queue.data[0], test)) not in self._quantifiers:
+            if len(operands) == Terms.shape(queue)[1]:  # with fewer slots, the result would depend on the order
+                key = (queue.data[0], test)
+                if key not in self._quantifiers:
                     self._quantifiers[key] = _Quantifier(*key, *variables.fresh(2, key[0]))
                 anywhere = self._quantifiers[key].anywhere
                 values |= dict.fromkeys(operands.values(), anywhere if is_any else ~anywhere)
@@ -269,6 +296,7 @@ class Abstraction:
         fails = variables.false
         for check in checks:
             fails |= self.truth(check.path) & self.truth(check.guard) & ~self.truth(check.holds)
+
         links = {}
         frozen = set[int]()
         for cell, update in updates.items():
@@ -278,13 +306,24 @@ class Abstraction:
                     links[cell] = self._effect(cell, update, scrambles)
                 if scrambles or cell not in variables.links:
                     frozen |= {cell, *cells_in([update])}
+
+        # Only scalar operands count as read, so that a link to which the step only appends does not.
         queues = (part for update in updates.values() if update.kind is Sort.FIFO for part in spine(update))
         parts = [*updates.values(), *(arg for queue in queues for arg in queue.args)]
         parts += [instance.guard, *(part for check in checks for part in (check.path, check.guard, check.holds))]
         read = [part for part in parts if part.kind is not Sort.FIFO]
+
         scalars = self._scalars(updates, self._values)
         succeeds = self.truth(instance.guard) & ~fails
-        return AbstractStep(succeeds, fails, scalars, links, cells_in(read), frozenset(updates), frozenset(frozen))
+        return AbstractStep(
+            succeeds=succeeds,
+            fails=fails,
+            scalars=scalars,
+            links=links,
+            reads=cells_in(read),
+            writes=frozenset(updates),
+            frozen=frozenset(frozen),
+        )
 
     def _is_about_link(self, queue: Expr | None) -> bool:
         return queue is not None and any(cell_of(part) in self.variables.links for part in spine(queue))
@@ -306,7 +345,7 @@ class Abstraction:
         for part in sorted(spine(queue), key=lambda part: part.number):  # arguments come first
             if part.op is Op.ITE:
                 condition = self.truth(part.args[0])
-                (then, otherwise) = (effects[arg] for arg in part.args[1:])
+                then, otherwise = (effects[arg] for arg in part.args[1:])
                 slots = [
                     Slot(condition.ite(x.is_used, y.is_used), list(map(condition.ite, x.bits, y.bits)))
                     for x, y in side_by_side(then.appends, otherwise.appends, false)
@@ -320,10 +359,13 @@ class Abstraction:
                 effects[part] = before._replace(appends=appended(before.appends, message))
             elif part.op is Op.POP:
                 effects[part] = effects[part.args[0]]._replace(pops=variables.links[link].has_head)
-            elif part.op is Op.FIFO_EMPTY or cell_of(part) == link:
-                effects[part] = LinkEffect(true if part.op is Op.FIFO_EMPTY else false, false, [])
+            elif part.op is Op.FIFO_EMPTY:
+                effects[part] = LinkEffect(clears=true, pops=false, appends=[])
+            elif cell_of(part) == link:
+                effects[part] = LinkEffect(clears=false, pops=false, appends=[])
             else:
                 raise Unsupported("a step moves messages from one link to another")
+
             if part.op is Op.PREPEND or (part.op is Op.POP and part.args[0].op is not Op.FIFO_CELL):
                 scrambles.append(part)
         return effects[queue]
@@ -339,12 +381,12 @@ class Abstraction:
         updates = {cell: update for cell, update in normalizer.updates.items() if cell in variables.bits}
 
         def is_positive(minima: Sequence[Expr], kind: int, values: dict[Expr, Any]) -> Bdd:
-            if kind < 0:
+            if kind == _NO_KIND:
                 return variables.true
             bits = self._bits(minima[kind], 0, minima[kind].high.bit_length(), values)
             return ~variables.conjunction(~bit for bit in bits)
 
-        for kind in range(-1, len(normalizer.shifts)):
+        for kind in (_NO_KIND, *range(len(normalizer.shifts))):
             amounts = {shift: BitVector((), int(k == kind)) for k, shift in enumerate(normalizer.shifts)}
             links = {}
             for network in normalizer.links:
@@ -353,10 +395,18 @@ class Abstraction:
                     is_used = variables.links[link].has_head & is_positive(network.minima, kind, values)
                     bits = self._bits(network.shifted, 0, len(variables.bits[link]), values)
                     links[link] = LinkEffect(variables.false, variables.false, [Slot(is_used, bits)])
+
             scalars = self._scalars(updates, {**amounts})
             succeeds = is_positive(normalizer.minima, kind, {})
             reads = cells_in([*normalizer.minima, *updates.values()]) & variables.bits.keys()
-            yield AbstractStep(succeeds, variables.false, scalars, links, frozenset(reads), frozenset())
+            yield AbstractStep(
+                succeeds=succeeds,
+                fails=variables.false,
+                scalars=scalars,
+                links=links,
+                reads=frozenset(reads),
+                writes=frozenset(),
+            )
 
     def after(self, step: AbstractStep) -> dict[int, Bdd]:
         """Return what each variable is after a step. It is right for the links that the step does not scramble."""
@@ -364,6 +414,7 @@ class Abstraction:
         pairs = list[tuple[Bdd, Bdd]]()
         for cell, bits in step.scalars.items():
             pairs += zip(variables.of(cell), bits, strict=True)
+
         for cell, effect in step.links.items():
             link = variables.links[cell]
             keeps_some = ~effect.clears & effect.pops.ite(link.has_second, link.has_head)
@@ -371,12 +422,16 @@ class Abstraction:
             pairs.append((link.has_head, keeps_some | sent.is_used))
             for head, second, new in zip(link.head, link.second, sent.bits, strict=True):
                 pairs.append((head, keeps_some.ite(effect.pops.ite(second, head), new)))
+
         for link_cell, test, anywhere, behind_head in self._quantifiers.values():
-            if (effect_on := step.links.get(link_cell)) is not None:
+            effect_on = step.links.get(link_cell)
+            if effect_on is not None:
                 value = ~effect_on.clears & effect_on.pops.ite(behind_head, anywhere)
                 for is_used, bits in effect_on.appends:
                     value |= is_used & variables.assignment({link_cell: bits})(test)
                 pairs.append((anywhere, value))
+
+        # Nothing is known of an opaque value once one of its cells has been written.
         for cells, old in self._opaque:
             if cells & step.writes:
                 pairs += zip(old, variables.fresh(len(old)), strict=True)

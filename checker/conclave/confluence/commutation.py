@@ -60,6 +60,7 @@ class AbstractSystem:
         abstraction = Abstraction(variables, open_links)
         self.invariant = LocalInvariant(abstraction)
         self.initial = LocalInvariant(abstraction)
+
         calls_python = not subject_of(system.model).has_compiled_steps
         is_growing = True
         while is_growing:  # the steps of actors are known only within the invariant, so both grow in turns
@@ -67,17 +68,22 @@ class AbstractSystem:
             abstraction.begin(self.invariant.about)
             steps = [abstraction.step(instance) for instance in instances]
             is_growing = calls_python and self.invariant.close(steps, [])
+
         self.shifts = [] if system.normalizer is None else list(abstraction.shifts(system.normalizer()))
         self._visible = [(abstraction.truth(expr), cells_in([expr])) for expr in visible if not expr.is_const]
         asked = [] if calls_python else [*observed, *(step.condition for step in system.cut_off)]
         questions = [(abstraction.truth(expr), cells_in([expr])) for expr in asked if not expr.is_const]
+
+        # The effects come last, because they must cover every variable that a translation has added.
         for step in steps:
             step.after = abstraction.after(step)
         self.opaque_bits = abstraction.opaque_bits
+
         never_dead = system.variable_cells if calls_python else abstraction.opaque_cells
         self.dead = dead_cells(variables, [*steps, *self.shifts], questions, never_dead)
         resets = [reset_step(variables, cell, dead) for cell, dead in self.dead.items()]
         self.invariant.close([*steps, *resets], self.shifts)
+
         self._sequences: dict[tuple[AbstractStep, AbstractStep], _Sequence] = {}
         self._no_effect = LinkEffect(variables.false, variables.false, [])
         self._preimages: dict[tuple[AbstractStep, frozenset[int]], Preimage] = {}
@@ -85,13 +91,19 @@ class AbstractSystem:
         """By the index of its instance, each step that is ever enabled or a model error."""
         self.local_cells: dict[int, set[int]] = {}
         """For each process, the scalars that it owns or reads, and the shared ones."""
+
+        self._keep_possible(steps)
+
+    def _keep_possible(self, steps: Sequence[AbstractStep]) -> None:
+        """Fill in ``steps`` with those that the invariant allows, and ``local_cells``."""
+        variables = self.variables
         for k, step in enumerate(steps):
             step.heads = frozenset(c for c in step.links if step.succeeds.imp(variables.links[c].has_head).valid())
             if (self.invariant.about(step.reads, step.heads) & (step.succeeds | step.fails)).satisfiable():
                 self.steps[k] = step
-            process = system.process_of(instances[k])
+            process = self.system.process_of(self.instances[k])
             cells = self.local_cells.setdefault(process, {*variables.scalars[process], *variables.scalars[SHARED]})
-            cells |= step.reads & variables.bits.keys() - variables.links.keys()
+            cells |= step.reads & (variables.bits.keys() - variables.links.keys())
 
     def is_driving(self, k: int) -> bool:
         """Return whether no run ends where the k-th step is enabled, and all that it does is known."""
@@ -131,8 +143,12 @@ class AbstractSystem:
         fails_later = self.preimage(step)(other.fails)
         hides_error = states & (other.fails & ~fails_later)
         both = states & (other.succeeds & ~fails_later)
-        if other.frozen & step.writes or other.frozen & other.writes & step.reads or not both.satisfiable():
+
+        # The effect of a step that scrambles a queue is not known well enough to show that it commutes.
+        is_unknown = other.frozen & step.writes or other.frozen & other.writes & step.reads
+        if is_unknown or not both.satisfiable():
             return Comparison(hides_error | both, variables.false)
+
         step_first = self._sequence(step, other)
         step_last = self._sequence(other, step)
 
@@ -150,7 +166,8 @@ class AbstractSystem:
                 same = is_same
             return same
 
-        care = step_first.succeeds & (both if both.node_count() < _MAX_CARE_NODES else variables.true)
+        is_small = both.node_count() < _MAX_CARE_NODES
+        care = step_first.succeeds & (both if is_small else variables.true)
         absorbs = both & agreeing(other, care)
         commutes = both & ~absorbs & agreeing(step_last, care & step_last.succeeds)
         return Comparison(hides_error | (both & ~absorbs & ~commutes), commutes)
@@ -159,10 +176,12 @@ class AbstractSystem:
         """Compose two steps, for the states in which each succeeds. This is the costly part, and is needed twice."""
         if (first, second) in self._sequences:
             return self._sequences.pop((first, second))
+
         after = self.preimage(first, second)
         links = {}
         succeeds = after(second.succeeds)
         scalars = {cell: [*map(after, bits)] for cell, bits in second.scalars.items()}
+
         for cell in first.links.keys() | second.links.keys():
             early = first.links.get(cell, self._no_effect)
             late = second.links.get(cell)
@@ -178,6 +197,7 @@ class AbstractSystem:
                 slots = appended(slots, Slot(after(is_used), [*map(after, bits)]))
             links[cell] = LinkEffect(early.clears | clears, early.pops | pops, slots)
             succeeds &= pops.imp(self.variables.links[cell].has_head & ~early.clears & ~early.pops)
+
         sequence = self._sequences[first, second] = _Sequence(succeeds, {**first.scalars, **scalars}, links)
         return sequence
 
@@ -186,6 +206,7 @@ class AbstractSystem:
         if first == second or not states.satisfiable():
             return states
         keeps_same = first.clears.equiv(second.clears) & (first.clears | first.pops.equiv(second.pops))
+        # On an empty link, clearing and dropping the head make no difference.
         states &= keeps_same | ~self.variables.links[cell].has_head
         for x, y in side_by_side(first.appends, second.appends, self.variables.false):
             states = _where_equal([x.is_used, *x.bits], [y.is_used, *y.bits], states)

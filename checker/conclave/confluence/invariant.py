@@ -8,8 +8,6 @@ from __future__ import annotations
 
 from collections.abc import Container, Iterable, Iterator, Sequence
 from dataclasses import replace
-from functools import reduce
-from operator import or_
 from typing import Any, NamedTuple
 
 from oxidd.bcdd import BCDDFunction as Bdd
@@ -48,17 +46,23 @@ class LocalInvariant:
         steps = [*steps, *(part for shift in shifts for part in self._split(shift))]
         before = dict(self._sets)
         self._facts = {part: self._fact(part) for part in self._sets}  # the steps may have new questions about links
+
         scalars = self._variables.scalars
         owner = self._variables.owner
         outputs = [list(self._outputs(step)) for step in steps]
         cells = [{*step.reads, *(c for w in step.scalars for c in scalars[owner[w]])} for step in steps]
         inputs = list(map(self._parts, cells))
+
+        # A worklist, as a dict for its order: a step is taken again whenever a set that it reads has grown.
         todo = dict.fromkeys(range(len(steps)))
         while todo:
             self._variables.check_effort()
-            del todo[k := next(iter(todo))]
+            k = next(iter(todo))
+            del todo[k]
             sources = self.about(cells[k]) & steps[k].succeeds
-            for part, written, relation, hidden in outputs[k] if sources.satisfiable() else ():
+            if not sources.satisfiable():
+                continue
+            for part, written, relation, hidden in outputs[k]:
                 image = self._variables.renamed(sources.apply_exists(AND, relation, hidden), written, NEXT, 0)
                 if (image & ~self._sets[part]).satisfiable():
                     self._sets[part] |= image
@@ -80,10 +84,13 @@ class LocalInvariant:
         return variables.conjunction(facts)
 
     def _without(self, fact: Bdd, cells: tuple[int, ...]) -> Bdd:
-        if cells and (fact, cells) not in self._projections:
+        """Return ``fact`` with the bits of ``cells`` quantified away."""
+        if not cells:
+            return fact
+        if (fact, cells) not in self._projections:
             bits = (bit for cell in cells for bit in self._variables.of(cell))
             self._projections[fact, cells] = fact.exists(self._variables.conjunction(bits))
-        return self._projections[fact, cells] if cells else fact
+        return self._projections[fact, cells]
 
     def _split(self, shift: AbstractStep) -> Iterator[AbstractStep]:
         """Yield what a shift does to each process and each link, since all together are too large."""
@@ -99,29 +106,40 @@ class LocalInvariant:
         return {("link", cell) if cell in links else ("process", owner[cell]) for cell in cells if cell in owner}
 
     def _fact(self, part: tuple[str, int]) -> Bdd:
-        return self._abstraction.link_axioms(part[1], self._sets[part]) if part[0] == "link" else self._sets[part]
+        kind, number = part
+        if kind == "link":
+            return self._abstraction.link_axioms(number, self._sets[part])
+        return self._sets[part]
 
     def _initial_sets(self) -> Iterator[tuple[tuple[str, int], Bdd]]:
         variables = self._variables
-        system = self._variables.system
+        system = variables.system
         listed: dict[int, Sequence[Any]] = {}
         for name, (value_type, cells) in system.places.items():
-            if (values := system.model.initial_values[name]).kind is InitialKind.LISTED:
+            values = system.model.initial_values[name]
+            if values.kind is InitialKind.LISTED:
                 listed |= dict(zip(cells, zip(*map(value_type.split, values.listed), strict=True), strict=True))
 
         def one_of(cell: int, values: Iterable[int]) -> Bdd:
             number = variables.number(cell)
-            cubes = ([b if value - number.low >> k & 1 else ~b for k, b in enumerate(number.bits)] for value in values)
-            return reduce(or_, map(variables.conjunction, cubes), variables.false)
+            states = variables.false
+            for value in values:
+                offset = value - number.low
+                states |= variables.conjunction(bit if (offset >> k) & 1 else ~bit for k, bit in enumerate(number.bits))
+            return states
 
         def possible(cell: int) -> Bdd:
-            return one_of(cell, set(listed[cell])) if cell in listed else self._abstraction.is_in_range(cell)
+            if cell in listed:
+                return one_of(cell, set(listed[cell]))
+            return self._abstraction.is_in_range(cell)
 
         for process, scalars in variables.scalars.items():
             yield ("process", process), variables.conjunction(map(possible, scalars))
         for link in variables.links:
-            messages = {message for queue in listed.get(link, ()) for message in queue}
-            yield ("link", link), one_of(link, messages) if link in listed else variables.true
+            alphabet = variables.true
+            if link in listed:
+                alphabet = one_of(link, {message for queue in listed[link] for message in queue})
+            yield ("link", link), alphabet
 
     def _outputs(self, step: AbstractStep) -> Iterator[_Output]:
         variables = self._variables
@@ -135,6 +153,7 @@ class LocalInvariant:
             kept = (bit for cell in cells for bit in variables.of(cell, NEXT if cell in written else 0))
             relation = variables.conjunction(equals(cell, step.scalars[cell]) for cell in written)
             yield _Output(("process", process), written, relation, variables.all_but(kept))
+
         for link, effect in step.links.items():
             for is_used, bits in effect.appends:
                 hidden = variables.all_but(variables.of(link, NEXT))

@@ -24,6 +24,8 @@ from conclave.transitions.system import HAS_HEAD, SHARED, Condition, Decision, I
 NEXT = 1
 SECOND = 2
 """Offsets from the variable of a bit to its copy for the next state, and to the same bit of a link's second message."""
+_COPIES = 3
+"""BDD variables per bit: the bit itself, and the two copies."""
 
 NODES_PER_TASK = 3_000_000
 """BDD nodes that may be made for the invariant, and for the condition of each step: a few seconds of work."""
@@ -75,32 +77,48 @@ class Variables:
         self._cube = self.true
         self._in_cube = 0
         self.arithmetic = Arithmetic(self.true)
+
         links = links_of(system)
         scalars = [cell for cell in system.variable_cells if not isinstance(system.cells[cell].leaf, FifoLeaf)]
         readers = defaultdict[int, set[int]](set)
         for instance in instances:
             for cell in cells_in([instance.guard, *written_cells(instance).values()]):
                 readers[cell].add(system.process_of(instance))
+
         self.owner = _owners(system, instances, [*scalars, *links], readers)
         self.bits = {cell: [0] * system.cells[cell].leaf.bits for cell in self.owner}
         self._spare: dict[int | None, list[Bdd]] = {}
-        order = _bit_order(system, instances, self.owner)
-        flags = [(cell, 0) for cell in scalars if len(self.bits[cell]) == 1 and len(readers[cell]) > 1]
-        for cell, bit in flags if len(flags) <= _MAX_GLOBAL_FLAGS else ():
-            self.bits[cell][bit] = self.manager.add_vars(3)[0]
-            order.remove((cell, bit))
-        for process in sorted(set(self.owner.values())):
-            self._spare |= {link: self.fresh(_FLAGS_PER_LINK) for link in links if self.owner[link] == process}
-            for cell, bit in (place for place in order if self.owner[place[0]] == process):
-                self.bits[cell][bit] = self.manager.add_vars(3)[0]
+        self._add_variables(_bit_order(system, instances, self.owner), scalars, links, readers)
+
         self._places = {bit: (cell, k) for cell, bits in self.bits.items() for k, bit in enumerate(bits)}
         self._copied = frozenset(self._places)
         self.links = {link: LinkVariables(self.of(link), self.of(link, SECOND), *self.fresh(2, link)) for link in links}
         self._places |= {cast(int, link.has_head.node_var()): (cell, HAS_HEAD) for cell, link in self.links.items()}
+
         self.scalars: defaultdict[int, list[int]] = defaultdict(list)
         """The scalar cells of each process."""
         for cell in scalars:
             self.scalars[self.owner[cell]].append(cell)
+
+    def _add_variables(
+        self,
+        order: list[tuple[int, int]],
+        scalars: Sequence[int],
+        links: Sequence[int],
+        readers: Mapping[int, set[int]],
+    ) -> None:
+        """Fill in ``bits``: first the flags that several processes read, then each process in turn, in ``order``."""
+        flags = [(cell, 0) for cell in scalars if len(self.bits[cell]) == 1 and len(readers[cell]) > 1]
+        if len(flags) <= _MAX_GLOBAL_FLAGS:
+            for cell, bit in flags:
+                self.bits[cell][bit] = self.manager.add_vars(_COPIES)[0]
+                order.remove((cell, bit))
+
+        for process in sorted(set(self.owner.values())):
+            self._spare |= {link: self.fresh(_FLAGS_PER_LINK) for link in links if self.owner[link] == process}
+            for cell, bit in order:
+                if self.owner[cell] == process:
+                    self.bits[cell][bit] = self.manager.add_vars(_COPIES)[0]
 
     def begin_task(self) -> None:
         """Allow ``NODES_PER_TASK`` more nodes."""
@@ -138,6 +156,7 @@ class Variables:
     def all_but(self, kept: Iterable[Bdd]) -> Bdd:
         """Return the cube that quantifies away all variables so far except ``kept``."""
         count = self.manager.num_vars()
+        # The cube of all variables is kept, and only extended by those that were added since the last call.
         self._cube &= self.conjunction(map(self.manager.var, reversed(range(self._in_cube, count))))
         self._in_cube = count
         return self._cube.exists(self.conjunction(kept))
@@ -158,6 +177,7 @@ class Variables:
         substitution = Bdd.make_substitution({**values, **copies}.items())
         if not copies:
             return methodcaller("substitute", substitution)
+
         relation = reduce(and_, (copy.equiv(values[bit]) for bit, copy in copies.items()), care)
         cube = self.conjunction(copies.values())
 
@@ -195,6 +215,7 @@ class Variables:
             if care_level < level:
                 return restrict(function, or_(*_children(care)))
             cares = _children(care) if care_level == level else (care, care)
+            # If the care set excludes one branch, a single part is left, and the test of this variable disappears.
             parts = [restrict(*pair) for pair in zip(_children(function), cares, strict=True) if pair[1].satisfiable()]
             return self.manager.var(self.manager.level_to_var(level)).ite(parts[0], parts[-1])
 
@@ -239,8 +260,11 @@ def _owners(
         queue = system.block_of(instance.label).queue
         if queue is not None:
             receivers[queue].add(process)
+        is_fault = system.rules[instance.rule].kind is RuleKind.FAULT
+        changers = victims if is_fault else writers
         for cell in written_cells(instance):
-            (victims if system.rules[instance.rule].kind is RuleKind.FAULT else writers)[cell].add(process)
+            changers[cell].add(process)
+
     evidence = receivers, writers, victims, readers
     users = {cell: next((by_cell[cell] for by_cell in evidence if by_cell[cell]), set[int]()) for cell in cells}
     return {cell: min(processes) if len(processes) == 1 else SHARED for cell, processes in users.items()}
@@ -253,10 +277,20 @@ def _bit_order(
     numbers: dict[tuple[int | None, int], int] = {}
     for expr in subterms(part for step in instances for part in (step.guard, *written_cells(step).values())):
         is_comparison = expr.op in (Op.LT, Op.LE) and not any(arg.is_const for arg in expr.args)
-        for operand in expr.args if is_comparison or expr.op in (Op.ADD, Op.SUB) else ():
-            operand = operand.args[0] if operand.op is Op.NARROW else operand
-            shift, source = (operand.data[0], operand.args[0]) if operand.op is Op.EXTRACT else (0, operand)
-            cell = cell_of(source.args[0] if source.op is Op.ITEM else source)
+        if not is_comparison and expr.op not in (Op.ADD, Op.SUB):
+            continue
+        for operand in expr.args:
+            if operand.op is Op.NARROW:
+                operand = operand.args[0]
+            shift = 0
+            source = operand
+            if operand.op is Op.EXTRACT:  # a field of a packed value
+                shift = operand.data[0]
+                source = operand.args[0]
+            if source.op is Op.ITEM:
+                source = source.args[0]
+            cell = cell_of(source)
             numbers |= {(cell, shift + k): k for k in range((operand.high - operand.low).bit_length())}
+
     places = ((cell, bit) for cell in owner for bit in range(system.cells[cell].leaf.bits))
     return sorted(places, key=lambda place: (place in numbers, -numbers.get(place, 0), place[0], -place[1]))

@@ -60,8 +60,14 @@ def certificate_text(
     rules: TranslatedRules, proof: Proof, origin: CertificateSubject, results: Discharged | None = None
 ) -> str:
     """Return a certificate that the first formula of ``proof`` is an invariant or, with ``results``, that runs end."""
-    title, goal = (TITLE, next(iter(proof))) if results is None else (TERMINATION_TITLE, None)
+    if results is None:
+        title = TITLE
+        goal = next(iter(proof))
+    else:
+        title = TERMINATION_TITLE
+        goal = None
     results = results or ()
+
     names = {lemma: f"lemma {k}" for k, lemma in enumerate((lemma for lemma in proof if lemma is not goal), 1)}
     try:
         formulas = {names[lemma]: _parse_lemma(rules, lemma.closed.sexpr(), k) for k, lemma in enumerate(names, 1)}
@@ -70,6 +76,7 @@ def certificate_text(
     if goal is not None:
         names[goal] = PROPERTY
         formulas = {PROPERTY: rename_bound_variables(goal.closed, 0), **formulas}
+
     cores = [*(lemmas for _, lemmas in results), *(lemmas for steps in proof.values() for lemmas in steps.values())]
     used = [[names[lemma] for lemma in lemmas] for lemmas in cores]
     return _build_script(rules, formulas, used, [condition for condition, _ in results]).text(header(title, origin))
@@ -91,29 +98,43 @@ def verify(
     """
     stored = ProofScript.read(text)
     stored_tokens = _tokenize(text)
-    defined = (command for keyword, command in commands(text) if keyword == "define-fun")
-    lemmas = [line.partition(" Bool\n")[2][:-1] for line in defined if defined_name(line).startswith("lemma ")]
+    lemmas = _lemma_sources(text)
     formulas = {} if goal is None else {PROPERTY: rename_bound_variables(goal.closed, 0)}
     formulas |= {f"lemma {k + 1}": _parse_lemma(rules, source, k + 1) for k, source in enumerate(lemmas)}
     names = {symbol(name): name for name in formulas}
     used = [[names[part] for part in obligation.parts if part in names] for obligation in stored.obligations]
+
     is_current = tokenize(TRANSLATION) in stored_tokens
     if not is_current:  # the obligations may differ, or be in another order
         assumed = defaultdict[str, dict[str, None]](dict)
         for obligation, lemma_names in zip(stored.obligations, used, strict=True):
             assumed[obligation.name] |= dict.fromkeys(lemma_names)
         used = [[*(assumed[echoed(vc.name)] or formulas)] for vc in _all_conditions(rules, formulas, extra)]
+
+    # Solvers check the regenerated script, never the stored one, so a file cannot make them prove something else.
     expected = _build_script(rules, formulas, used, extra)
     if is_current and _tokenize(expected.text()) != stored_tokens and not _is_reordered(text, expected):
         raise Refused("it says or asks other things than the model demands")
+
     with interruptible(limits):
         cores = [_unsat_core(expected.preamble, obligation) for obligation in expected.obligations]
         try:
             validate([Lemma((), lemma) for lemma in formulas.values()])
         except NotValidated as error:
             raise Refused(f"the formulas are not known to be what the model does: {error}") from None
+
     note = "" if is_current else "; an earlier version wrote the file, so only its lemmas were read"
     return ProofScript(expected.preamble, cores).check_with_cvc5(limits, QUANTIFIERS) + note
+
+
+def _lemma_sources(text: str) -> list[str]:
+    """Return the formula of each lemma that a certificate defines."""
+    sources = []
+    for keyword, command in commands(text):
+        if keyword == "define-fun" and defined_name(command).startswith("lemma "):
+            _, _, body = command.partition(" Bool\n")
+            sources.append(body[:-1])  # without the parenthesis that closes the command
+    return sources
 
 
 def _tokenize(text: str) -> list[list[str]]:
@@ -129,9 +150,12 @@ def _is_reordered(text: str, expected: ProofScript) -> bool:
         all_tokens = _tokenize(script)
         others = [tokens for tokens in all_tokens if not tokens[1].startswith("declare-")]
         declarations = sorted(tokens for tokens in all_tokens if tokens[1].startswith("declare-"))
-        return declarations, [tokens[: {"assert": 2, "define-fun": 3}.get(tokens[1])] for tokens in others]
+        # Keep "(assert" and "(define-fun name". The formulas are compared by their shapes.
+        tokens_kept = {"assert": 2, "define-fun": 3}
+        return declarations, [tokens[: tokens_kept.get(tokens[1])] for tokens in others]
 
     def shapes(script: ProofScript) -> list[int]:
+        """Number the assertions, so that those that differ only in the order of operands get the same number."""
         by_id: dict[int, int] = {}
 
         def shape(term: Any) -> int:
@@ -140,8 +164,11 @@ def _is_reordered(text: str, expected: ProofScript) -> bool:
             if z3.is_quantifier(term):
                 sorts = (term.var_sort(k).sexpr() for k in range(term.num_vars()))
                 head: object = (term.is_forall(), term.is_lambda(), *sorts)
+            elif z3.is_app(term) and term.num_args():
+                head = term.decl().sexpr()
             else:
-                head = term.decl().sexpr() if z3.is_app(term) and term.num_args() else term.sexpr()
+                head = term.sexpr()
+
             parts = [*map(shape, term.children())]
             is_unordered = z3.is_app(term) and term.decl().kind() in _COMMUTATIVE
             key = head, *(sorted(parts) if is_unordered else parts)
@@ -164,6 +191,8 @@ def _unsat_core(preamble: Sequence[str], obligation: Obligation) -> Obligation:
     core = find_unsat_core("\n".join([*preamble, *tracked]), [*parts])
     if core is not None:
         return replace(obligation, parts=tuple(part for name, part in parts.items() if name in core))
+
+    # Z3 may find a proof of the plain obligation although it finds none with tracked parts.
     if find_unsat_core("\n".join([*preamble, *obligation.assertions])) is None:
         raise Refused("Z3 does not find that the lemmas prove the property")
     return obligation
@@ -181,7 +210,8 @@ def rename_bound_variables(formula: Term, number: int) -> Term:
         triggers = map(term.pattern, range(term.num_patterns()))
         terms = [z3.substitute_vars(part, *reversed(names)) for part in (term.body(), *triggers)]
         patterns = [z3.MultiPattern(*part.children()) for part in terms[1:]]
-        return (z3.ForAll if term.is_forall() else z3.Exists)(names, rename(terms[0]), patterns=patterns)
+        quantifier = z3.ForAll if term.is_forall() else z3.Exists
+        return quantifier(names, rename(terms[0]), patterns=patterns)
 
     return rename(formula)
 
@@ -199,17 +229,21 @@ def _build_script(
         of equal formulas.
     """
     conditions = _all_conditions(rules, lemmas, extra)
+    axioms = rules.axioms
     if extra:
         conditions = [
             replace(vc, formulas=[rename_bound_variables(part, 0) for part in vc.formulas]) for vc in conditions
         ]
-    axioms = [rename_bound_variables(axiom, 0) for axiom in rules.axioms] if extra else rules.axioms
+        axioms = [rename_bound_variables(axiom, 0) for axiom in axioms]
+
     all_formulas = [formula for vc in conditions for formula in vc.formulas]
     declarations = _declarations([*rules.axioms, *lemmas.values(), *all_formulas])
     definitions = [f"(define-fun {symbol(name)} () Bool\n{lemma.sexpr()})" for name, lemma in lemmas.items()]
     initiation = {f"{rules.initially.name} keeps: {name}" for name in lemmas}
+
     obligations = []
     for condition, premises in zip(conditions, chain(used, repeat(())), strict=False):
+        # Nothing may be assumed of the arbitrary state before the initialization.
         assumed = () if condition.name in initiation else map(symbol, premises)
         formulas = (formula.sexpr() for formula in (*axioms, *condition.formulas))
         obligations.append(Obligation(condition.name, (*assumed, *formulas)))
@@ -224,7 +258,8 @@ def _all_conditions(
         # The variables of a lemma become Skolem constants.
         body = open_quantifier(lemma)[1] if z3.is_quantifier(lemma) and lemma.is_forall() else lemma
         for step in (rules.initially, *rules.steps):
-            violation = [step.guard, *(() if step.is_first else (body,)), z3.Not(step.after(body))]
+            before = () if step.is_first else (body,)
+            violation = [step.guard, *before, z3.Not(step.after(body))]
             conditions.append(VerificationCondition(f"{step.name} keeps: {name}", "", violation))
     return conditions
 
@@ -248,8 +283,12 @@ def _parse_lemma(rules: TranslatedRules, text: str, number: int) -> Term:
     kinds = (kind.sort for leaf in rules.leaves.values() for kind in (*leaf.keys, leaf.value))
     kinds = (sort.domain() if sort.kind() == z3.Z3_ARRAY_SORT else sort for sort in kinds)
     enums = {sort.name(): sort for sort in kinds if sort.kind() == z3.Z3_DATATYPE_SORT}
+
     script = f"(assert {text}\n)"
-    parsed = z3.parse_smt2_string(script, sorts=enums, decls=functions) if len([*commands(script)]) == 1 else []
+    # The text comes from a file, and might close the assertion to add commands of its own.
+    if len([*commands(script)]) != 1:
+        raise NotSmtLib("a lemma is no single formula")
+    parsed = z3.parse_smt2_string(script, sorts=enums, decls=functions)
     if len(parsed) != 1:
         raise NotSmtLib("a lemma is no single formula")
     _check_admitted(parsed[0], functions, enums.values())
@@ -257,6 +296,7 @@ def _parse_lemma(rules: TranslatedRules, text: str, number: int) -> Term:
 
 
 def _check_admitted(formula: Term, functions: Mapping[str, Any], enums: Collection[Any]) -> None:
+    """Raise ``NotSmtLib`` unless ``formula`` has only the model's functions, and admitted operators and sorts."""
     for subterm in subterms(formula):
         sorts = [subterm.sort()]
         if z3.is_quantifier(subterm):
@@ -272,9 +312,11 @@ def _check_admitted(formula: Term, functions: Mapping[str, Any], enums: Collecti
                 raise NotSmtLib(f"the model does not say what {name} is")
             if operator != z3.Z3_OP_UNINTERPRETED and operator not in OPERATORS:
                 raise _not_admitted(name)
+
         for sort in sorts:
             is_set = sort.kind() == z3.Z3_ARRAY_SORT and sort.range() == z3.BoolSort()
-            if (sort.domain() if is_set else sort) not in (z3.BoolSort(), z3.IntSort(), *enums):
+            scalar_sort = sort.domain() if is_set else sort
+            if scalar_sort not in (z3.BoolSort(), z3.IntSort(), *enums):
                 raise _not_admitted(f"the sort {sort.sexpr()}")
 
 

@@ -22,16 +22,21 @@ def with_patterns(formula: Term) -> Term:
     if not z3.is_quantifier(formula):
         parts = formula.children()
         rewritten = [with_patterns(part) if z3.is_bool(part) else part for part in parts]
-        return formula if all(map(z3.eq, parts, rewritten)) else formula.decl()(*rewritten)
+        if all(map(z3.eq, parts, rewritten)):
+            return formula
+        return formula.decl()(*rewritten)
     if formula.num_patterns():
         return formula
+
     quantifier = z3.ForAll if formula.is_forall() else z3.Exists
     names, body = open_quantifier(formula)
     body = with_patterns(body)
+
     terms = list(_pattern_terms(body))
     outer = [term for term, inner_vars in terms if not inner_vars]
     pattern = _cover(names, outer) or _cover(names, [term for term, _ in terms])
     extra = {v.get_id(): v for term, inner in terms for v in inner if any(term.eq(part) for part in pattern)}
+
     if any(mentions(body, var) for var in extra.values()):
         return quantifier(names, body)  # another variable has this name
     patterns = [z3.MultiPattern(*pattern)] if extra else []
@@ -85,10 +90,12 @@ def expand_small_quantifiers(formula: Term, kinds: Mapping[str, ScalarKind]) -> 
         return formula
     if not z3.is_quantifier(formula):
         return formula.decl()(*(expand_small_quantifiers(part, kinds) for part in formula.children()))
+
     names, body = open_quantifier(formula)
     body = expand_small_quantifiers(body, kinds)
     remaining = []
     join, quantifier = (z3.And, z3.ForAll) if formula.is_forall() else (z3.Or, z3.Exists)
+
     for name in names:
         values = _small_domain(kinds[str(name)]) if str(name) in kinds else []
         if not values:
@@ -115,7 +122,9 @@ def _defining_term(name: Term, body: Term, is_forall: bool) -> Term | None:
 def _small_domain(kind: ScalarKind) -> list[Term]:
     """Return the values of an integer type that is small for every n, and otherwise an empty list."""
     values = kind.small_domain or []
-    return values if len(values) <= MAX_EXPANDED_VALUES and all(map(z3.is_int_value, values)) else []
+    if len(values) <= MAX_EXPANDED_VALUES and all(map(z3.is_int_value, values)):
+        return values
+    return []
 
 
 def split_equalities(formula: Term, is_condition: bool = False) -> Term:
@@ -128,7 +137,9 @@ def split_equalities(formula: Term, is_condition: bool = False) -> Term:
         if majority_body(formula) is not None:
             return formula
         names, body = open_quantifier(formula)
-        return (z3.ForAll if formula.is_forall() else z3.Exists)(names, split_equalities(body, is_condition))
+        quantifier = z3.ForAll if formula.is_forall() else z3.Exists
+        return quantifier(names, split_equalities(body, is_condition))
+
     if z3.is_not(formula):
         return z3.Not(split_equalities(formula.arg(0), not is_condition))
     if z3.is_implies(formula):
@@ -136,7 +147,9 @@ def split_equalities(formula: Term, is_condition: bool = False) -> Term:
         return z3.Implies(split_equalities(condition, not is_condition), split_equalities(rest, is_condition))
     if z3.is_and(formula) or z3.is_or(formula):
         return formula.decl()(*(split_equalities(part, is_condition) for part in formula.children()))
+
     if is_condition and z3.is_eq(formula) and z3.is_int(formula.arg(0)):
         lhs, rhs = formula.children()
-        return formula if is_matchable(lhs) and is_matchable(rhs) else z3.And(lhs <= rhs, lhs >= rhs)
+        if not (is_matchable(lhs) and is_matchable(rhs)):
+            return z3.And(lhs <= rhs, lhs >= rhs)
     return formula

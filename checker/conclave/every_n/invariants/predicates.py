@@ -51,11 +51,13 @@ def predicate_sets(rules: TranslatedRules) -> list[PredicateSet]:
     node = vocabulary.node_kind
     x = vocabulary.variable("x", node)
     y = vocabulary.variable("y", node)
+
     sets = [leaf for leaf in rules.leaves.values() if leaf.is_set]
     quorums = [atom for leaf in sets for atom in _majority_atoms(vocabulary, leaf, [[x]] * 2, x)]
     groups = [_predicate_set(rules, [(x, node), (y, node)], (x, y), [*_binary_atoms(rules, x, y), *quorums])]
     if rules.histories:
         return [*groups, *_history_predicates(rules, x, y)]
+
     for leaf in rules.leaves.values():
         if len(leaf.keys) == 1 or all(kind is node or kind.low is None for kind in leaf.keys):
             continue
@@ -77,13 +79,14 @@ def predicate_sets(rules: TranslatedRules) -> list[PredicateSet]:
 def _history_predicates(rules: TranslatedRules, x: Term, y: Term) -> Iterator[PredicateSet]:
     """Yield a set over two nodes and a value of each other type, and one per history to state uniqueness in a term."""
     vocabulary = rules.vocabulary
-    node = rules.vocabulary.node_kind
+    node = vocabulary.node_kind
     key_kinds = {kind.bare: None for leaf in rules.leaves.values() for kind in leaf.keys if kind.low is not None}
     key_kinds.pop(node, None)
     letters = _letters("tuvw")
     with_several_values = (kind for kind in key_kinds if as_bool(kind.high == kind.low + 1) is not True)
     named = {kind: vocabulary.variable(next(letters), kind) for kind in with_several_values}
     values = {kind: [named.get(kind, kind.low)] for kind in key_kinds} | {node: [x, y]}
+
     atoms: list[Term] = []
     for leaf in rules.leaves.values():
         if len(leaf.keys) > 1 and leaf.value.sort == z3.BoolSort():
@@ -96,6 +99,7 @@ def _history_predicates(rules: TranslatedRules, x: Term, y: Term) -> Iterator[Pr
             atoms += [leaf(x) == term, leaf(x) < term, leaf(y) == term, leaf(y) < term]
     variables = [(x, node), (y, node), *((term, kind) for kind, term in named.items())]
     yield _predicate_set(rules, variables, (x, y), atoms)
+
     z = vocabulary.variable("z", node)
     for history in rules.histories:
         if history.leaf.keys[-1] is node:
@@ -111,35 +115,46 @@ def voting_clauses(rules: TranslatedRules) -> Iterator[PredicateSet]:
     A node votes once per term, a message or a set of voters witnesses a vote, and a role needs a majority.
     """
     vocabulary = rules.vocabulary
-    node = rules.vocabulary.node_kind
+    node = vocabulary.node_kind
     leaves = rules.leaves.values()
     kind = vocabulary.declared.get(id(Integer))
     histories = [history for history in rules.histories if history.leaf.keys == (node, kind, node)]
     if kind is None or not vocabulary.has_majorities:
         return
-    (x, y, z, w) = (vocabulary.variable(name, node) for name in "xyzw")
+
+    x, y, z, w = (vocabulary.variable(name, node) for name in "xyzw")
     t = vocabulary.variable("t", kind)
+
     sets = [leaf for leaf in leaves if leaf.is_set and leaf.keys == (node, node)]
     own = [leaf for leaf in leaves if leaf.keys == (node,) and not leaf.value.optional]
     roles = [atom for leaf in own for atom in _value_atoms(vocabulary, leaf.value, leaf(x), [x])]
     clauses = [[role, for_majority(w, voters(x, w))] for role in roles for voters in sets]
+
     for history in histories:
-        (term, vote) = history.tracked
+        term, vote = history.tracked
         voted = history.leaf
+        # A node votes once per term, and in no future term; its current vote is the one in its history.
         clauses += [[voted(x, t, y), voted(x, t, z), y == z], [voted(x, t, y), term(x) >= t]]
         clauses += [[voted(x, t, y), term(x) == t, vote(x) == y], [term(x) == t, vote(x) == y, voted(x, t, y)]]
+
+        # A node that is counted as a voter, or has sent a message, has voted.
         for premises in ([], *([role] for role in roles)):
             clauses += [[*premises, voters(x, y), term(x) == t, voted(y, t, x)] for voters in sets]
         for net in (leaf for leaf in leaves if leaf.is_network and leaf.value is not COPIES):
             if all(key.low is None or key.bare in (node, kind) for key in net.keys):
                 keys = _message_keys(vocabulary, net, {node: [x, y], kind: [t]})
                 clauses += [[net(*message), voted(x, t, y)] for message in keys]
+
     typed = ((x, node), (y, node), (z, node), (t, kind))
-    yield from (PredicateSet([pair for pair in typed if mentions(z3.And(atoms), pair[0])], atoms) for atoms in clauses)
+    for atoms in clauses:
+        yield PredicateSet([pair for pair in typed if mentions(z3.And(atoms), pair[0])], atoms)
 
 
 def _key_values(kind: ScalarKind, values: Mapping[ScalarKind, Sequence[Term]]) -> list[Term]:
-    return _members(kind) if kind.low is None else [*values[kind.bare], *([NIL] if kind.optional else [])]
+    if kind.low is None:
+        return _members(kind)
+    absent = [NIL] if kind.optional else []
+    return [*values[kind.bare], *absent]
 
 
 def _message_keys(
@@ -147,7 +162,7 @@ def _message_keys(
 ) -> Iterator[tuple[Term, ...]]:
     """Yield the keys of the messages from the first to the second node variable. A union has only well-formed ones."""
     kind = vocabulary.attribute(leaf.variable).kind
-    (x, y) = values[vocabulary.node_kind]
+    x, y = values[vocabulary.node_kind]
     for variant, _ in getattr(kind, "variants", ()) or [(kind, ())]:
         for parts in product(*(_key_values(part, values) for part in variant.parts)):
             message = parts if variant is kind else map(z3.simplify, parts_of(kind, variant.value(parts)))
@@ -193,16 +208,19 @@ def _predicate_set(
 ) -> PredicateSet:
     """Return ``more``, the comparisons between the node variables, and the atoms on the state of ``owners``."""
     vocabulary = rules.vocabulary
-    node = rules.vocabulary.node_kind
+    node = vocabulary.node_kind
     atoms = list(more)
+
     nodes = [var for var, kind in variables if kind is node]
     for a, b in combinations(nodes, 2):
         atoms.append(a == b)
         if node in vocabulary.ordered:
             atoms.append(a < b)
     if vocabulary.has_ring:
-        start, *rest = owners[0], *(var for var in nodes if not var.eq(owners[0]))
+        start = owners[0]
+        rest = [var for var in nodes if not var.eq(start)]
         atoms += [has_passed(start, *pair) for pair in permutations(rest, 2)]  # the cyclic order, seen from start
+
     for leaf in rules.leaves.values():
         if tuple(leaf.keys) == (node,):
             if leaf.value.bare in vocabulary.ordered:

@@ -29,8 +29,9 @@ MAX_ENTRIES = 200
 RLIMIT = 1_000_000
 """Z3's resource limit for showing that a set of lemmas suffices (about a third of a second)."""
 
-EXAMPLE_NODES = (2, 3)
-"""Minimum and maximum number of nodes in a state that is shown to the user."""
+MIN_EXAMPLE_NODES = 2
+MAX_EXAMPLE_NODES = 3
+"""The range of the number of nodes in a state that is shown to the user."""
 
 
 def describe_example(rules: TranslatedRules, formulas: Sequence[Term], assumed: Sequence[Lemma]) -> str | None:
@@ -38,7 +39,7 @@ def describe_example(rules: TranslatedRules, formulas: Sequence[Term], assumed: 
 
     Entries that have their initial value are omitted.
     """
-    for nodes in range(max(EXAMPLE_NODES[0], rules.vocabulary.min_nodes), EXAMPLE_NODES[1] + 1):
+    for nodes in range(max(MIN_EXAMPLE_NODES, rules.vocabulary.min_nodes), MAX_EXAMPLE_NODES + 1):
         instance = SmallInstance(rules, nodes)
         entries = instance.nearest_state(formulas, assumed)
         if entries is not None:
@@ -56,18 +57,20 @@ class SmallInstance:
         self._sizes = [(name, z3.IntVal(size)) for name, size in sizes.items()]
         self._ranges = {kind: range_of(kind, sizes) for kind in rules.vocabulary.declared.values()}
         self._numbers = sorted({number for numbers in self._ranges.values() for number in numbers})
+
         self._flags: dict[object, Term] = {}
         self._solver = z3.SimpleSolver()
         self._solver.add(*map(self._ground, rules.facts), *finite_majority_facts(nodes))
 
     @property
     def parties(self) -> dict[int, str]:
+        """The name of each external process, by its number."""
         vocabulary = self.rules.vocabulary
-        return {
-            number: party.title if isinstance(party, OneParty) else f"{party.title} {k}"
-            for party in vocabulary.cls.declared_parties.values()
-            for k, number in enumerate(self._ranges[vocabulary.declared[id(party)]])
-        }
+        titles = {}
+        for party in vocabulary.cls.declared_parties.values():
+            for k, number in enumerate(self._ranges[vocabulary.declared[id(party)]]):
+                titles[number] = party.title if isinstance(party, OneParty) else f"{party.title} {k}"
+        return titles
 
     def counterexample(
         self, step: GuardedTransition, lemma: Lemma, assumed: Sequence[Lemma]
@@ -75,6 +78,7 @@ class SmallInstance:
         """Return a state that satisfies ``assumed`` and from which ``step`` violates ``lemma``, or None."""
         if lemma in assumed and not step.changes(lemma.formula):
             return None
+
         result = self._check(self._violation(step, lemma, assumed), assumed, rlimit=0)
         if result == z3.unknown:
             raise GaveUp(f"Z3 gave up: {self._solver.reason_unknown()}")
@@ -91,10 +95,16 @@ class SmallInstance:
         self._solver.set("rlimit", RLIMIT)
         if check(self._solver, *assumptions) != z3.sat:
             return None
+
+        # Fix the entries one by one, greedily: each keeps its initial value if the choices so far allow it.
         changed = []
-        for leaf in (leaf for leaf in self.rules.leaves.values() if leaf not in self.rules.identifiers):
+        for leaf in self.rules.leaves.values():
+            if leaf in self.rules.identifiers:
+                continue
             ranges = [self._values(kind.sort, kind) for kind in leaf.keys]
-            for keys in product(*ranges) if prod(map(len, ranges)) <= MAX_ENTRIES else ():
+            if prod(map(len, ranges)) > MAX_ENTRIES:
+                continue
+            for keys in product(*ranges):
                 check_deadlines()
                 place = leaf(*keys)
                 is_initial = self._ground(place == self.rules.initially.after(place))
@@ -104,7 +114,11 @@ class SmallInstance:
                     value = self._solver.model().eval(place, True)
                     assumptions.append(place == value)
                     changed.append((place, value))
-        none_value = self._solver.model().eval(NIL, True) if check(self._solver, *assumptions) == z3.sat else NIL
+
+        # Z3 gives None some integer, which is shown as None again.
+        none_value = NIL
+        if check(self._solver, *assumptions) == z3.sat:
+            none_value = self._solver.model().eval(NIL, True)
         return [(place, NIL if value.eq(none_value) else value) for place, value in changed]
 
     def core(self, step: GuardedTransition, lemma: Lemma, assumed: Sequence[Lemma]) -> Sequence[Lemma] | None:
@@ -116,10 +130,12 @@ class SmallInstance:
 
     def refute(self, formulas: Sequence[Term], assumed: Sequence[Lemma]) -> Sequence[Lemma] | None:
         """Return a minimal subset of ``assumed`` that contradicts ``formulas``, or None if they are satisfiable."""
-        self._assume(assumed)
+        self._assume(assumed)  # outside of the scope below, because flags are asserted only once
         self._solver.push()
         self._solver.add(*self._constraints(formulas))
-        minimal = None if self._check([], assumed, RLIMIT) == z3.sat else self._minimal_core([], assumed)
+        minimal = None
+        if self._check([], assumed, RLIMIT) != z3.sat:
+            minimal = self._minimal_core([], assumed)
         self._solver.pop()
         return minimal
 
@@ -181,10 +197,12 @@ class SmallInstance:
         if not z3.is_quantifier(formula):
             inner = [(part, self._expand(part)) for part in outermost_quantifiers(formula)]
             return z3.substitute(formula, *inner) if inner else formula
+
         distinct: dict[int, Term] = {}
         for assignment in product(*self._domains(formula)):
             case = z3.simplify(z3.substitute_vars(formula.body(), *reversed(assignment)))
             if z3.is_true(case) or z3.is_false(case):
+                # One false case decides a universal quantifier, and one true case an existential one.
                 if z3.is_true(case) != formula.is_forall():
                     return case
             else:
@@ -210,5 +228,7 @@ class SmallInstance:
             return sets
         if sort != z3.IntSort():
             return [TRUE, FALSE] if sort == z3.BoolSort() else member_terms(sort)
+
         numbers = range(self._nodes) if kind is None else self._ranges.get(kind.bare, self._numbers)
-        return [*([NIL] if kind and kind.optional else []), *map(z3.IntVal, numbers)]
+        absent = [NIL] if kind and kind.optional else []
+        return [*absent, *map(z3.IntVal, numbers)]

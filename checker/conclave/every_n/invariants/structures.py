@@ -75,12 +75,16 @@ class FiniteStructure(ABC):
     def _compute(self, formula: Term, cache: dict[int, Values]) -> Values:
         if z3.is_quantifier(formula):
             return self._holds_for_majority(majority_body(formula), cache)
+
         kind = formula.decl().kind()
         leaf = self.leaves.get(formula.decl().name())
         parts = [self._value(part, cache) for part in formula.children()]
         if leaf is not None:
             value = self.lookup(leaf, parts)
-            return value.reshape(-1, *[1] * cache[_AXES]) if np.ndim(value) and not parts else value
+            if np.ndim(value) and not parts:  # one value per state: add an axis for each variable
+                return value.reshape(-1, *[1] * cache[_AXES])
+            return value
+
         if z3.is_int_value(formula):
             return np.int64(formula.as_long())
         if kind in _OPERATIONS:
@@ -141,6 +145,7 @@ class SampledStates(FiniteStructure):
         declared = [leaf for leaf in rules.leaves.values() if leaf.variable in entries]
         super().__init__(int(model.parameters["n"]), rules.leaves, {})
         self._find_ranges(rules.vocabulary, declared, entries)
+
         self._tables: dict[str, Values] = {}
         for leaf in declared:
             position = rules.vocabulary.variable_of(leaf).leaves.index(leaf)
@@ -162,16 +167,20 @@ class SampledStates(FiniteStructure):
                         if kind in largest and number != NONE:
                             largest[kind] = max(largest[kind], abs(number))
                             smallest = min(smallest, number)
+
         sizes = self._sizes = {N: self.nodes, **{kind.high: end + 1 for kind, end in largest.items()}}
         for kind in vocabulary.declared.values():
             numbers = range_of(kind, sizes)
-            self.ranges[kind] = range(max(numbers.start, smallest), numbers.stop) if kind in largest else numbers
+            if kind in largest:
+                numbers = range(max(numbers.start, smallest), numbers.stop)
+            self.ranges[kind] = numbers
 
     def _table(self, leaf: Leaf, part: int, values: Sequence[Entries]) -> Values:
         """Return the function's table for each of the distinct ``values`` of its variable."""
         dtype = np.bool_ if leaf.value.sort == z3.BoolSort() else np.int64
         table: Values = np.zeros([len(values), *map(self._size, leaf.keys)], dtype)
-        if rows := [(k, parts[part], *keys) for k, entries in enumerate(values) for keys, parts in entries]:
+        rows = [(k, parts[part], *keys) for k, entries in enumerate(values) for keys, parts in entries]
+        if rows:
             owners, results, *keys = np.array(rows, np.int64).T
             table[(owners, *map(self._index, leaf.keys, keys))] = results
         return table
@@ -183,13 +192,18 @@ class SampledStates(FiniteStructure):
 
     def _index(self, kind: ScalarKind, key: Values) -> Values:
         """Return the table index of a key. None comes first, and values out of range are clamped."""
-        lowest = 0 if kind.low is None else self.ranges[kind.bare][0] - (kind.optional is not None)
+        lowest = 0
+        if kind.low is not None:
+            lowest = self.ranges[kind.bare][0]
+            if kind.optional is not None:
+                lowest -= 1
         return np.clip(key - lowest, 0, self._size(kind) - 1)
 
     def _history_table(self, history: History, parents: Sequence[int]) -> Values:
         """Compute a history variable by accumulating the values along each run."""
         states = np.arange(len(parents))
         table = np.zeros((len(parents), *map(self._size, history.leaf.keys)), np.bool_)
+
         for node in range(self.nodes):
             columns = [self._tables[leaf.name][:, node] for leaf in history.tracked]
             is_some = np.logical_and.reduce([column != NONE for column in columns])
@@ -198,6 +212,8 @@ class SampledStates(FiniteStructure):
             indices = [self._index(kind, column) for kind, column in zip(history.leaf.keys[1:], columns, strict=True)]
             index: Any = (states, node, *indices)
             table[index] = is_some
+
+        # A state has the history of its predecessor, and its own values.
         for state, last in enumerate(parents):
             table[state] |= table[last]
         return table
@@ -272,15 +288,23 @@ class CounterexampleToInduction(FiniteStructure):
         value = self._model.eval(term, True)
         if z3.is_int_value(value):
             return int(value.as_long())
-        return int(z3.is_true(value)) if z3.is_bool(value) else enum_index(value)
+        if z3.is_bool(value):
+            return int(z3.is_true(value))
+        return enum_index(value)
 
     def lookup(self, leaf: Leaf, keys: Sequence[Values]) -> Values:
-        rows = np.stack([key.ravel() for key in np.broadcast_arrays(*keys)], axis=1) if keys else np.zeros((1, 0), int)
+        if keys:
+            rows = np.stack([key.ravel() for key in np.broadcast_arrays(*keys)], axis=1)
+        else:
+            rows = np.zeros((1, 0), int)
+
+        # Asking Z3 is slow, so it is asked once for each distinct tuple of keys.
         distinct, inverse = np.unique(rows, axis=0, return_inverse=True)
         values = np.array([self._read(leaf, tuple(map(int, row))) for row in distinct])
         if leaf.value.sort == z3.BoolSort():
             values = values.astype(np.bool_)
-        return values[inverse.ravel()].reshape(np.broadcast_shapes(*map(np.shape, keys)) if keys else ())
+        shape = np.broadcast_shapes(*map(np.shape, keys)) if keys else ()
+        return values[inverse.ravel()].reshape(shape)
 
     def _read(self, leaf: Leaf, keys: tuple[int, ...]) -> int:
         if (leaf.name, *keys) not in self._cache:

@@ -39,6 +39,9 @@ if TYPE_CHECKING:
     from conclave.every_n.translation.translator import RuleTranslator
 
 MAX_UNROLLED_RANGE = 256
+"""A constant range up to this length becomes a list. A longer one is quantified over."""
+_WITNESSED_MASK_BITS = 32
+"""Bits of a partition's mask that the witness for validation spells out."""
 _NAMED_TUPLE_REPLACE = vars(namedtuple("Empty", ""))["_replace"].__code__
 
 
@@ -62,8 +65,12 @@ def decrement_timers(translator: TranslatorState, *clock: Any) -> None:
 
 def _timers(translator: TranslatorState, *clock: Any) -> Iterator[tuple[Leaf, tuple[Term, ...], list[Term]]]:
     """Yield each timer with its keys, and the subset of the keys that range freely."""
-    for leaf in (leaf for leaf in translator.vocabulary.leaves.values() if leaf.value in translator.vocabulary.timers):
-        is_per_node = leaf.keys[:1] == (translator.vocabulary.node_kind,)
+    vocabulary = translator.vocabulary
+    for leaf in vocabulary.leaves.values():
+        if leaf.value not in vocabulary.timers:
+            continue
+        # A timer of a node follows the clock of that node; all others follow true time.
+        is_per_node = leaf.keys[:1] == (vocabulary.node_kind,)
         if not clock or is_per_node == (clock[0] is not None):
             fixed_keys = clock if is_per_node else ()
             free_keys = [translator.fresh("key", kind) for kind in leaf.keys[len(fixed_keys) :]]
@@ -74,9 +81,11 @@ def call(ctx: RuleTranslator, node: core.Call) -> Any:
     callee = ctx.evaluate(node.callee)
     if callee is ever and not node.keywords:
         return _ever(ctx, [ctx.evaluate(arg) for arg in node.arguments])
+
     is_inlined = isinstance(callee, FunctionType | Closure) or (isinstance(callee, Method) and callee.place is None)
     with ctx.forbid_changes(callee.place if isinstance(callee, Method) else None):
         given = ctx.operands([*node.arguments, *(value for _, value in node.keywords)], may_be_unknown=is_inlined)
+
     count = len(node.arguments)
     named = {name: value for (name, _), value in zip(node.keywords, given[count:], strict=True)}
     return apply_callee(ctx, callee, given[:count], named)
@@ -87,17 +96,21 @@ def apply_callee(ctx: RuleTranslator, callee: Any, arguments: Sequence[Any], nam
         return _call_variable_method(ctx, callee.place, callee.name, arguments, named)
     if isinstance(callee, Method):
         return apply_callee(ctx, callee.function, [callee.receiver, *arguments], named)
+
     if is_record_class(callee):
         return objects.construct(callee, arguments, named)
     if getattr(callee, "__code__", None) is _NAMED_TUPLE_REPLACE and len(arguments) == 1:
         return objects.with_fields(arguments[0], named)
+
     if isinstance(callee, FunctionType) and callee in _INTRINSICS:
         for arg in (*arguments, *named.values()):
             if isinstance(arg, ModelMistake):
                 raise arg
+        # An intrinsic takes the translator in place of the model.
         return _call_checked(_INTRINSICS[callee], ctx, *arguments[1:], **named)
     if isinstance(callee, FunctionType | Closure):
         return ctx.call(callee, arguments, named)
+
     if isinstance(callee, domains.Record) and not arguments:
         return _record(ctx.kind(callee), named)
     if is_tabulated(callee) and not named and all(type(arg) is int for arg in arguments):
@@ -141,12 +154,15 @@ def _ever(ctx: RuleTranslator, args: Sequence[Any]) -> SymbolicCollection:
         raise Untranslatable(remedy="in a lemma, write ever(self.term[i], self.vote[i]): whole variables of one node")
     if len({arg.leaf.variable for arg in args}) < len(args):
         raise Untranslatable("which names a variable twice")
+
     history = history_of([arg.leaves for arg in args])
     vocabulary.histories[history.leaf.name] = history
     fields = {arg.leaf.variable: arg.kind.bare for arg in args}
     kind = args[0].kind.bare if len(args) == 1 else RecordKind("ever", fields)
     (node,) = args[0].keys
-    return SymbolicCollection(kind, lambda v: z3.And(kind.contains(v), history.leaf(node, *parts_of(kind, v))), True)
+    return SymbolicCollection(
+        kind, lambda value: z3.And(kind.contains(value), history.leaf(node, *parts_of(kind, value))), is_set=True
+    )
 
 
 def _is_node_variable(ctx: RuleTranslator, place: Any) -> bool:
@@ -173,10 +189,12 @@ def _call_variable_method(
     else:
         methods = _MAP_METHODS
         remedy = f"use an index: self.{place.leaf.variable}[j] for j in self.Node"
+
     if name not in methods:
         raise Untranslatable(remedy=remedy)
     is_query = name in ("copy", "values", "items")
-    return _call_checked(methods[name], ctx, place if is_query else variables.writable(place), *arguments, **named)
+    receiver = place if is_query else variables.writable(place)
+    return _call_checked(methods[name], ctx, receiver, *arguments, **named)
 
 
 def _entries(ctx: RuleTranslator, place: Place, /, *, with_keys: bool) -> symbolic_values.Image:
@@ -201,6 +219,7 @@ def _send(ctx: RuleTranslator, network: Place, /, source: Any, target: Any, mess
     variable = ctx.vocabulary.attribute(leaf.variable)
     if variable.ends:
         ctx.require(variable.has_link(*ends))
+
     arrives = z3.And(is_up(ctx, ends[1]), call_hook(ctx, "reaches", *ends))
     new_value = TRUE
     if leaf.value is COPIES:
@@ -246,8 +265,11 @@ def call_hook(ctx: RuleTranslator, name: str, *arguments: Term) -> Term:
     function = ctx.vocabulary.attribute(name)
     if function is None:
         return TRUE
+
+    value = None
     with ctx.read_only():
-        value = ctx.call(function, [symbolic_values.SELF, *arguments]) if isinstance(function, FunctionType) else None
+        if isinstance(function, FunctionType):
+            value = ctx.call(function, [symbolic_values.SELF, *arguments])
     if not is_boolean(value):
         raise Untranslatable(subject=f"{name}, which does not always return a truth value,")
     return as_term(value)
@@ -272,8 +294,11 @@ def _disconnect(ctx: RuleTranslator, /, node: Any, source: Any = None) -> None:
     for net in ctx.vocabulary.variables.values():
         if isinstance(net, StateVariable) and net.leaves[0].is_network:
             ends = net.leaves[0].keys[0]
-            sender = ctx.fresh("source", ends) if source is None else source
-            all_senders = (LoopVariable(sender, ends.contains(sender)),) if source is None else ()
+            sender = source
+            all_senders: tuple[LoopVariable, ...] = ()
+            if source is None:
+                sender = ctx.fresh("source", ends)
+                all_senders = (LoopVariable(sender, ends.contains(sender)),)
             variables.clear(ctx, _link(Place(net.leaves, net.kind), sender, node), all_senders)
 
 
@@ -283,7 +308,8 @@ def _side_of(ctx: RuleTranslator, /, apart: Any, node: Any) -> Term:
     member = ctx.vocabulary.node_kind
     mask = ctx.fresh("apart", ScalarKind("number", z3.IntSort()))
     x = ctx.fresh("node", member)
-    ctx.witness(side(mask, x), TermWitness(select(ctx, [(x == k, mask / 2**k % 2 == 1) for k in range(32)])))
+    bits = ((x == k, mask / 2**k % 2 == 1) for k in range(_WITNESSED_MASK_BITS))
+    ctx.witness(side(mask, x), TermWitness(select(ctx, list(bits))))
     return z3.If(side(term(apart), term(node)), 1, 0)
 
 
@@ -321,6 +347,7 @@ def _len(ctx: RuleTranslator, collection: core.Expression) -> Any:
     items = ctx.evaluate(collection)
     if isinstance(items, Place) and items.is_queue and items.snapshot is None:
         return variables.queue_length(ctx, items)
+
     items = as_tuple(ctx.load(items))
     if isinstance(items, symbolic_values.Image) and not items.is_set:
         ((items, _),) = items.pieces
@@ -331,7 +358,8 @@ def _len(ctx: RuleTranslator, collection: core.Expression) -> Any:
         return z3.simplify(z3.Sum(z3.IntVal(0), *(z3.If(is_duplicate, 0, 1) for is_duplicate in duplicates)))
     if is_sequence(items):
         return len(items)
-    if not isinstance(items := as_collection(ctx, items), SymbolicCollection):
+    items = as_collection(ctx, items)
+    if not isinstance(items, SymbolicCollection):
         raise Untranslatable
     return length(ctx, items)
 
@@ -345,7 +373,9 @@ def _range(ctx: RuleTranslator, *bounds: core.Expression) -> Any:
     start, stop, step = map(number, ctx.operands(bounds))
     if is_term(step) or step == 0:
         raise Untranslatable("whose step is no constant other than 0")
+
     is_constant = not is_term(start) and not is_term(stop)
+    # The slice keeps ``len`` from overflowing on a huge range.
     if is_constant and len(range(start, stop, step)[: MAX_UNROLLED_RANGE + 1]) <= MAX_UNROLLED_RANGE:
         return symbolic_values.ListValue(range(start, stop, step))
     if step != 1:

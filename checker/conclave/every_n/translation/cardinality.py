@@ -23,6 +23,7 @@ RLIMIT = 100_000
 """Z3's resource limit for classifying a comparison with a cardinality."""
 
 MAX_ENUMERATED_MESSAGES = 16
+"""For a type with up to this many messages, a count is the sum over all of them."""
 
 
 @dataclass(frozen=True, eq=False)
@@ -42,9 +43,11 @@ def fresh_cardinality(ctx: TranslatorState, elements: Sequence[Term], condition:
     node = vocabulary.node_kind
     are_nodes = len(elements) == 1 and not may_repeat and vocabulary.kind_of(elements[0]) is node
     are_nodes = are_nodes and as_bool(z3.And(node.low == 0, node.high == N)) is True
+
     second_elements = [ctx.fresh("other", vocabulary.kinds[str(a)]) for a in elements]
     pairs = list(zip(elements, second_elements, strict=True))
     are_two = z3.And(condition, z3.substitute(condition, *pairs), z3.Or([a != b for a, b in pairs]))
+
     is_any = z3.Exists(list(elements), condition)
     is_several = None if may_repeat else z3.Exists([*elements, *second_elements], are_two)
     is_majority = for_majority(elements[0], condition) if are_nodes else None
@@ -55,9 +58,12 @@ def fresh_cardinality(ctx: TranslatorState, elements: Sequence[Term], condition:
 def cardinality_of(ctx: TranslatorState, value: object) -> Cardinality | None:
     """Return the tests of ``value``, instantiated for its loop iteration, or None if it is not a cardinality."""
     term: Term = value
-    recorded = ctx.vocabulary.counts.get(term.decl().name()) if is_term(value) and z3.is_app(term) else None
+    if not is_term(value) or not z3.is_app(term):
+        return None
+    recorded = ctx.vocabulary.counts.get(term.decl().name())
     if recorded is None:
         return None
+
     pairs = list(zip(recorded.parameters, term.children(), strict=True))
     tests = (recorded.is_any, recorded.is_several, recorded.is_majority)
     return Cardinality(term.children(), *(None if test is None else z3.substitute(test, *pairs) for test in tests))
@@ -73,9 +79,13 @@ def translate_comparison(ctx: TranslatorState, comparison: Term) -> Term:
     number, tests = next(_cardinalities_in(ctx, comparison), (None, None))
     if number is None or tests is None:
         return comparison
+
     known_tests = ((number > 0, tests.is_any), (number > 1, tests.is_several), (2 * number > N, tests.is_majority))
     for test, meaning in known_tests:
-        for form, exact in () if meaning is None else ((test, meaning), (z3.Not(test), z3.Not(meaning))):
+        if meaning is None:
+            continue
+        # Z3 decides whether the comparison is this test, or its negation, however the model spells it.
+        for form, exact in ((test, meaning), (z3.Not(test), z3.Not(meaning))):
             if is_unsat(RLIMIT, number >= 0, N > 0, comparison != form):
                 ctx.vocabulary.has_majorities |= meaning is tests.is_majority
                 return exact
@@ -83,7 +93,9 @@ def translate_comparison(ctx: TranslatorState, comparison: Term) -> Term:
 
 
 def _cardinalities_in(ctx: TranslatorState, term: Term) -> Iterator[tuple[Term, Cardinality]]:
-    for part in subterms(term, is_deep=False) if ctx.vocabulary.counts else ():
+    if not ctx.vocabulary.counts:
+        return
+    for part in subterms(term, is_deep=False):
         if (count := cardinality_of(ctx, part)) is not None:
             yield part, count
 
@@ -121,6 +133,7 @@ def number_of_copies(kind: AnyKind, copies: Callable[[Any], Term], parts: Sequen
     if 0 < prod(map(len, members)) <= MAX_ENUMERATED_MESSAGES:
         cases = [(z3.substitute(chosen, *zip(parts, m, strict=True)), kind.value(m)) for m in product(*members)]
         return z3.simplify(z3.Sum([z3.If(condition, copies(message), 0) for condition, message in cases]))
+
     fixed: dict[int, Term] = {}
     rest = []
     for condition in conjuncts(chosen):
@@ -130,8 +143,11 @@ def number_of_copies(kind: AnyKind, copies: Callable[[Any], Term], parts: Sequen
             fixed[values[0][0]] = values[0][1]
         else:
             rest.append(condition)
+
     if len(fixed) < len(parts):
         return None
     count = copies(kind.value([fixed[k] for k in range(len(parts))]))
     side_condition = z3.substitute(z3.And(rest), *((parts[k], value) for k, value in fixed.items()))
-    return count if as_bool(side_condition) is True else z3.If(side_condition, count, 0)
+    if as_bool(side_condition) is True:
+        return count
+    return z3.If(side_condition, count, 0)

@@ -51,10 +51,13 @@ def vocabulary_of(model: Model, counts_messages: bool = False) -> Vocabulary:
     name = type(model).__name__
     if "n" not in model.declared_parameters:
         raise UsageError(f"{name} has no parameter n: --engine every-n needs the number of nodes as n = Param(3)")
+
     vocab = Vocabulary(type(model), model.parameters, _node_type(model), counts_messages=counts_messages)
     vocab.persistent_networks = {f"self.{name}" for name, net in model.networks.items() if net.is_monotonic}
     vocab.min_int_limit = max(size_overrides(model).get(size, 0) for size in (INT_SIZE, NEGATIVE_INT_SIZE))
     RuleTranslator(vocab).kind(vocab.nodes)
+
+    # A variable that cannot be translated is kept as a mistake, so that it matters only to rules that use it.
     for variable, declared in {**model.declared_variables, **_declare_parties(vocab, model)}.items():
         try:
             vocab.variables[variable] = variable_of(RuleTranslator(vocab), variable, declared)
@@ -68,7 +71,8 @@ def vocabulary_of(model: Model, counts_messages: bool = False) -> Vocabulary:
 def _node_type(model: Model) -> Domain[Any]:
     """Return ``Node`` or, if the model has none, the first ``Range`` in its variables whose size depends on n."""
     cls = type(model)
-    if type(nodes := getattr(cls, "Node", None)) is domains.Range:
+    nodes = getattr(cls, "Node", None)
+    if type(nodes) is domains.Range:
         return nodes
     for _, declared in all_declarations(cls):
         if type(declared) is domains.Range:
@@ -87,6 +91,7 @@ def _declare_parties(vocabulary: Vocabulary, model: Model) -> dict[str, Domain[A
     """Number the external processes after the nodes, and return the variables that track which of them are up."""
     if not model.declared_parties:
         return {}
+
     translator = RuleTranslator(vocabulary)
     first = end = translator.kind(vocabulary.nodes).high
     for party in model.declared_parties.values():
@@ -96,9 +101,11 @@ def _declare_parties(vocabulary: Vocabulary, model: Model) -> dict[str, Domain[A
         low = end
         end = z3.simplify(end + bound(translator, party.count, party))
         vocabulary.declared[id(party)] = ScalarKind(party.title, z3.IntSort(), low, end, is_party=True)
+
     all_parties = domains.Range(first, end)
     vocabulary.parties = ScalarKind("party", z3.IntSort(), first, end, is_party=True)
     vocabulary.declare(all_parties, vocabulary.parties)
+
     variables = {name: (kind, start) for name, kind, start in party_variables(model)}
     if not variables:
         return {}
@@ -118,6 +125,7 @@ def _endpoint_kinds(
     ends = tuple(map(translator.kind, declared.ends))
     if len(ends) == 1:
         return ends[0], ()
+
     parties = [vocabulary.declared[id(party)] for party in vocabulary.cls.declared_parties.values()]
     order = [kind for kind in (vocabulary.node_kind, *parties) if kind in ends]
     if len(order) < len(ends):
@@ -132,23 +140,14 @@ def variable_of(translator: RuleTranslator, name: str, declared: Domain[Any]) ->
     name = f"self.{name}"
     whole = declared
     if isinstance(declared, Network):
-        for fault in (declared.order, declared.losses, declared.duplicates):
-            if depends_on_n(translator, fault):
-                problem = f"what the links of {name.removeprefix('self.')} may do wrong depends on n, which"
-                raise ModelMistake(f"{problem} cannot be translated for every n", REMEDY, declared.position)
-        (node, ends) = _endpoint_kinds(translator, declared)
-        kind = translator.kind(declared.carries)
-        is_counted = translator.vocabulary.counts_messages and name not in translator.vocabulary.persistent_networks
-        value = COPIES if is_counted else BOOL
-        leaf = Leaf(name, (*node.parts, *node.parts, *kind.parts), value, is_network=True, message=kind)
-        with suppress(ModelMistake):
-            translator.vocabulary.capacities[name] = bound(translator, declared.capacity, declared)
-        return StateVariable((leaf,), kind, whole, ends)
+        return _network(translator, name, declared)
+
     keys: list[ScalarKind] = []
     while isinstance(declared, domains.Map | domains.Variable):
         if isinstance(declared, domains.Map):
             keys += translator.kind(declared.domain).parts
         declared = declared.of
+
     if isinstance(declared, domains.Set):
         kind = translator.kind(declared.of)
         return StateVariable((Leaf(name, (*keys, *kind.parts), BOOL, is_set=True),), kind, whole)
@@ -156,6 +155,24 @@ def variable_of(translator: RuleTranslator, name: str, declared: Domain[Any]) ->
         return _queue(translator, name, keys, declared, whole)
     kind = translator.kind(declared)
     return StateVariable(_leaves(name, keys, kind), kind, whole)
+
+
+def _network(translator: RuleTranslator, name: str, declared: Network[Any, Any]) -> StateVariable:
+    """Translate a network to a function of source, target and message: whether it is in transit, or how often."""
+    vocabulary = translator.vocabulary
+    for fault in (declared.order, declared.losses, declared.duplicates):
+        if depends_on_n(translator, fault):
+            problem = f"what the links of {name.removeprefix('self.')} may do wrong depends on n, which"
+            raise ModelMistake(f"{problem} cannot be translated for every n", REMEDY, declared.position)
+
+    node, ends = _endpoint_kinds(translator, declared)
+    kind = translator.kind(declared.carries)
+    is_counted = vocabulary.counts_messages and name not in vocabulary.persistent_networks
+    value = COPIES if is_counted else BOOL
+    leaf = Leaf(name, (*node.parts, *node.parts, *kind.parts), value, is_network=True, message=kind)
+    with suppress(ModelMistake):
+        vocabulary.capacities[name] = bound(translator, declared.capacity, declared)
+    return StateVariable((leaf,), kind, declared, ends)
 
 
 def _leaves(name: str, keys: Sequence[ScalarKind], kind: AnyKind) -> tuple[Leaf, ...]:
@@ -182,12 +199,14 @@ def initial_value_of(vocabulary: Vocabulary, leaf: Leaf) -> Any:
     inner = (part for _, part in nested_declarations(declared) if part is not declared)
     if declared.initial is None and any(getattr(part, "initial", None) is not None for part in inner):
         return UNKNOWN_START
+
     try:
         value = declared_value(RuleTranslator(vocabulary), declared.initial)
     except ModelMistake:
         return UNKNOWN_START
     if declared is not whole and isinstance(value, ForEach):
         return UNKNOWN_START
+
     variable = vocabulary.variable_of(leaf)
     first = variable.leaves[0]
     if isinstance(variable.kind, RecordKind) and not (first.is_set or first.is_network or first.is_length):
@@ -198,6 +217,7 @@ def initial_value_of(vocabulary: Vocabulary, leaf: Leaf) -> Any:
         value = _converted(value, leaf.value)
     if type(value) in (tuple, list, ListValue):
         return _listed_initial_values(vocabulary, leaf, value)
+
     entry = value.value if isinstance(value, ForEach) else value
     is_for_nodes = not isinstance(value, ForEach) or (leaf.keys and leaf.keys[0] is vocabulary.node_kind)
     if "." in leaf.title or leaf.is_network or leaf.is_set or not is_for_nodes or not _fits(entry, leaf.value):
@@ -224,7 +244,8 @@ def _initial_part(vocabulary: Vocabulary, variable: StateVariable, index: int, v
         kind = variable.kind
         while isinstance(declared, domains.Map | domains.Variable):
             declared = declared.of
-        return (_default_parts(declared, kind) if value is None else parts_of(kind, from_python(value)))[index]
+        parts = _default_parts(declared, kind) if value is None else parts_of(kind, from_python(value))
+        return parts[index]
     except KindMismatch:
         return UNKNOWN_START
 
@@ -237,17 +258,20 @@ def _default_parts(declared: Domain[Any], kind: AnyKind) -> tuple[Term, ...]:
     defaults = declared.defaults if isinstance(declared, domains.ClassRecord) else {}
     parts: list[Term] = []
     for name, field in kind.fields.items():
-        inner = declared.fields[name]
-        parts += parts_of(field, from_python(defaults[name])) if name in defaults else _default_parts(inner, field)
+        if name in defaults:
+            parts += parts_of(field, from_python(defaults[name]))
+        else:
+            parts += _default_parts(declared.fields[name], field)
     return tuple(parts)
 
 
 def _listed_initial_values(vocabulary: Vocabulary, leaf: Leaf, values: Sequence[Any]) -> Any:
     """Translate an initial value that lists one entry for each of a few keys."""
     is_map = len(leaf.keys) == 1 and leaf.keys[0].low is not None and not leaf.is_set and "." not in leaf.title
-    keys = (leaf.keys[0].small_domain if is_map else None) or []
+    keys = leaf.keys[0].small_domain if is_map else None
     if not keys or len(keys) != len(values) or not all(_fits(value, leaf.value) for value in values):
         return UNKNOWN_START
+
     key = vocabulary.variable(f"key!{next(vocabulary.fresh_ids)}", leaf.keys[0])
     term = as_term(values[-1])
     for case, value in zip(keys[:-1], values[:-1], strict=True):

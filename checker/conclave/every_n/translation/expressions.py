@@ -50,12 +50,8 @@ def outer(ctx: RuleTranslator, node: core.Outer) -> Any:
 def attribute(ctx: RuleTranslator, node: core.Attribute) -> Any:
     name = node.name
     if isinstance(node.base, core.Super):
-        mro = ctx.vocabulary.cls.__mro__
-        bases = mro[mro.index(node.base.after) + 1 :] if node.base.after in mro else ()
-        member = next((vars(cls)[name] for cls in bases if name in vars(cls)), None)
-        if ctx.evaluate(node.base.of) is not SELF or not isinstance(member, FunctionType | property | staticmethod):
-            raise Untranslatable("which is no method")
-        return _bind_member(ctx, member)
+        return _super_attribute(ctx, node.base, name)
+
     base = ctx.evaluate(node.base)
     if base is SELF:
         return _self_attribute(ctx, name)
@@ -64,15 +60,31 @@ def attribute(ctx: RuleTranslator, node: core.Attribute) -> Any:
         return variables.field(base, record, name)
     if isinstance(base, Place) and not base.is_value:
         return Method(place=base, name=name)
-    base = ctx.load(base)
+
+    return _value_attribute(ctx, ctx.load(base), name)
+
+
+def _super_attribute(ctx: RuleTranslator, base: core.Super, name: str) -> Any:
+    mro = ctx.vocabulary.cls.__mro__
+    bases = mro[mro.index(base.after) + 1 :] if base.after in mro else ()
+    member = next((vars(cls)[name] for cls in bases if name in vars(cls)), None)
+    if ctx.evaluate(base.of) is not SELF or not isinstance(member, FunctionType | property | staticmethod):
+        raise Untranslatable("which is no method")
+    return _bind_member(ctx, member)
+
+
+def _value_attribute(ctx: RuleTranslator, base: Any, name: str) -> Any:
+    """Return an attribute of a value, as opposed to one of the model or of a state variable."""
     if is_object(base):
         return objects.attribute(ctx, base, name)
     if isinstance(base, RecordValue) and name in base.kind.fields:
         return record_element_kind(ctx, base.field(name), base.kind.fields[name])
+
     if isinstance(base, Enum) and name in ("value", "name"):
         return from_python(getattr(base, name))
     if isinstance(base, z3.DatatypeRef) and name in ("value", "name") and isinstance(members_of(base.sort())[-1], Enum):
         return operators.map_member(base, lambda member: from_python(getattr(member, name, None)), skips_none=True)
+
     if isinstance(base, ModuleType | type) and hasattr(base, name) and not isinstance(getattr(base, name), Domain):
         return from_python(getattr(base, name))
     if isinstance(base, tuple | symbolic_values.SymbolicCollection | Image):
@@ -84,20 +96,25 @@ def _self_attribute(ctx: RuleTranslator, name: str) -> Any:
     vocabulary = ctx.vocabulary
     member = vocabulary.attribute(name)
     parameter = vocabulary.cls.declared_parameters.get(name)
+
     if isinstance(member, StateVariable):
         if ctx.is_declaration:
             raise Untranslatable("a variable in a declaration")
         return Place(member.leaves, member.kind)
+
     if isinstance(parameter, PerNodeParameter):
         size = z3.simplify(ctx.kind(parameter.domain).high)
         if not z3.is_int_value(size):
             if len(set(member)) > 1:
                 raise Untranslatable("which has a value for each of so many nodes", "give one value for all nodes")
             return Repeated(member[0], size)
+
     if member is None and not hasattr(vocabulary.cls, name):
         raise Untranslatable("which the class does not declare")
     if isinstance(member, Domain) and not isinstance(member, Record):
-        return ctx.kind(member).low if isinstance(member, OneParty) else symbolic_values.all_of(ctx.kind(member))
+        if isinstance(member, OneParty):
+            return ctx.kind(member).low
+        return symbolic_values.all_of(ctx.kind(member))
     return _bind_member(ctx, member)
 
 
@@ -120,9 +137,10 @@ def index(ctx: RuleTranslator, node: core.Index) -> Any:
         key = ctx.value(node.index)
     if isinstance(base, Place) and not base.is_value:
         return variables.subscript(ctx, base, key)
+
     base = as_tuple(ctx.load(base))
     if isinstance(base, Repeated):  # any other index is a model error
-        number(key)
+        number(key)  # refuses a key that is no number
         return base.value
     if is_sequence(base) and base:
         key = number(key)
@@ -130,7 +148,9 @@ def index(ctx: RuleTranslator, node: core.Index) -> Any:
             raise Untranslatable("which is not there")
         if not is_term(key):
             return base[key]
+        # A negative index counts from the end.
         return operators.select(ctx, [(z3.Or(key == k, key == k - len(base)), item) for k, item in enumerate(base)])
+
     if type(base) is dict and base and all(map(is_concrete, base)):
         entries = [(term(operators.equal(ctx, key, k)), from_python(item)) for k, item in base.items()]
         return operators.select(ctx, entries)
@@ -158,6 +178,7 @@ def compare(ctx: RuleTranslator, node: core.Compare) -> Any:
     a = ctx.load(left)
     with ctx.forbid_changes(left):
         right = ctx.evaluate(node.right)
+
     if node.relation == "in" and isinstance(right, Place) and right.is_set:
         return variables.contains(ctx, right, a)
     b = ctx.load(right)
@@ -165,6 +186,8 @@ def compare(ctx: RuleTranslator, node: core.Compare) -> Any:
         result = _RELATIONS[node.relation](ctx, a, b)
     else:
         result = operators.compare_order(ctx, node.relation, a, b)
+
+    # Small instances may never reach one outcome, so validation has to cover each of them as a branch.
     if is_term(result) and any(map(_has_large_constant, (a, b))):
         ctx.branch(node, result, is_code=False)
         ctx.branch(node, z3.Not(result), is_code=False)
@@ -187,6 +210,7 @@ def junction(ctx: RuleTranslator, node: core.Junction) -> Any:
     values: list[Any] = []
     continues: list[Term] = []
     skipped: list[tuple[Term, dict[str, Any]]] = []
+
     for k, operand in enumerate(node.operands):
         if continues:
             skipped.append((continues[-1], dict(ctx.frame.names)))
@@ -194,6 +218,7 @@ def junction(ctx: RuleTranslator, node: core.Junction) -> Any:
             if continues:
                 ctx.branch(operand)
             value = ctx.value(operand)
+
         if k == len(node.operands) - 1 and not is_boolean(value):
             values.append(value)
             break
@@ -204,6 +229,8 @@ def junction(ctx: RuleTranslator, node: core.Junction) -> Any:
         elif as_bool(is_true) is not node.is_and or k == len(node.operands) - 1:
             values.append(as_bool(is_true) if is_boolean(value) else value)
             break
+
+    # An operand may assign a name with ``:=``, which keeps its old value if the operand is skipped.
     for condition, names in reversed(skipped):
         ctx.frame.names = merge_names(ctx, condition, ctx.frame.names, names, node)
     return _first_decisive(ctx, node.is_and, values, continues)
@@ -214,7 +241,9 @@ def _first_decisive(ctx: RuleTranslator, is_and: bool, values: list[Any], contin
     if all(map(is_boolean, values)):
         if values[-1] is (not is_and) or len(values) == 1:
             return values[-1]
-        return (z3.And if is_and else z3.Or)([value for value in values if is_term(value)])
+        combine = z3.And if is_and else z3.Or
+        return combine([value for value in values if is_term(value)])
+
     result = values[-1]
     for condition, value in reversed(list(zip(continues, values[:-1], strict=False))):
         result = choose(ctx, condition, result, value)
@@ -226,6 +255,7 @@ def conditional(ctx: RuleTranslator, node: core.Conditional) -> Any:
     frame = ctx.frame
     if (is_true := as_bool(condition)) is not None:
         return ctx.value(node.then if is_true else node.otherwise)
+
     names = frame.names
     arms = []
     for taken, arm in ((condition, node.then), (z3.Not(condition), node.otherwise)):
@@ -233,6 +263,7 @@ def conditional(ctx: RuleTranslator, node: core.Conditional) -> Any:
         with ctx.assuming(taken):
             ctx.branch(arm)
             arms.append((ctx.value(arm), frame.names))
+
     (if_true, true_names), (if_false, false_names) = arms
     frame.names = merge_names(ctx, condition, true_names, false_names, node)
     return choose(ctx, condition, if_true, if_false)
@@ -250,7 +281,9 @@ def closure(ctx: RuleTranslator, node: core.Lambda) -> Closure:
     enclosing = ctx.frame.function
     values = ctx.operands([value for _, value in node.defaults])
     defaults = {name: value for (name, _), value in zip(node.defaults, values, strict=True)}
+
     read = {child.name for child in inner.nodes if isinstance(child, core.Local)} - inner.local_names
+    # The closure captures values, where Python captures variables. The two agree if a name is assigned once.
     assigned = [name for child in enclosing.nodes for name in _assigned_by(child)]
     if any(assigned.count(name) + (name in enclosing.parameters) > 1 for name in read):
         raise Untranslatable("which reads a name that is assigned more than once", "pass it as an argument")

@@ -35,12 +35,14 @@ def kind_of(ctx: RuleTranslator, declared: Domain[Any]) -> Any:
     vocabulary = ctx.vocabulary
     if id(declared) in vocabulary.declared and not isinstance(declared, domains.Fifo):
         return vocabulary.declared[id(declared)]
+
     if type(declared) is domains._EnumClass:
         return signature.enum_kind(declared.of)
     if declared is domains.Bool:
         return BOOL
     if type(declared) is domains.StringLiteral:
         return finite_kind(*declared.strings)
+
     if type(declared) is domains._OptionalOf:
         bare = kind_of(ctx, declared.of)
         if isinstance(bare, RecordKind):
@@ -49,10 +51,18 @@ def kind_of(ctx: RuleTranslator, declared: Domain[Any]) -> Any:
             return finite_kind(None, *members)
         if bare.sort == z3.IntSort() and bare.optional is None:
             return ScalarKind(f"Optional({bare.name})", bare.sort, bare.low, bare.high, bare)
+
     if type(declared) is domains.Set and isinstance(element := kind_of(ctx, declared.of), ScalarKind):
         return ScalarKind(f"Set({element.name})", z3.ArraySort(element.sort, z3.BoolSort()), element=element)
     if isinstance(declared, domains.Record):
         return _record_kind(ctx, declared)
+
+    return _declare_number_kind(ctx, declared)
+
+
+def _declare_number_kind(ctx: RuleTranslator, declared: Domain[Any]) -> ScalarKind:
+    """Translate a type of integers, and enter it in the vocabulary. Raises ``ModelMistake`` for any other type."""
+    vocabulary = ctx.vocabulary
     if type(declared) is Counter:
         name = declared.name or "number"
         kind = ScalarKind(name, z3.IntSort(), z3.IntVal(0), z3.Int(f"end of {name} {len(vocabulary.unbounded) + 1}"))
@@ -65,10 +75,8 @@ def kind_of(ctx: RuleTranslator, declared: Domain[Any]) -> Any:
         low, high = (bound(ctx, limit, declared) for limit in (declared.low, declared.high))
         kind = ScalarKind(declared.name or "number", z3.IntSort(), low, high)
     else:
-        name = type(declared).__name__.strip("_").removesuffix("Of")
-        subject = "an optional collection" if name == "Optional" else f"this use of {name}"
-        remedy = _REMEDIES.get(name, "give the collection a variable of its own: Map(Node, Set(...))")
-        raise ModelMistake(f"{subject} cannot be translated for every n", remedy, declared.position)
+        raise _unsupported(declared)
+
     if type(declared) is Counter or declared is domains.Integer:
         vocabulary.unbounded.append(kind)
         vocabulary.ordered.add(kind)
@@ -76,24 +84,37 @@ def kind_of(ctx: RuleTranslator, declared: Domain[Any]) -> Any:
     return kind
 
 
+def _unsupported(declared: Domain[Any]) -> ModelMistake:
+    name = type(declared).__name__.strip("_").removesuffix("Of")
+    subject = "an optional collection" if name == "Optional" else f"this use of {name}"
+    remedy = _REMEDIES.get(name, "give the collection a variable of its own: Map(Node, Set(...))")
+    return ModelMistake(f"{subject} cannot be translated for every n", remedy, declared.position)
+
+
 def _record_kind(ctx: RuleTranslator, declared: domains.Record) -> RecordKind:
     variants: list[tuple[RecordKind, list[str]]] = []
     if isinstance(declared, domains.Variants):
         slots = ([list(declared.fields)[k] for k in indices] for indices in declared.field_indices)
         variants = [(_record_kind(ctx, variant), next(slots)) for variant in declared.variants]
+
     cls = declared.cls if isinstance(declared, domains.ClassRecord) else None
     if cls is not None and (method := special_method(cls)):
         problem = f"{cls.__name__}, which defines {method}, cannot be translated for every n"
         raise ModelMistake(problem, f"rename {method}, and call it by name", declared.position)
+
     fields = {name: kind_of(ctx, field) for name, field in declared.fields.items()}
-    return RecordKind(cls.__name__ if cls else declared.name or "record", fields, cls=cls, variants=variants)
+    name = cls.__name__ if cls else (declared.name or "record")
+    return RecordKind(name, fields, cls=cls, variants=variants)
 
 
 def bound(ctx: RuleTranslator, value: Any, declared: Domain[Any]) -> Term:
     """Translate a bound of a type, which may be an expression over parameters or a function of the model."""
     result = declared_value(ctx, value)
-    if isinstance(result, int) or (is_term(result) and z3.is_int(result)):
-        return z3.IntVal(int(result)) if isinstance(result, int) else result
+    if isinstance(result, int):
+        return z3.IntVal(int(result))
+    if is_term(result) and z3.is_int(result):
+        return result
+
     subject = "a size that is left open" if value is None else f"the bound {getattr(value, '__name__', value)}"
     raise ModelMistake(f"{subject} cannot be translated for every n", REMEDY, declared.position)
 
@@ -107,6 +128,7 @@ def declared_value(ctx: RuleTranslator, value: Any) -> Any:
         with suppress(KeyError, TypeError, z3.Z3Exception):
             return _unwrap(value.compute({**scalars, "n": _SymbolicInt(N)}))
         return domains.Anything
+
     if not isinstance(value, FunctionType):
         return value
     nested = type(ctx)(ctx.vocabulary)
@@ -117,8 +139,10 @@ def declared_value(ctx: RuleTranslator, value: Any) -> Any:
 
 
 def _is_inexact(value: Any) -> bool:
-    if isinstance(value, ForEach | tuple):
-        return any(map(_is_inexact, value if isinstance(value, tuple) else [value.value]))
+    if isinstance(value, tuple):
+        return any(map(_is_inexact, value))
+    if isinstance(value, ForEach):
+        return _is_inexact(value.value)
     return is_term(value) and any(z3.is_quantifier(part) or is_havoc(part) for part in subterms(value))
 
 
@@ -147,12 +171,14 @@ class _SymbolicInt:
     __ne__ = _lifted(operator.ne)
     __lt__, __le__, __gt__, __ge__ = map(_lifted, (operator.lt, operator.le, operator.gt, operator.ge))
 
+    # Python and SMT round alike only if the divisor is positive.
     def __floordiv__(self, other: Any) -> _SymbolicInt:
         return _SymbolicInt(self.term / other) if type(other) is int and other > 0 else NotImplemented
 
     def __mod__(self, other: Any) -> _SymbolicInt:
         return _SymbolicInt(self.term % other) if type(other) is int and other > 0 else NotImplemented
 
+    # A lookup in a dict or a test in an ``if`` would treat all n alike. The TypeError makes the value ``Anything``.
     def __hash__(self) -> int:
         raise TypeError
 

@@ -47,6 +47,7 @@ def loop(ctx: RuleTranslator, node: core.For) -> None:
         breaks = _parallel_loop(ctx, node, items.kind, items)
     else:
         raise Untranslatable(subject=f"a loop over {node.over.text}", remedy="loop over self.Node, with if")
+
     ctx.block(node.otherwise)
     if breaks:
         ctx.frame.names = merge_exits(ctx, [*breaks, (ctx.path, ctx.frame.names)], node) or ctx.frame.names
@@ -83,6 +84,7 @@ def _parallel_loop(ctx: RuleTranslator, node: core.For, kind: ScalarKind, items:
     path = ctx.path
     outer = frame.names
     returns = len(frame.returns)
+
     variable, value, in_range = _loop_variable(ctx, node, kind, items)
     var = LoopVariable(variable, in_range)
     last = None
@@ -92,12 +94,14 @@ def _parallel_loop(ctx: RuleTranslator, node: core.For, kind: ScalarKind, items:
             raise Untranslatable(remedy="use any(...), min(...) or max(...)", subject="leaving a loop over a set")
         last = ctx.havoc(variable.sort(), is_determined=True)
         var = LoopVariable(variable, z3.And(in_range, value <= _at(value, variable, last)))
+
     loop = _ParallelLoop(var, value, items.is_in_order, start)
     changed = sorted(core.assigned(replace(node, otherwise=())))
     old_writes = dict(ctx.writes)
     accesses = ctx.accesses
     ctx.accesses = []
     ctx.loop_vars = (*ctx.loop_vars, var)
+
     # Loop-carried locals are havocked. The recurrences below give validation their real values.
     before = _havoc_carried(ctx, node, changed, outer)
     frame.names = outer | before
@@ -105,27 +109,57 @@ def _parallel_loop(ctx: RuleTranslator, node: core.For, kind: ScalarKind, items:
     breaks = _run_body(ctx, node, value)
     ctx.loop_vars = ctx.loop_vars[:-1]
     ctx.path = path
+
     after = _havoc_carried(ctx, node, changed, outer)
     ended = merge_exits(ctx, [*breaks, (TRUE, frame.names)], node) or {}
-    for name in (name for name in changed if not isinstance(after[name], ModelMistake)):
-        values = zip(*(_parts(after[name], names[name]) for names in (outer, before, ended, after)), strict=True)
-        for init, at_start, at_end, final in values:
-            if value is variable and kind.low is not None and kind.optional is None:
-                new = z3.If(in_range, at_end, at_start)
-                carried = z3.If(variable <= kind.low, init, _at(new, variable, variable - 1))
-                ctx.witness(at_start, TermWitness(carried, is_recurrent=True))
-                result = _at(new, variable, kind.high - 1 if last is None else last)
-                ctx.witness(final, TermWitness(result, is_recurrent=True))
+    _witness_carried(
+        ctx, loop, kind, in_range, changed, last=last, outer=outer, before=before, ended=ended, after=after
+    )
     frame.names = outer | after
+
     by_leaf = sorted(ctx.accesses, key=lambda access: access.leaf.name)
     for leaf, group in groupby(by_leaf, key=lambda access: access.leaf):
         _merge_writes(ctx, leaf, list(group), loop, old_writes.get(leaf.name, ()))
     ctx.accesses = accesses + ctx.accesses
+
     if last is None:
         return []
     frame.returns[returns:], broken = _bind_exit(ctx, loop, last, in_range, frame.returns[returns:], breaks)
     ctx.path = path_without(ctx.path, [*frame.returns[returns:], *broken])
     return [(condition, dict(frame.names)) for condition, _ in broken]
+
+
+def _witness_carried(
+    ctx: TranslatorState,
+    loop: _ParallelLoop,
+    kind: ScalarKind,
+    in_range: Term,
+    changed: Sequence[str],
+    *,
+    last: Term | None,
+    outer: dict[str, Any],
+    before: dict[str, Any],
+    ended: dict[str, Any],
+    after: dict[str, Any],
+) -> None:
+    """Record recurrences for the loop-carried locals, if the loop counts through a range of integers.
+
+    The four dicts have the locals ahead of the loop, at the start and at the end of an iteration, and after the loop.
+    """
+    variable = loop.loop_var.variable
+    is_counting = loop.value is variable and kind.low is not None and kind.optional is None
+    for name in changed:
+        if isinstance(after[name], ModelMistake):
+            continue
+        # Splitting also checks that the local keeps its type, so it is done for every loop.
+        values = zip(*(_parts(after[name], names[name]) for names in (outer, before, ended, after)), strict=True)
+        for init, at_start, at_end, final in values:
+            if is_counting:
+                new = z3.If(in_range, at_end, at_start)
+                carried = z3.If(variable <= kind.low, init, _at(new, variable, variable - 1))
+                ctx.witness(at_start, TermWitness(carried, is_recurrent=True))
+                result = _at(new, variable, kind.high - 1 if last is None else last)
+                ctx.witness(final, TermWitness(result, is_recurrent=True))
 
 
 def _may_exit(body: Sequence[core.Statement], counts_break: bool) -> bool:
@@ -151,12 +185,14 @@ def _loop_variable(
     name = node.target.name if isinstance(node.target, core.Local) else "x"
     starts = (term for term in _ring_origins(ctx, node, name) if ctx.vocabulary.kind_of(term) is nodes)
     start = next((term for term in starts if ctx.is_valid(nodes.contains(term), on_path=True)), None)
+
     is_ring = as_bool(z3.And(nodes.low == 0, nodes.high == N)) is True and items.is_in_order
     if start is not None and is_ring and as_bool(z3.And(kind.low >= 0, kind.high <= N)) is True:
         variable = ctx.fresh(name, nodes)
         steps = ring_distance(start, variable)
         is_lap = items.is_whole and as_bool(z3.And(kind.low == 1, kind.high == N)) is True
         return variable, steps, z3.And(nodes.contains(variable), variable != start if is_lap else items.contains(steps))
+
     variable = ctx.fresh(name, kind)
     return variable, variable, items.contains(variable)
 
@@ -221,6 +257,7 @@ def _last_write(ctx: TranslatorState, write: Write, loop: _ParallelLoop) -> Writ
     last = ctx.havoc(variable.sort(), is_determined=True)
     happens = _at(is_written, variable, last)
     none_later = z3.ForAll([variable], z3.Implies(is_written, value <= _at(value, variable, last)))
+
     is_last = z3.Or(z3.And(happens, none_later), z3.ForAll([variable], z3.Not(is_written)))
     ctx.require_choice(last, ctx.vocabulary.kinds[str(variable)], is_last)
     return replace(write, condition=happens, value=_at(write.value, variable, last))
@@ -244,6 +281,7 @@ def _bind_exit(
     continues = z3.Implies(in_range, z3.And(value <= at(value), z3.Not(exits)))
     is_last = z3.Or(z3.And(at(in_range), at(exits), none_before), z3.ForAll([variable], continues))
     ctx.require_choice(last, ctx.vocabulary.kinds[str(variable)], is_last)
+
     for name, writes in ctx.writes.items():
         ctx.writes[name] = tuple(_specialize(w, exits, at) if loop.loop_var in w.loop_vars[:1] else w for w in writes)
     returned = [(z3.And(at(in_range), at(condition)), at(result)) for condition, result in returns]
@@ -274,7 +312,9 @@ class _ParallelLoop:
         return self.is_in_order and is_one_place
 
     def _is_inner(self, term: Term) -> bool:
-        number = str(term.decl().name()).rpartition("!")[2] if z3.is_const(term) else ""
+        if not z3.is_const(term):
+            return False
+        _, _, number = str(term.decl().name()).rpartition("!")  # a fresh constant is called "name!number"
         return number.isdigit() and int(number) > self.start
 
 

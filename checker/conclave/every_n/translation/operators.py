@@ -55,7 +55,9 @@ def is_sequence(value: Any) -> bool:
 
 def special_method(cls: type) -> str | None:
     """Name a method of a user's class that changes the meaning of an operator, or return None if there is none."""
-    harmless = _HARMLESS_METHODS | ({"__new__", "__init__", "__bool__"} if issubclass(cls, Enum) else set())
+    harmless = _HARMLESS_METHODS
+    if issubclass(cls, Enum):
+        harmless = harmless | {"__new__", "__init__", "__bool__"}
     names = sorted(name for name in user_attributes(cls) - harmless if name.startswith("__"))
     is_method = (isinstance(inspect.getattr_static(cls, name), FunctionType | staticmethod) for name in names)
     return next(compress(names, is_method), None)
@@ -96,6 +98,7 @@ def truth(ctx: TranslatorState, value: Any) -> Term:
         return as_term(bool(value))
     if is_boolean(value):
         return value
+
     if is_object(value):
         is_true = (case for case in alternatives(value) if case.fields or not issubclass(case.cls, NoneType | tuple))
         return z3.simplify(z3.Or([case.condition for case in is_true]))
@@ -106,12 +109,14 @@ def truth(ctx: TranslatorState, value: Any) -> Term:
     if isinstance(items := sets.as_collection(ctx, value), SymbolicCollection):
         element, parts = ctx.fresh_value("x", items.kind)
         return z3.Exists(list(parts), items.contains(element))
+
     if isinstance(value, z3.DatatypeRef):
         return z3.simplify(map_member(value, bool))
     if not is_term(value):
         raise Untranslatable("as a condition", "compare it with something")
     if cardinality_of(ctx, value) is not None:
         return translate_comparison(ctx, value > 0)
+    # None is false as well, and an optional number encodes it as NIL.
     return value != 0 if z3.is_add(value) else z3.And(value != 0, value != NIL)
 
 
@@ -123,7 +128,8 @@ def negation(condition: Any) -> Any:
 def choose(ctx: TranslatorState, condition: Term, then: Any, otherwise: Any) -> Any:
     is_true = as_bool(condition)
     if is_true is not None or then is otherwise:
-        return then if is_true is not False else otherwise
+        return otherwise if is_true is False else then
+
     if (operands := sets.as_sets(ctx, then, otherwise)) is not None:
         return sets.combine(*operands, lambda *elements: z3.If(condition, *elements))
     if is_object(then) or is_object(otherwise) or {type(then), type(otherwise)} == {tuple, NoneType}:
@@ -134,6 +140,7 @@ def choose(ctx: TranslatorState, condition: Term, then: Any, otherwise: Any) -> 
         return record.value([z3.If(condition, *pair) for pair in pairs])
     if is_sequence(then) and type(then) is type(otherwise) and len(then) == len(otherwise):
         return tuple.__new__(type(then), (choose(ctx, condition, *pair) for pair in zip(then, otherwise, strict=True)))
+
     try:
         return if_then_else(condition, term(then), term(otherwise))
     except KindMismatch:
@@ -143,6 +150,7 @@ def choose(ctx: TranslatorState, condition: Term, then: Any, otherwise: Any) -> 
 def _choose_object(ctx: TranslatorState, condition: Term, then: Any, otherwise: Any) -> records.Object:
     """Merge two objects into one that has a single alternative for each class."""
     left, right = ({(case.cls, len(case.fields)): case for case in alternatives(side)} for side in (then, otherwise))
+
     merged = []
     for shape, case in (left | right).items():
         fields = case.fields
@@ -161,17 +169,22 @@ def select(ctx: TranslatorState, entries: Sequence[tuple[Term, Any]]) -> Any:
 def binary(ctx: TranslatorState, symbol: str, a: Any, b: Any) -> Any:
     if sets.is_array(a) and isinstance(b, SetLiteral) and symbol in ("|", "-"):
         kind = sets.element_kind(ctx, a)
-        for element in map(term, b) if kind is None or symbol == "-" else sets.checked_elements(ctx, b, kind):
-            a = z3.Store(a, element, TRUE if symbol == "|" else FALSE)
+        is_union = symbol == "|"
+        # Only an element that is added has to fit the type of the set.
+        elements = sets.checked_elements(ctx, b, kind) if is_union and kind is not None else map(term, b)
+        for element in elements:
+            a = z3.Store(a, element, TRUE if is_union else FALSE)
         return a
     if symbol == "|" and all(isinstance(side, type | UnionType | NoneType) for side in (a, b)) and (a or b):
         return a | b  # classes, for isinstance
     if symbol == "|" and (isinstance(a, Image) or isinstance(b, Image)):
         return Image([*_set_pieces(a), *_set_pieces(b)], is_set=True)
+
     if symbol in sets.SET_OPERATORS and (operands := sets.as_sets(ctx, a, b)) is not None:
         return sets.combine(*operands, sets.SET_OPERATORS[symbol])
     if symbol in ("&", "|", "^") and is_boolean(a) and is_boolean(b):
         return sets.SET_OPERATORS[symbol](term(a), term(b))
+
     a = number(a)
     b = number(b)
     if symbol == "/" and isinstance(b, int) and b > 0:
@@ -213,6 +226,7 @@ def _divide(ctx: TranslatorState, symbol: str, a: Any, b: Any) -> Any:
         return a % b if symbol == "%" else a / b  # integer division, which rounds down as in Python
     if symbol != "%" or not is_term(b) or not b.eq(N):
         raise Untranslatable("whose divisor is neither a positive constant nor, after %, n")
+
     ctx.vocabulary.has_ring = True
     a = term(a)
     if (end := ring_target(a)) is not None and ctx.is_in_range(end, z3.IntVal(0), N):
@@ -232,6 +246,7 @@ def equal(ctx: TranslatorState, a: Any, b: Any) -> Any:
         return equal(ctx, *_clear_denominators(a, b))
     if is_sequence(a) and is_sequence(b) and not isinstance(a, ListValue) and not isinstance(b, ListValue):
         return len(a) == len(b) and z3.And([term(equal(ctx, *pair)) for pair in zip(a, b, strict=True)])
+
     if is_object(a) or is_object(b):
         return z3.simplify(z3.Or([_equal_alternatives(ctx, *pair) for pair in product(*map(alternatives, (a, b)))]))
     if any(x is None and is_sequence(y) for x, y in ((a, b), (b, a))):
@@ -241,6 +256,7 @@ def equal(ctx: TranslatorState, a: Any, b: Any) -> Any:
         if rhs is None:
             return z3.Not(lhs.is_some)
         return z3.And([x == y for x, y in zip(*(parts_of(lhs.kind.optional, v) for v in (lhs, rhs)), strict=True)])
+
     if not all(is_term(value) or is_concrete(value) for value in (a, b)):
         raise Untranslatable("a comparison of more than simple values")
     lhs = term(a)
@@ -263,7 +279,8 @@ def _equal_alternatives(ctx: TranslatorState, a: records.Alternative, b: records
 
 def _compare_cases(relation: Callable[[Any, Any], Any], a: Term, b: Term) -> Any:
     holds = z3.simplify(z3.Or([z3.And(p, q) for p, x in cases_of(a) for q, y in cases_of(b) if relation(x, y)]))
-    return holds if as_bool(holds) is None else as_bool(holds)
+    constant = as_bool(holds)
+    return holds if constant is None else constant
 
 
 def identical(ctx: TranslatorState, a: Any, b: Any) -> Any:
@@ -275,7 +292,9 @@ def identical(ctx: TranslatorState, a: Any, b: Any) -> Any:
         return a is b
     if any(isinstance(x, z3.DatatypeRef) and x.sort() != term(y).sort() for x, y in ((a, b), (b, a))):
         return _compare_cases(is_, term(a), term(b))
-    return not any(isinstance(value, tuple | SymbolicCollection) for value in (a, b)) and equal(ctx, a, b)
+    if any(isinstance(value, tuple | SymbolicCollection) for value in (a, b)):
+        return False
+    return equal(ctx, a, b)
 
 
 def _sort_keys(a: Any, b: Any) -> tuple[Any, Any]:
@@ -295,13 +314,17 @@ def compare_order(ctx: TranslatorState, symbol: str, a: Any, b: Any) -> Any:
         if symbol in ("<=", ">="):
             return is_subset
         return z3.And(is_subset, z3.Not(sets.is_full(ctx, sets.combine(smaller, larger, eq))))
+
     a, b = _sort_keys(a, b)
     if type(a) is tuple and type(b) is tuple:
         if not a or not b:
             return _ORDER[symbol](len(a), len(b))
+        # Tuples are ordered lexicographically. The first items decide only if they differ, so the strict form of the
+        # operator (its first character) applies to them.
         rest = compare_order(ctx, symbol, a[1:], b[1:])
         first = compare_order(ctx, symbol[0], a[0], b[0])
         return z3.If(term(equal(ctx, a[0], b[0])), term(rest), term(first))
+
     a, b = _clear_denominators(a, b)
     vocabulary = ctx.vocabulary
     vocabulary.ordered |= {kind for kind in map(vocabulary.kind_of, (a, b)) if kind is not None}
@@ -322,7 +345,9 @@ def _clear_denominators(a: Any, b: Any) -> tuple[Any, Any]:
 
 
 def _times(value: Any, factor: int) -> Any:
-    return replace(value, numerator=factor * value.numerator) if isinstance(value, Quotient) else factor * number(value)
+    if isinstance(value, Quotient):
+        return replace(value, numerator=factor * value.numerator)
+    return factor * number(value)
 
 
 def is_in(ctx: TranslatorState, value: Any, collection: Any) -> Any:
@@ -334,13 +359,19 @@ def is_in(ctx: TranslatorState, value: Any, collection: Any) -> Any:
         return z3.Select(collection, term(value))
     if not isinstance(collection, tuple):
         raise Untranslatable("which looks into something that is no collection")
-    return bool(collection) and z3.Or([term(equal(ctx, value, item)) for item in collection])
+    if not collection:
+        return False
+    return z3.Or([term(equal(ctx, value, item)) for item in collection])
 
 
 def as_element(ctx: TranslatorState, kind: Any, value: Any) -> tuple[Term, tuple[Term, ...]]:
     """Return the condition that ``value`` can be an element (None cannot be a record), and its scalar parts."""
     parts = parts_of(kind, value)
     if isinstance(value, RecordValue) and not is_object(value):
-        return TRUE if kind.is_optional else value.is_some, parts
+        is_element = TRUE if kind.is_optional else value.is_some
+        return is_element, parts
+
     is_unchanged = isinstance(kind, ScalarKind) and (kind.element is not None or term(value).sort() == kind.sort)
-    return TRUE if is_unchanged else term(equal(ctx, kind.value(parts), value)), parts
+    if is_unchanged:
+        return TRUE, parts
+    return term(equal(ctx, kind.value(parts), value)), parts

@@ -79,16 +79,22 @@ class RecordKind:
     @cached_property
     def names(self) -> tuple[str, ...]:
         """The dotted names of the scalar parts."""
-        inner = {name: field.names if isinstance(field, RecordKind) else ("",) for name, field in self.fields.items()}
-        parts = [f"{name}.{part}" if part else name for name in inner for part in inner[name]]
-        return ("is_some", *parts) if self.is_optional else tuple(parts)
+        names = ["is_some"] if self.is_optional else []
+        for name, field in self.fields.items():
+            if isinstance(field, RecordKind):
+                names += [f"{name}.{part}" for part in field.names]
+            else:
+                names.append(name)
+        return tuple(names)
 
     def contains(self, record: RecordValue) -> Term:
         """State that ``record`` is well typed, with None in its one canonical form."""
         guards = [part.contains(term) for part, term in zip(self.parts, record.parts, strict=True)]
-        for (variant, _), case in zip(self.variants, alternatives(record) if self.variants else (), strict=False):
-            fields = (field.contains(case.fields[name]) for name, field in variant.fields.items())
-            guards.append(z3.Implies(case.condition, z3.And(*fields)))
+        if self.variants:
+            # The alternatives of an optional union end with None, which is no variant.
+            for (variant, _), case in zip(self.variants, alternatives(record), strict=False):
+                fields = (field.contains(case.fields[name]) for name, field in variant.fields.items())
+                guards.append(z3.Implies(case.condition, z3.And(*fields)))
         return z3.And(*guards, *(a == b for a, b in zip(record.parts, parts_of(self, record), strict=True)))
 
     def value(self, parts: Sequence[Term]) -> RecordValue:
@@ -152,15 +158,21 @@ def alternatives(value: Any) -> Sequence[Alternative]:
         return [Alternative(TRUE, type(value), {str(k): item for k, item in enumerate(value or ())})]
     if not is_object(value):
         raise KindMismatch
+
     kind = value.kind
     cases = []
     for k, (variant, slots) in enumerate(kind.variants or [(kind, list(kind.fields))]):
-        is_variant = value.field("class") == kind.fields["class"].sort.constructor(k)() if kind.variants else TRUE
+        is_variant = TRUE
+        if kind.variants:
+            is_variant = value.field("class") == kind.fields["class"].sort.constructor(k)()
         fields = {name: value.field(slot) for name, slot in zip(variant.fields, slots, strict=True)}
         if kind.variants:  # a union stores a field as optional unless all variants have it
             fields = {name: field.value(parts_of(field, fields[name])) for name, field in variant.fields.items()}
         cases.append(Alternative(z3.simplify(z3.And(value.is_some, is_variant)), variant.cls, fields))
-    return [*cases, Alternative(z3.Not(value.is_some), NoneType, {})] if kind.is_optional else cases
+
+    if kind.is_optional:
+        cases.append(Alternative(z3.Not(value.is_some), NoneType, {}))
+    return cases
 
 
 def constants_of(argument: Any) -> Sequence[Term]:
@@ -174,8 +186,12 @@ def constants_of(argument: Any) -> Sequence[Term]:
 
 def as_tuple(value: Any) -> Any:
     """Return the items of an object that is a tuple unless it is None, and any other value unchanged."""
-    cases = [case for case in alternatives(value) if case.cls is not NoneType] if is_object(value) else []
-    return tuple(cases[0].fields.values()) if len(cases) == 1 and issubclass(cases[0].cls, tuple) else value
+    if not is_object(value):
+        return value
+    cases = [case for case in alternatives(value) if case.cls is not NoneType]
+    if len(cases) == 1 and issubclass(cases[0].cls, tuple):
+        return tuple(cases[0].fields.values())
+    return value
 
 
 def substitute(value: Any, *pairs: tuple[Term, Term]) -> Any:
@@ -189,9 +205,11 @@ def substitute(value: Any, *pairs: tuple[Term, Term]) -> Any:
         return Alternative(z3.substitute(value.condition, *pairs), value.cls, fields)
     if isinstance(value, tuple):
         return type(value)(substitute(part, *pairs) for part in value)
-    if not is_term(value) and not isinstance(value, NoneType | int | str | Enum):
+    if is_term(value):
+        return z3.substitute(value, *pairs)
+    if not isinstance(value, NoneType | int | str | Enum):
         raise KindMismatch
-    return z3.substitute(value, *pairs) if is_term(value) else value
+    return value
 
 
 def parts_of(kind: AnyKind, value: Any) -> tuple[Term, ...]:
@@ -203,6 +221,7 @@ def parts_of(kind: AnyKind, value: Any) -> tuple[Term, ...]:
         return (_scalar_term(kind, value),)
     if value is None and kind.is_optional:
         return kind.default_parts
+
     if kind.has_classes:
         cases = [case for case in alternatives(value) if case.cls is not NoneType]
         is_some = z3.Or([case.condition for case in cases])
@@ -218,10 +237,12 @@ def parts_of(kind: AnyKind, value: Any) -> tuple[Term, ...]:
             inner = tuple(part for name, field in kind.fields.items() for part in parts_of(field, value.field(name)))
     else:
         raise KindMismatch
+
     if not kind.is_optional:
         return inner
     if signature.as_bool(is_some) is True:
         return (TRUE, *inner)
+    # None has the default in every other part, so that equal values have equal parts.
     return (is_some, *(z3.If(is_some, x, d) for x, d in zip(inner, kind.default_parts[1:], strict=True)))
 
 

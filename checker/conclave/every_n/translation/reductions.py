@@ -27,6 +27,8 @@ if TYPE_CHECKING:
     from conclave.every_n.translation.translator import RuleTranslator
 
 _MISSING = object()
+"""Stands for an absent default or result. None cannot, because it is a valid default."""
+_ONE_TYPE = "choose among the elements of one type: {j for j in self.Node if ...}"
 
 
 @dataclass(frozen=True, eq=False)
@@ -110,15 +112,19 @@ def _bind_target(
     names = ctx.frame.names
     loop_vars = ctx.loop_vars
     filters = ctx.filters
+
     ctx.frame.names = dict(names)
-    ctx.loop_vars += tuple(LoopVariable(part, source.in_range) for part in source.parts) if source else ()
+    if source is not None:
+        ctx.loop_vars += tuple(LoopVariable(part, source.in_range) for part in source.parts)
     store(ctx, clause.target, value)
+
     conditions: list[Term] = []
     for test in clause.conditions:
         if not conditions or as_bool(conditions[-1]) is not False:
             conditions.append(ctx.condition(test))
             ctx.filters = (*ctx.filters, conditions[-1])
     yield conditions
+
     ctx.frame.names = names
     ctx.loop_vars = loop_vars
     ctx.filters = filters
@@ -139,6 +145,7 @@ def _elements(ctx: RuleTranslator, clause: core.Clause, may_repeat: bool) -> lis
         items = Image([(items, lambda element: element)], is_set=False)
     if not isinstance(items, Image) or (items.is_set and not may_repeat):
         raise Untranslatable(subject=f"going through {clause.over.text}", remedy="go through self.Node or a Set")
+
     elements: list[tuple[Any, _Source | None, Term]] = []
     for source, result in items.pieces:
         if source is None:
@@ -159,11 +166,14 @@ def _cases(ctx: RuleTranslator, node: core.Reduce, then: Callable[[Any], Any] = 
         if not clauses:
             ctx.branch(generator.element)
             return [_Case((), (), then(ctx.value(generator.element)))]
+
         cases = []
         for value, source, is_present in _elements(ctx, clauses[0], node.kind in ("set", "frozenset")):
             with _bind_target(ctx, clauses[0], value, source) as conditions:
                 guards = [guard for guard in (is_present, *conditions) if as_bool(guard) is not True]
-                for case in () if any(as_bool(guard) is False for guard in guards) else expand(clauses[1:]):
+                if any(as_bool(guard) is False for guard in guards):
+                    continue  # Python never evaluates the later clauses for this element
+                for case in expand(clauses[1:]):
                     sources = case.sources if source is None else (source, *case.sources)
                     cases.append(_Case(sources, (*guards, *case.conditions), case.value))
         return cases
@@ -201,6 +211,7 @@ def _quantified(ctx: RuleTranslator, node: core.Reduce) -> Term:
             elif source is not None:
                 body = z3.Exists(list(source.parts), z3.And(source.in_range, body))
             operands.append(body)
+
         if len(operands) == 1 and z3.is_quantifier(operands[0]):
             return operands[0]
         return z3.And(operands) if is_all else z3.Or(operands)
@@ -242,9 +253,11 @@ def _total(ctx: TranslatorState, case: _Case) -> Any:
         conditions = (*conditions, case.value)
     else:
         addend = number(case.value)
+
     selector = conditions[0] if len(conditions) == 1 else z3.And(conditions)
     if not case.sources:
         return z3.If(selector, addend, 0) if conditions else addend
+
     first = case.sources[0].items
     variables = case.variables
     ranges = [source.in_range for source in case.sources]
@@ -253,6 +266,7 @@ def _total(ctx: TranslatorState, case: _Case) -> Any:
     if len(ranges) == 1 and small_domain is not None and not first.may_repeat:  # exact, as for a few lock servers
         summands = (substitute((guard, term(addend)), (variables[0], value)) for value in small_domain)
         return z3.Sum(z3.IntVal(0), *(z3.If(z3.simplify(counts), value, 0) for counts, value in summands))
+
     if is_term(addend):
         return _with_witness(ctx, ctx.havoc(z3.IntSort()), case, guard, addend)
     count = _count(ctx, case, guard, selector)
@@ -276,16 +290,22 @@ def _with_witness(ctx: TranslatorState, total: Term, case: _Case, guard: Term, s
     """Record the Python value of a havoc sum. A ``summand`` of None means 1."""
     weight = term(1) if summand is None else summand
     bound = term(1) if summand is None else None
+
     for source in case.sources:
         items = source.items
         kind = source.items.kind
         if items.may_repeat and items.weight is None:
             return total
-        weight = weight * items.weight(source.element) if items.weight is not None else weight
+        if items.weight is not None:
+            weight = weight * items.weight(source.element)
+
         size = items.capacity
         if isinstance(kind, ScalarKind) and kind.low is not None and not items.may_repeat:
             size = kind.high - kind.low + (kind.optional is not None)
-        bound = None if bound is None or size is None else z3.simplify(bound * z3.If(size < 0, 0, size))
+        if bound is None or size is None:
+            bound = None
+        else:
+            bound = z3.simplify(bound * z3.If(size < 0, 0, size))
     return ctx.witness(total, SumWitness(case.variables, guard, weight, bound))
 
 
@@ -320,6 +340,7 @@ def _best(ctx: RuleTranslator, node: core.Reduce, cases: Sequence[_Case], order:
         is_empty, best = _best_quantified(ctx, cases[0], order, has_ties=node.key is not None)
     else:
         is_empty, best = _best_unrolled(ctx, cases, order)
+
     if default is _MISSING and best is _MISSING:
         raise Untranslatable("of no values", "give it a default")
     if default is _MISSING or best is _MISSING:  # the extreme of no values is a model error
@@ -331,6 +352,7 @@ def _best_unrolled(ctx: TranslatorState, cases: Sequence[_Case], order: str) -> 
     """Return the condition that there is no value, and the best value, for a fixed list of cases."""
     if not cases:
         return TRUE, _MISSING
+
     best = cases[0].value
     is_empty = z3.simplify(z3.Not(cases[0].guard))
     for case in cases[1:]:
@@ -349,15 +371,18 @@ def _best_unrolled(ctx: TranslatorState, cases: Sequence[_Case], order: str) -> 
 def _best_quantified(ctx: TranslatorState, case: _Case, order: str, has_ties: bool) -> tuple[Term, Any]:
     """Return the condition that there is no value, and the best value, for a collection of unknown size."""
     (variable,) = case.variables
-    (value, key) = case.value
+    value, key = case.value
+
     best = ctx.havoc(variable.sort(), is_determined=True)
     loop_vars = ctx.loop_vars
     ctx.loop_vars = (*ctx.loop_vars, LoopVariable(variable, case.sources[0].in_range))
     is_best = term(compare_order(ctx, f"{order}=", substitute(key, (variable, best)), key))
     if has_ties:
+        # Among equal keys Python returns the first, so the best element must beat all earlier ones strictly.
         is_better = term(compare_order(ctx, order, substitute(key, (variable, best)), key))
         is_best = z3.If(variable < best, is_better, is_best)
     ctx.loop_vars = loop_vars
+
     is_optimal = z3.ForAll([variable], z3.Implies(case.guard, is_best))
     is_empty = z3.ForAll([variable], z3.Not(case.guard))
     constraint = z3.Or(z3.And(substitute(case.guard, (variable, best)), is_optimal), is_empty)
@@ -372,26 +397,35 @@ def _comprehension(ctx: RuleTranslator, node: core.Reduce) -> Any:
     cases = _cases(ctx, node)
     is_set = node.kind in ("set", "frozenset")
     if not any(case.sources or case.conditions for case in cases):
-        return (SetLiteral if is_set else ListValue if node.kind == "list" else tuple)(case.value for case in cases)
-    remedy = "choose among the elements of one type: {j for j in self.Node if ...}"
-    is_filter = len(cases) == 1 and [cases[0].value is source.element for source in cases[0].sources] == [True]
+        values = (case.value for case in cases)
+        if is_set:
+            return SetLiteral(values)
+        return ListValue(values) if node.kind == "list" else tuple(values)
+
+    # A filter yields the elements themselves, as in ``{j for j in self.Node if ...}``.
+    is_filter = len(cases) == 1 and len(cases[0].sources) == 1 and cases[0].value is cases[0].sources[0].element
     if is_set and not is_filter:
         return _image_set(ctx, cases)
     if len(cases) > 1 or len(cases[0].sources) != 1:
-        raise Untranslatable(remedy=remedy)
+        raise Untranslatable(remedy=_ONE_TYPE)
+
     (case,) = cases
-    (source,) = cases[0].sources
-    (items, result) = case.as_piece()
+    (source,) = case.sources
+    items, result = case.as_piece()
     kind = source.items.kind
     is_for_nodes = items.is_whole and items.is_in_order and as_bool(kind.parts[0].high - kind.parts[0].low == N)
     if node.kind == "list" and is_for_nodes and ctx.is_declaration:
         return symbolic_values.ForEach(source.parts[0], case.value, kind.parts[0].low)
     if items.is_set and not is_set:
-        raise Untranslatable(remedy=remedy)
+        raise Untranslatable(remedy=_ONE_TYPE)
     if is_set:
         return SymbolicCollection(kind, items.contains, is_set=True)
-    copies = items.copies and partial(source.at, z3.If(z3.And(case.conditions), items.copies(source.element), 0))
-    return replace(items, copies=copies) if is_filter else Image([(replace(items, copies=copies), result)], False)
+
+    copies = None
+    if items.copies is not None:
+        copies = partial(source.at, z3.If(z3.And(case.conditions), items.copies(source.element), 0))
+    selected = replace(items, copies=copies)
+    return selected if is_filter else Image([(selected, result)], is_set=False)
 
 
 def _image_set(ctx: RuleTranslator, cases: Sequence[_Case]) -> Any:
@@ -401,7 +435,7 @@ def _image_set(ctx: RuleTranslator, cases: Sequence[_Case]) -> Any:
             if all(ctx.is_valid(z3.Implies(case.guard, kind.contains(term(case.value)))) for case in cases):
                 return SymbolicCollection(kind, lambda x: z3.Or([case.yields(ctx, x) for case in cases]), is_set=True)
     if any(len(case.sources) != 1 for case in cases):
-        raise Untranslatable(remedy="choose among the elements of one type: {j for j in self.Node if ...}")
+        raise Untranslatable(remedy=_ONE_TYPE)
     return Image([case.as_piece() for case in cases], is_set=True)
 
 

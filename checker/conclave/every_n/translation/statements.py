@@ -42,12 +42,14 @@ def update(ctx: RuleTranslator, node: core.Update) -> None:
     """Translate an augmented assignment, such as ``target += value``."""
     if isinstance(node.target, core.Unpack):
         raise Untranslatable
+
     target = ctx.evaluate(node.target)
     is_local = isinstance(node.target, core.Local)
     place = None if is_local else variables.writable(target)
     before = ctx.load(target)
     with ctx.forbid_changes(target):
         operand = ctx.value(node.value)
+
     if place is not None:
         variables.put(ctx, place, binary(ctx, node.operator, before, operand))
     elif isinstance(before, SymbolicCollection | Image | tuple) or is_array(before):  # aliases would see the change
@@ -69,9 +71,11 @@ def if_statement(ctx: RuleTranslator, node: core.If) -> None:
     """Execute both branches under their path conditions, and merge the local names."""
     condition = ctx.condition(node.condition)
     frame = ctx.frame
-    if (is_true := as_bool(condition)) is not None:
+    is_true = as_bool(condition)
+    if is_true is not None:
         ctx.block(node.then if is_true else node.otherwise)
         return
+
     before = ctx.path
     names = frame.names
     ends = []
@@ -84,10 +88,14 @@ def if_statement(ctx: RuleTranslator, node: core.If) -> None:
         ctx.block(body)
         ends.append((ctx.path, frame.names))
         falls_through &= ctx.path is start
+
+    # If neither branch leaves early, the old path is kept: it is simpler than the disjunction.
     (then_path, then_names), (else_path, else_names) = ends
     ctx.path = before if falls_through else z3.simplify(z3.Or(then_path, else_path))
-    if as_bool(then_path) is False or as_bool(else_path) is False:
-        frame.names = else_names if as_bool(then_path) is False else then_names
+    if as_bool(then_path) is False:
+        frame.names = else_names
+    elif as_bool(else_path) is False:
+        frame.names = then_names
     else:
         frame.names = merge_names(ctx, condition, then_names, else_names, node)
 
@@ -101,7 +109,8 @@ def return_statement(ctx: RuleTranslator, node: core.Return) -> None:
 def break_or_continue(ctx: RuleTranslator, node: core.Break | core.Continue) -> None:
     """Hand the current path and local names to the enclosing loop."""
     body = ctx.frame.iterations[-1]
-    (body.breaks if isinstance(node, core.Break) else body.continues).append((ctx.path, dict(ctx.frame.names)))
+    exits = body.breaks if isinstance(node, core.Break) else body.continues
+    exits.append((ctx.path, dict(ctx.frame.names)))
     ctx.path = FALSE
 
 

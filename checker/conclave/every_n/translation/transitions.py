@@ -48,6 +48,8 @@ from conclave.language.rules import RuleKind, Timing
 from conclave.language.timers import tick
 
 _LANGUAGE = Path(language.__file__).parent
+_SATISFIABILITY_EFFORT = 1_000_000
+"""Z3's resource limit for the test whether a guard can hold. If it runs out, the guard counts as satisfiable."""
 
 
 @dataclass(frozen=True, eq=False)
@@ -81,7 +83,9 @@ class GuardedTransition:
             names, body = formulas.open_quantifier(formula)
             triggers = (formula.pattern(k).children() for k in range(formula.num_patterns()))
             patterns = [z3.MultiPattern(*(z3.substitute_vars(t, *reversed(names)) for t in ts)) for ts in triggers]
-            return (z3.ForAll if formula.is_forall() else z3.Exists)(names, self.after(body), patterns=patterns)
+            quantifier = z3.ForAll if formula.is_forall() else z3.Exists
+            return quantifier(names, self.after(body), patterns=patterns)
+
         parts = [self.after(part) for part in formula.children()]
         name = formula.decl().name()
         if name in self.writes and name in self.leaves:
@@ -114,6 +118,7 @@ class TranslatedRules:
             if leaf.value.low is not None:
                 is_typed = leaf.value.contains(leaf(*keys))
                 facts.append(z3.ForAll(keys, is_typed) if keys else is_typed)
+
         for leaf in self.identifiers:  # each identifier belongs to exactly one node, its owner
             owner = z3.Function(f"owner of {leaf.name}", z3.IntSort(), z3.IntSort())
             node = variable("node", leaf.keys[0])
@@ -126,7 +131,9 @@ class TranslatedRules:
     @property
     def axioms(self) -> list[Term]:
         """The facts, and the axioms of majorities if a rule or property uses them."""
-        return [*self.facts, *(majorities.axioms() if self.vocabulary.has_majorities else ())]
+        if self.vocabulary.has_majorities:
+            return [*self.facts, *majorities.axioms()]
+        return list(self.facts)
 
     @cached_property
     def identifiers(self) -> list[Leaf]:
@@ -146,12 +153,15 @@ def translate_rules(model: Model, counts_messages: bool = False) -> TranslatedRu
     vocabulary = vocabulary_of(model, counts_messages)
     vocabulary.min_nodes = _min_nodes(model)
     _check_fault_budgets(vocabulary, model)
+
     leaves = vocabulary.leaves
     starts = {name: initial_value_of(vocabulary, leaf) for name, leaf in leaves.items()}
     constants = {name: v for name, v in starts.items() if v is not UNKNOWN_START and not isinstance(v, ForEach)}
-    changed = {""}
+
+    changed = {""}  # any set that is not empty, for the first round
     while changed:
         vocabulary.constants = constants
+        # If links are sets of messages, a duplicate changes nothing.
         rules = [rule for rule in model.rules if counts_messages or rule.action is not RuleAction.DUPLICATE]
         results = [translate_or_refuse(vocabulary, rule, leaves) for rule in rules]
         ticks = {rule.name for rule in model.rules if rule.timing is Timing.TICK}
@@ -159,6 +169,7 @@ def translate_rules(model: Model, counts_messages: bool = False) -> TranslatedRu
         steps = [step for step in results if _may_be_satisfiable(vocabulary, step.guard)]
         changed = {name for step in results for name in constants if _may_change(vocabulary, step, name)}
         constants = {name: start for name, start in constants.items() if name not in changed}
+
     mutable = {name: leaf for name, leaf in leaves.items() if name not in constants}
     impossible = [replace(t, writes={}, leaves=mutable, is_impossible=True) for t in results if t not in steps]
     return TranslatedRules(vocabulary, mutable, steps, initial_transition(vocabulary, mutable), impossible=impossible)
@@ -190,6 +201,7 @@ def _with_urgency(step: GuardedTransition, steps: Sequence[GuardedTransition], m
     conditions = []
     for guard in (other.narrow_guard for other in steps if other.name in urgent):
         if not any(map(is_havoc, subterms(guard))):
+            # The fresh constants are the parameters of the rule, which must be disabled for all their values.
             free = {term.get_id(): term for term in subterms(guard) if z3.is_const(term) and "!" in term.decl().name()}
             conditions.append(z3.ForAll([*free.values()], z3.Not(guard)) if free else z3.Not(guard))
     demands = (*step.requirements, *((term, None) for term in conditions))
@@ -202,6 +214,7 @@ def _is_fifo_delivery(model: Model, rule: Rule) -> bool:
 
 
 def _min_nodes(model: Model) -> int:
+    """Return the least number of nodes that the model accepts with its other parameters."""
     for n in range(1, model.parameters["n"]):
         with suppress(ConclaveError):
             return int(type(model)(**{**model.parameters, "n": n}).parameters["n"])
@@ -211,7 +224,9 @@ def _min_nodes(model: Model) -> int:
 def translate_or_refuse(vocabulary: Vocabulary, rule: Rule, leaves: Mapping[str, Leaf]) -> GuardedTransition:
     """Translate a rule. If a built-in rule fails, name the rule rather than a line of Conclave."""
     try:
-        return tick_transition(vocabulary, rule) if rule.function is tick else translate_rule(vocabulary, rule, leaves)
+        if rule.function is tick:
+            return tick_transition(vocabulary, rule)
+        return translate_rule(vocabulary, rule, leaves)
     except (Untranslatable, z3.Z3Exception):  # outside of its method, such as an untranslatable actor
         raise ModelMistake(f"the step {rule.name} cannot be translated for every n", REMEDY, rule.position) from None
     except ModelMistake as mistake:
@@ -230,24 +245,10 @@ def translate_rule(vocabulary: Vocabulary, rule: Rule, leaves: Mapping[str, Leaf
     arguments: list[Any] = []
     choices: list[tuple[RuleParameter, Any, Any]] = []
     if rule.network is not None:
-        variable = vocabulary.attribute(rule.network)
-        (net,) = variable.leaves
-        kinds = (variable.leaves[0].keys[0],) * 2 + (variable.kind,)
-        fresh = [translator.fresh_value(name, kind) for name, kind in zip(rule.message_names, kinds, strict=True)]
-        arguments = [value for value, _ in fresh]
-        for kind, value in zip(kinds, arguments, strict=True):
-            translator.require(kind.contains(value))
-        (_, (target,)), (_, (source,)), (_, message) = fresh
-        keys = (source, target, *message)
-        if variable.ends:  # no message is in transit where there is no link
-            translator.require(variable.has_link(source, target))
-        translator.require(as_term(translator.read(net, keys)))
-        left = translator.witness(translator.havoc(z3.BoolSort()), TermWitness(net.copies(*keys) > 1))  # a copy is left
-        if net.value is COPIES:
-            left = net(*keys) + (1 if rule.action is RuleAction.DUPLICATE else -1)
-        translator.write(net, Write(TRUE, keys, left))
+        arguments = _take_message(translator, rule, rule.network)
     if rule.receivers is not None:
         translator.require(_receives(translator, rule.name, arguments[0]))
+
     if rule.action is RuleAction.METHOD:
         assert rule.function is not None
         mark = mark_of(vocabulary.cls, rule.name)
@@ -256,19 +257,50 @@ def translate_rule(vocabulary: Vocabulary, rule: Rule, leaves: Mapping[str, Leaf
             domain = declared.of if isinstance(declared, Uniform) else declared
             arguments.append(_argument(translator, arg.name, domain))
             choices.append((arg, declared, arguments[-1]))
-        if not translator.is_disabled and rule.actor is not None and (rule.is_node_step or rule.network is not None):
-            translator.require(is_up(translator, arguments[rule.actor]))
-        for hook, applies in (("is_paused", rule.is_node_step), ("is_hung", rule.may_hang)):
-            if not translator.is_disabled and applies and vocabulary.attribute(hook) is not None:
-                translator.require(z3.Not(call_hook(translator, hook, arguments[rule.actor or 0])))
+        _require_able_actor(translator, rule, arguments)
         if not translator.is_disabled:
             _perform(translator, rule, arguments)
+
     step = GuardedTransition(rule.name, translator.enabled, dict(translator.writes), leaves, arguments)
     branches = (*translator.branches, Branch(translator.enabled, rule.position, rule.name))
     narrow_guard = step.guard
     for choice in choices:
         narrow_guard = narrow_parameter(translator, narrow_guard, *choice)
     return replace(step, requirements=tuple(translator.requirements), branches=branches, narrow_guard=narrow_guard)
+
+
+def _take_message(translator: RuleTranslator, rule: Rule, network: str) -> list[Any]:
+    """Receive, lose or duplicate an arbitrary message in transit. Return its target, its source and itself."""
+    variable = translator.vocabulary.attribute(network)
+    (net,) = variable.leaves
+    end_kind = net.keys[0]
+    kinds = (end_kind, end_kind, variable.kind)
+    fresh = [translator.fresh_value(name, kind) for name, kind in zip(rule.message_names, kinds, strict=True)]
+    arguments = [value for value, _ in fresh]
+    for kind, value in zip(kinds, arguments, strict=True):
+        translator.require(kind.contains(value))
+
+    (_, (target,)), (_, (source,)), (_, message) = fresh
+    keys = (source, target, *message)
+    if variable.ends:  # no message is in transit where there is no link
+        translator.require(variable.has_link(source, target))
+    translator.require(as_term(translator.read(net, keys)))
+
+    # A set of messages does not know whether another copy is left, so either outcome is possible.
+    left = translator.witness(translator.havoc(z3.BoolSort()), TermWitness(net.copies(*keys) > 1))
+    if net.value is COPIES:
+        left = net(*keys) + (1 if rule.action is RuleAction.DUPLICATE else -1)
+    translator.write(net, Write(TRUE, keys, left))
+    return arguments
+
+
+def _require_able_actor(translator: RuleTranslator, rule: Rule, arguments: Sequence[Any]) -> None:
+    """Require that the node that takes the step is up, and neither paused nor hung."""
+    if not translator.is_disabled and rule.actor is not None and (rule.is_node_step or rule.network is not None):
+        translator.require(is_up(translator, arguments[rule.actor]))
+    for hook, applies in (("is_paused", rule.is_node_step), ("is_hung", rule.may_hang)):
+        if not translator.is_disabled and applies and translator.vocabulary.attribute(hook) is not None:
+            translator.require(z3.Not(call_hook(translator, hook, arguments[rule.actor or 0])))
 
 
 def _receives(translator: RuleTranslator, name: str, target: Term) -> Term:
@@ -294,12 +326,14 @@ def _perform(translator: RuleTranslator, rule: Rule, arguments: Sequence[Any]) -
     if rule.counter is None:
         translator.call(rule.function, [SELF, *arguments])
         return
+
     (leaf,) = translator.vocabulary.attribute(rule.counter).leaves
     left = translator.read(leaf, ())
     translator.require(as_term(left > 0))
     translator.call(rule.function, [SELF, *arguments])
     if translator.is_disabled:
         return
+
     now = as_term(translator.read(leaf, ()))
     less = as_term(left - 1)
     if as_bool(now == less) is not True:
@@ -313,7 +347,9 @@ def _argument(translator: RuleTranslator, name: str, declared: Any) -> Any:
         kind = translator.kind(declared)
     except ModelMistake as mistake:
         is_bit_mask = name == "apart" and is_built_in(declared.position)  # see ``side_of``
-        return translator.fresh(name, signature.ScalarKind("number", z3.IntSort())) if is_bit_mask else mistake
+        if is_bit_mask:
+            return translator.fresh(name, signature.ScalarKind("number", z3.IntSort()))
+        return mistake
     value, _ = translator.fresh_value(name, kind)
     translator.require(kind.contains(value))
     return value
@@ -372,7 +408,8 @@ def _restrict_to_type(guard: Term, array: Term, element: Term, kind: ScalarKind)
     """Restrict the set ``array`` in ``guard`` to elements of ``kind``. False unless the guard only tests membership."""
     subset = z3.Lambda([element], z3.And(array[element], kind.contains(element)))
     guard = z3.simplify(z3.substitute(guard, (array, subset)))
-    return FALSE if any(z3.is_quantifier(part) and part.is_lambda() for part in subterms(guard)) else guard
+    has_lambda = any(z3.is_quantifier(part) and part.is_lambda() for part in subterms(guard))
+    return FALSE if has_lambda else guard
 
 
 def _restrict_to_support(
@@ -381,6 +418,7 @@ def _restrict_to_support(
     """Require the guard for a value that is possible for every n or, if none is known, for all possible values."""
     uncertain = [value for value, weight in declared.weights if weight is not ... and _may_vary(translator, weight)]
     if uncertain:
+        # A weight of ``...`` is what the others leave, so it varies with them.
         uncertain += [value for value, weight in declared.weights if weight is ...]
     certain = [value for value, _ in parameter.probabilities if value not in uncertain]
     if len(certain) == parameter.type.size:
@@ -403,7 +441,8 @@ def _may_vary(translator: RuleTranslator, weight: Any) -> bool:
 def _may_be_satisfiable(vocabulary: Vocabulary, *conditions: Term) -> bool:
     """Return False only if the quantifier-free conjuncts of ``conditions`` are unsatisfiable."""
     parts = [part for part in conjuncts(z3.And(conditions)) if not has_quantifier(part)]
-    return not is_unsat(1_000_000, *(formula for part in parts for formula in (part, *vocabulary.typing(part))))
+    typed = (formula for part in parts for formula in (part, *vocabulary.typing(part)))
+    return not is_unsat(_SATISFIABILITY_EFFORT, *typed)
 
 
 def _may_change(vocabulary: Vocabulary, step: GuardedTransition, name: str) -> bool:
@@ -448,9 +487,11 @@ def _default_histories(rules: TranslatedRules) -> Iterator[History]:
     with suppress(ModelMistake):
         if forget is not None:
             crash.call(forget, [SELF, crash.fresh("i", node)])
+
     variables = [parts.leaves for parts in vocabulary.variables.values() if isinstance(parts, StateVariable)]
     stable = [parts for parts in variables if not any(leaf.name in crash.writes for leaf in parts)]
     per_node = [parts for parts in stable if parts[0].name in rules.leaves and parts[0].keys == (node,)]
+
     for leaves in per_node:
         if len(leaves) > 1 and any(leaf.value.bare in vocabulary.unbounded for leaf in leaves):
             yield history_of([leaves])

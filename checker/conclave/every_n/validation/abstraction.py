@@ -34,7 +34,9 @@ class ValueEncoder:
         bounds = integer_bounds(self._types)
         self.lowest = min([0, *bounds])
         self.highest = max([instance.size.nodes, instance.size.numbers, *bounds])
+        # None is a number well below all real ones.
         self.nil = self.terms.int(self.lowest - 2 * (self.highest - self.lowest) - 8)
+
         self._outside: dict[tuple[str, Type], Parts] = {}
         self._plain: dict[tuple[Type, Plain], Parts] = {}
 
@@ -69,8 +71,10 @@ class ValueEncoder:
         if isinstance(typ, types.ScalarType) or is_enumeration(typ):
             return (leaves[0],)
         if isinstance(typ, types.OptionalType) and isinstance(typ.element_type, types.ScalarType):
+            # The compiler stores None as 0, and the numbers from 1 on.
             number = terms.add(leaves[0], terms.int(typ.element_type.low - 1))
             return (terms.ite(terms.eq(leaves[0], terms.int(0)), self.nil, number),)
+
         if isinstance(typ, types.OptionalType):
             return (leaves[0], *self.parts(typ.element_type, leaves[1:]))
         if isinstance(typ, types.RecordType):
@@ -90,13 +94,16 @@ class ValueEncoder:
             masks = zip(leaves, typ.scalar_leaves, strict=True)
             bits = [terms.truth(terms.extract(mask, k, 1)) for mask, leaf in masks for k in range(leaf.bits)]
             return [(bit, self.concrete(typ.element_type, x)) for bit, x in zip(bits, typ.element_type, strict=True)]
+
         if isinstance(typ, types.FifoType):
             indices = [terms.int(k) for k in range(typ.capacity)]
             slots = [(terms.lt(k, terms.length(leaves[0])), terms.item(leaves[0], k)) for k in indices]
         elif isinstance(typ, types.BagType):
+            # An empty slot holds 0, and a used one the code of its element plus 1.
             slots = [(terms.truth(slot), terms.sub(slot, terms.int(1))) for slot in leaves]
         else:
             raise Inconclusive
+
         max_code = (1 << typ.element_type.bits) - 1
         codes = [(is_in, terms.narrow(terms.ite(is_in, code, terms.int(0)), 0, max_code)) for is_in, code in slots]
         return [(is_in, self.packed(typ.element_type, code)) for is_in, code in codes]
@@ -140,21 +147,25 @@ class AbstractedState:
             return self.copies(leaf, keys)
         if leaf.is_set or leaf.is_network:
             return terms.or_(*self._hits(leaf, keys))
+
         depth = self._depth(leaf)
         part = values.instance.rules.vocabulary.variable_of(leaf).leaves.index(leaf)
-        is_key, t, cells = self._entry(leaf.variable, keys[:depth])
-        if not isinstance(t, types.FifoType):
-            value = values.parts(t, cells)[part]
+        is_key, typ, cells = self._entry(leaf.variable, keys[:depth])
+        if not isinstance(typ, types.FifoType):
+            value = values.parts(typ, cells)[part]
         elif leaf.is_length:
-            t = types.IntType(0, t.capacity)
+            typ = types.IntType(0, typ.capacity)
             value = terms.length(cells[0])
         else:
-            t = t.element_type
-            part = part - 1
+            typ = typ.element_type
+            part -= 1  # the first function of a queue is its length
             index = keys[depth]
             is_key = terms.and_(is_key, terms.le(terms.int(0), index), terms.lt(index, terms.length(cells[0])))
-            value = values.packed(t, terms.item(cells[0], index))[part]
-        return value if is_key is terms.true else values.ite(is_key, value, values.outside(leaf.variable, t)[part])
+            value = values.packed(typ, terms.item(cells[0], index))[part]
+
+        if is_key is terms.true:
+            return value
+        return values.ite(is_key, value, values.outside(leaf.variable, typ)[part])
 
     def copies(self, leaf: Leaf, keys: Parts) -> Expr:
         """Count the copies of a message on a link. A persistent network always has another copy."""
@@ -174,6 +185,7 @@ class AbstractedState:
         """Return arbitrary keys of a function, and the condition that its variable has an entry there."""
         values = self._values
         terms = self._terms
+
         domains, typ = _split_maps(values.instance.model.variables[leaf.variable])
         keys = tuple(part for domain in domains for part in values.arbitrary(domain))
         if leaf.is_set or leaf.is_network:
@@ -188,6 +200,7 @@ class AbstractedState:
         values = self._values
         terms = self._terms
         domains, typ = _split_maps(values.instance.model.variables[leaf.variable])
+
         conditions = []
         for map_keys in product(*([values.concrete(domain, key) for key in domain] for domain in domains)):
             keys = tuple(part for key in map_keys for part in key)
@@ -207,6 +220,7 @@ class AbstractedState:
         return [self._terms.and_(is_in, same(item, keys[depth:])) for is_in, item in self.members(leaf, keys[:depth])]
 
     def _depth(self, leaf: Leaf) -> int:
+        """Return how many keys of a function select an entry of its nested maps."""
         domains, _ = _split_maps(self._values.instance.model.variables[leaf.variable])
         return sum(len(self._values.concrete(domain, domain.first)) for domain in domains)
 
@@ -218,6 +232,8 @@ class AbstractedState:
             is_key = terms.true
             cells = tuple(self.cells[number] for number in numbers)
             rest = keys
+
+            # Descend one map at a time. The cells of its entries lie side by side.
             while rest:
                 assert isinstance(typ, types.MapType)
                 map_keys = [values.concrete(typ.domain, key) for key in typ.keys]
@@ -225,7 +241,8 @@ class AbstractedState:
                 width = len(cells) // len(hits)
                 entry = cells[:width]
                 for k, hit in enumerate(hits):
-                    entry = entry if hit is terms.false else values.ite(hit, cells[k * width : (k + 1) * width], entry)
+                    if hit is not terms.false:
+                        entry = values.ite(hit, cells[k * width : (k + 1) * width], entry)
                 is_key = terms.and_(is_key, terms.or_(*hits))
                 rest = rest[len(map_keys[0]) :]
                 typ = typ.element_type

@@ -82,10 +82,12 @@ class FormulaCompiler:
         parts = list(subterms(formula, is_deep=False))
         uses = Counter(child.get_id() for term in parts if not z3.is_quantifier(term) for child in term.children())
         emitted: dict[int, tuple[str, int]] = {}
+
         for term in parts:
             text, depth = self._term(term, emitted, bound, lines, indent)
             has_havoc = "U(" in text and len(text) < _MAX_INLINE_CHARS  # query the oracle only where the value matters
-            if (uses[term.get_id()] > 1 and depth and not has_havoc) or depth > _MAX_NESTING:
+            is_shared = uses[term.get_id()] > 1 and depth > 0 and not has_havoc
+            if is_shared or depth > _MAX_NESTING:
                 name = f"t{next(self._numbers)}"
                 lines.append(f"{indent}{name} = {text}")
                 text = name
@@ -100,13 +102,16 @@ class FormulaCompiler:
         if z3.is_quantifier(term):
             return self._quantifier(term, bound, lines, indent), 1
         if z3.is_var(term):
-            return bound[-1 - z3.get_var_index(term)], 0
+            return bound[-1 - z3.get_var_index(term)], 0  # a de Bruijn index counts from the innermost variable
+
         parts = [emitted[part.get_id()][0] for part in term.children()]
         depth = 1 + max((emitted[part.get_id()][1] for part in term.children()), default=-1)
         kind = term.decl().kind()
         name = term.decl().name()
         if kind in _INFIX_OPERATORS:
-            return (f"({_INFIX_OPERATORS[kind].join(parts)})" if parts else str(kind == z3.Z3_OP_AND)), depth
+            if not parts:  # an empty conjunction is true, an empty disjunction false
+                return str(kind == z3.Z3_OP_AND), depth
+            return f"({_INFIX_OPERATORS[kind].join(parts)})", depth
         if kind in _TEMPLATES:
             return _TEMPLATES[kind].format(*parts), depth
         if z3.is_int_value(term):
@@ -115,10 +120,17 @@ class FormulaCompiler:
             return str(enum_index(term)), 0
         if kind != z3.Z3_OP_UNINTERPRETED:
             raise NotImplementedError(f"{name} in a formula")
+
+        return self._uninterpreted(term, name, parts)
+
+    def _uninterpreted(self, term: Term, name: str, parts: Sequence[str]) -> tuple[str, int]:
+        """Return the expression and the depth of a state variable, a havoc value or a constant."""
         key = f"({''.join(f'{part}, ' for part in parts)})"
         if name in self.table_index:
             table = f"T[{self.table_index[name]}]"
-            return (f"({key} in {table})" if term.sort() == z3.BoolSort() else f"{table}[{key}]"), 1
+            if term.sort() == z3.BoolSort():
+                return f"({key} in {table})", 1
+            return f"{table}[{key}]", 1
         if term.eq(N):
             return "n", 0
         if term.eq(NIL):
@@ -136,20 +148,29 @@ class FormulaCompiler:
             node = f"x{next(self._numbers)}"
             test = self._condition(body, [*bound, *term.num_vars() * [""], node], [node], lines, indent)[0]
             return f"(2 * sum(bool({test}) for {node} in range(n)) > n)"
+
         names = [f"x{next(self._numbers)}" for _ in range(term.num_vars())]
         parts = list(_conjuncts(term.body(), not term.is_forall()))
-        table, body = self._table_loop([part for part, is_true in parts if is_true], names)
-        order = [*body, *(name for name in names if name not in body)]
+        table, from_table = self._table_loop([part for part, is_true in parts if is_true], names)
+        order = [*from_table, *(name for name in names if name not in from_table)]
+
+        # Each condition is tested in the outermost loop in which all its variables are bound.
         conditions: dict[str, list[str]] = {name: [] for name in order}
         for part, is_true in parts:
             test, last = self._condition(part, [*bound, *names], order, lines, indent)
-            last = max(last, len(body) - 1)
+            last = max(last, len(from_table) - 1)
             conditions[order[last]].append(f" if {test}" if is_true else f" if not {test}")
-        loops = f"{table}{''.join(conditions[body[-1]])}" if body else ""
-        for k, name in ((names.index(name), name) for name in order[len(body) :]):
+
+        loops = ""
+        if from_table:
+            loops = table + "".join(conditions[from_table[-1]])
+        for name in order[len(from_table) :]:
+            k = names.index(name)
             kind = self.vocabulary.kinds.get(term.var_name(k))
             loops += f" for {name} in R[{self._range_index(term.var_sort(k), kind)}]{''.join(conditions[name])}"
-        return f"({'not ' if term.is_forall() else ''}any(True{loops}))"
+
+        search = f"any(True{loops})"
+        return f"(not {search})" if term.is_forall() else f"({search})"
 
     def _table_loop(self, conditions: Sequence[Term], names: Sequence[str]) -> tuple[str, list[str]]:
         """Return a loop over the true keys of a function in ``conditions``, and the variables that it binds.
@@ -163,9 +184,11 @@ class FormulaCompiler:
                 keys = []
                 for part in condition.children():
                     index = len(names) - 1 - z3.get_var_index(part) if z3.is_var(part) else -1
-                    is_new = index >= 0 and names[index] not in variables
-                    keys.append(names[index] if is_new else "_")
-                    variables += [names[index]] if is_new else []
+                    if index >= 0 and names[index] not in variables:
+                        keys.append(names[index])
+                        variables.append(names[index])
+                    else:
+                        keys.append("_")
                 if len(variables) > len(best[1]):
                     best = f" for ({', '.join(keys)},) in T[{self.table_index[condition.decl().name()]}]", variables
         return best
@@ -178,6 +201,8 @@ class FormulaCompiler:
         text = self._scope(formula, bound, inner, indent + " ")
         mentioned = {*re.findall(r"\bx\d+", "\n".join([*inner, text]))}
         last = max((k for k, name in enumerate(names) if name in mentioned), default=0)
+
+        # A comprehension cannot contain statements, so they move into a function.
         if inner:
             name = f"q{next(self._numbers)}"
             parameters = ", ".join(names[: last + 1])
@@ -200,7 +225,7 @@ def _conjuncts(formula: Term, is_true: bool) -> Iterator[tuple[Term, bool]]:
     elif z3.is_implies(formula) and not is_true:
         yield from _conjuncts(formula.arg(0), True)
         yield from _conjuncts(formula.arg(1), False)
-    elif (z3.is_and if is_true else z3.is_or)(formula):
+    elif (is_true and z3.is_and(formula)) or (not is_true and z3.is_or(formula)):
         for part in formula.children():
             yield from _conjuncts(part, is_true)
     else:

@@ -14,6 +14,8 @@ from conclave.every_n.validation.formula_graph import FormulaNode, NodeForm, Sym
 from conclave.transitions.expr import Expr, Terms, TooLarge
 
 MAX_CASES = 400_000
+"""Subterms and assignments that may be evaluated to ground one formula."""
+CASES_PER_DEADLINE_CHECK = 1024
 
 Bound = Mapping[str, Value]
 """The values of bound variables."""
@@ -62,6 +64,7 @@ class Grounding:
     def _value(self, node: FormulaNode, bound: Bound) -> Value:
         if node.form is NodeForm.NAME and node.free[0] in bound:
             return bound[node.free[0]]
+        # The key has only the variables that the node reads, so its value is shared among all values of the others.
         key = (node, *map(bound.get, node.free))
         value = self._cache.get(key)
         if value is None:
@@ -71,7 +74,7 @@ class Grounding:
 
     def _spend(self) -> None:
         self._fuel -= 1
-        if not self._fuel % 1024:
+        if not self._fuel % CASES_PER_DEADLINE_CHECK:
             check_deadlines()
         if self._fuel < 0:
             raise Inconclusive
@@ -81,6 +84,8 @@ class Grounding:
         form = node.form
         if form in (z3.Z3_OP_AND, z3.Z3_OP_OR):
             return self._junction(form == z3.Z3_OP_AND, (self._value(arg, bound) for arg in node.arguments))
+
+        # A branch that a constant condition excludes is not grounded.
         if form in (z3.Z3_OP_ITE, z3.Z3_OP_IMPLIES):
             condition, *rest = node.arguments
             truth = self._value(condition, bound)
@@ -89,6 +94,7 @@ class Grounding:
                 return then
             otherwise = self._value(rest[1], bound) if form == z3.Z3_OP_ITE else terms.true
             return otherwise if then is None else self._values.ite(truth, then, otherwise)
+
         if form in (NodeForm.EXISTS, NodeForm.FOR_ALL, NodeForm.MAJORITY, NodeForm.SUMMED, NodeForm.CHOSEN):
             shadowed = {name.text for name in node.data}
             return self._expand_binder(node, {name: bound[name] for name in bound if name not in shadowed})
@@ -154,6 +160,7 @@ class Grounding:
             return tuple(instance.fresh_bool() for _ in self._values.elements)
         if name.sort != z3.IntSort():
             return instance.fresh_int(0, name.sort.num_constructors() - 1)
+
         numbers = self._numbers(name, {})
         number = instance.fresh_int(numbers.start, numbers.stop - 1)
         may_be_none = name.kind is None or name.kind.optional is not None
@@ -170,6 +177,7 @@ class Grounding:
             return list(product([terms.false, terms.true], repeat=len(self._values.elements)))
         if name.sort != z3.IntSort():
             return [terms.int(k) for k in range(name.sort.num_constructors())]
+
         numbers = self._numbers(name, bound)
         if len(numbers) > MAX_CASES:
             raise Inconclusive
@@ -183,6 +191,7 @@ class Grounding:
             nodes = self._values.instance.size.nodes
             votes = (terms.number(self._value(body, {**bound, names[0].text: terms.int(k)})) for k in range(nodes))
             return terms.lt(terms.int(nodes // 2), reduce(terms.add, votes))
+
         cases = dict(self._cases(names, body, node.form is not NodeForm.FOR_ALL, bound))
         if node.form in (NodeForm.EXISTS, NodeForm.FOR_ALL):
             return self._junction(node.form is NodeForm.FOR_ALL, (self._value(body, case) for case in cases.values()))
@@ -191,6 +200,8 @@ class Grounding:
             for (value,), case in reversed(cases.items()):
                 chosen = self._values.ite(self._value(body, case), value, chosen)
             return chosen
+
+        # Two cases may denote the same values in some states, and must then count once.
         total = terms.int(0)
         counted = list[Parts]()
         for values, case in cases.items():
@@ -225,15 +236,21 @@ class Grounding:
         unbound = sought - bound.keys()
         if unbound.isdisjoint(node.free):
             value = self._value(node, bound)
-            return [] if (value.high <= 0 if is_true else value.low > 0) else [bound]
+            is_impossible = value.high <= 0 if is_true else value.low > 0
+            return [] if is_impossible else [bound]
+
         if form == z3.Z3_OP_NOT:
             return self._support(parts[0], not is_true, sought, bound)
-        if form == (z3.Z3_OP_AND if is_true else z3.Z3_OP_OR) or (form == z3.Z3_OP_IMPLIES and not is_true):
+
+        # A true conjunction, a false disjunction and a false implication fix the value of every operand.
+        junction = z3.Z3_OP_AND if is_true else z3.Z3_OP_OR
+        if form == junction or (form == z3.Z3_OP_IMPLIES and not is_true):
             cases = [bound]
             for k, part in enumerate(parts):
                 wanted = is_true or (form == z3.Z3_OP_IMPLIES and k == 0)
                 cases = [extended for case in cases for extended in self._support(part, wanted, sought, case)]
             return cases
+
         if not is_true:
             return [bound]
         if form == z3.Z3_OP_ITE:
@@ -241,6 +258,7 @@ class Grounding:
             cases = [extended for case in taken for extended in self._support(parts[1], True, sought, case)]
             cases += self._support(parts[2], True, sought, bound)
             return [bound] if any(case is bound for case in cases) else cases
+
         if form == z3.Z3_OP_GT and parts[1].form is NodeForm.NUMBER and parts[1].data >= 0:
             return self._support(parts[0], True, sought, bound)
         if form == z3.Z3_OP_EQ:

@@ -30,11 +30,16 @@ from conclave.transitions.expr import Expr
 from conclave.transitions.system import Instance
 
 WHOLE_RULE_RLIMIT = 500_000
+"""Z3's budget for a rule in a single query."""
+
 SPLIT_RULE_RLIMIT = 4_000_000
-"""Z3's budgets for a rule: first for a single query, then for one query per node or link."""
+"""Z3's budget for a rule with one query per node or link, if the single query is inconclusive."""
 
 DEFAULT_RLIMIT = 6_000_000
 """Z3's budget for any other query."""
+
+RECENT_STATES = 3
+"""Number of states found last that are tried on a branch before Z3 is asked."""
 
 Describer = Callable[[Sequence[Any]], str]
 
@@ -81,17 +86,21 @@ class RefinementChecker:
             if leaf not in self._leaves:
                 raise TranslationMismatch(f"the model has no variable {leaf.title} {self._with_n}")
             position = vocabulary.declaration(leaf).position
-            (keys, is_key) = self._now.arbitrary_keys(leaf)
+            keys, is_key = self._now.arbitrary_keys(leaf)
+
             names = key_names(leaf)
             types = z3.And(*(kind.contains(name) for kind, name in zip(leaf.keys, names, strict=True)))
             types = z3.And(types, leaf.value.contains(leaf(*names)))
             is_typed = grounding.ground(self._graph.node(types), dict(zip(map(str, names), keys, strict=True)))
             problem = f"{leaf.title} has another type than the formulas say"
             differences.append(_Difference(terms.and_(is_key, terms.not_(is_typed)), problem, position))
+
             differs = self._differs(grounding, self._rules.initially, leaf, self._now)
-            differs = differs and terms.and_(self.instance.is_initial, differs)
+            if differs is not None:
+                differs = terms.and_(self.instance.is_initial, differs)
             problem = f"{leaf.title} starts with another value than its formula says"
             differences.append(_Difference(differs, problem, position))
+
             if leaf in self._rules.identifiers:
                 keys2, _ = self._now.arbitrary_keys(leaf)
                 are_equal = terms.eq(self._now.read(leaf, keys), self._now.read(leaf, keys2))
@@ -109,13 +118,15 @@ class RefinementChecker:
         if step is None:  # duplication has no effect unless messages are counted
             is_left_out = rule.action is RuleAction.DUPLICATE and not self._rules.vocabulary.counts_messages
             step = GuardedTransition(rule.name, as_term(is_left_out), {}, {}, is_impossible=not is_left_out)
+
         try:
             self._check_steps(rule, step, instances, SolverBudget(WHOLE_RULE_RLIMIT), is_part=False)
         except Inconclusive:  # one node or link at a time is easier
             if is_hard:
                 raise
             budget = SolverBudget(SPLIT_RULE_RLIMIT)
-            for _, group in groupby(instances, key=lambda inst: inst.arguments[: 1 if rule.network is None else 2]):
+            arguments_per_group = 1 if rule.network is None else 2  # a node, or both ends of a link
+            for _, group in groupby(instances, key=lambda inst: inst.arguments[:arguments_per_group]):
                 self._check_steps(rule, step, list(group), budget, is_part=True)
 
     def _check_steps(
@@ -123,7 +134,9 @@ class RefinementChecker:
     ) -> None:
         instance = self.instance
         terms = self._terms
-        system = self.instance.system
+        system = instance.system
+
+        # One query covers all instances: a free variable selects the one that is taken.
         selector = instance.fresh_int(0, len(insts) - 1)
         enabled = [
             terms.and_(instance.import_expr(inst.guard), terms.not_(instance.import_expr(inst.error))) for inst in insts
@@ -133,6 +146,7 @@ class RefinementChecker:
         for is_chosen, inst in zip(chosen, insts, strict=True):
             for number, value in inst.updates.items():
                 cells[number] = terms.ite(is_chosen, instance.import_expr(value), cells[number])
+
         grounding = Grounding(self._values, self._now)
         for is_chosen, inst in zip(chosen, insts, strict=True):
             for name, value in self._arguments(rule, step, inst):
@@ -156,6 +170,7 @@ class RefinementChecker:
         if not self._graph.node(translated.formula).is_exact:
             raise Inconclusive
         predicate = instance.system.compile_predicate(name, translated.function, translated.arguments)
+
         differs = terms.not_(terms.eq(instance.import_expr(predicate.value), terms.bool(translated.value)))
         problem = f"{name} is {not translated.value} where its formula is {translated.value}"
         grounded = self._grounding.ground(self._graph.node(translated.formula))
@@ -170,6 +185,7 @@ class RefinementChecker:
         fair = {k for k, rule in enumerate(system.model.rules) if ends.prevents_end(rule)}
         enabling = [part for inst in system.instances if inst.rule in fair for part in (inst.guard, inst.error)]
         enabling += [cut.condition for cut in system.cut_off if cut.block.rule in fair]
+
         problem = "a run may end where the formulas have a further step"
         differences = [_Difference(self._negation(self._grounding, end), problem, None) for end in ends.formulas]
         may_end = terms.not_(terms.or_(*map(self.instance.import_expr, enabling)))
@@ -183,11 +199,13 @@ class RefinementChecker:
             if branch.site not in states:
                 with suppress(Inconclusive):
                     condition = self._grounding.ground(self._graph.node(branch.condition))
-                    cells = next((cells for cells in seen[::-1][:3] if evaluate([condition], cells)[0]), None)
+                    recent = reversed(seen[-RECENT_STATES:])
+                    cells = next((cells for cells in recent if evaluate([condition], cells)[0]), None)
                     if cells is None:
                         query = self._terms.and_(self._is_constant, condition)
                         cells = self.instance.find_state(query, SolverBudget(DEFAULT_RLIMIT))
-                        seen += [] if cells is None else [cells]
+                        if cells is not None:
+                            seen.append(cells)
                     if cells is not None:
                         states[branch.site] = self.instance.system.decode(list(cells))
         return states
@@ -203,6 +221,7 @@ class RefinementChecker:
             else:
                 assert inst.message_code is not None
                 code = self.instance.import_expr(inst.message_code)
+            # The message follows the two ends of the link.
             given.insert(2, partial(self._values.packed, system.model.networks[rule.network].carries, code))
         for argument, value in zip(step.arguments, given, strict=False):
             if names := constants_of(argument):
@@ -217,6 +236,7 @@ class RefinementChecker:
         problem = "the formulas say that the step is not possible"
         for condition, position in (*step.requirements, (step.guard, at)):
             yield _Difference(self._negation(grounding, condition), problem, position or at)
+
         for leaf in self._leaves:
             cells = self.instance.system.places[leaf.variable][1]
             if leaf.name in step.writes or any(after.cells[cell] is not self._now.cells[cell] for cell in cells):
@@ -235,9 +255,11 @@ class RefinementChecker:
         """Return the condition that ``leaf`` differs from the formulas at some key after the step."""
         names = key_names(leaf)
         constants = self._rules.vocabulary.constants
-        node = self._graph.node(as_term(constants[leaf.name]) if leaf.name in constants else step.after(leaf(*names)))
+        expected_term = as_term(constants[leaf.name]) if leaf.name in constants else step.after(leaf(*names))
+        node = self._graph.node(expected_term)
         if not node.is_exact:
             return None
+
         keys, is_key = after.arbitrary_keys(leaf)
         choices = [keys]
         mismatches = []
@@ -245,6 +267,7 @@ class RefinementChecker:
             party = self.instance.model.networks[leaf.variable].node
             ends = [self._values.concrete(party, end) for end in party]
             choices = [(*source, *target, *keys[2:]) for source in ends for target in ends]
+
         for chosen in choices:
             expected = grounding.ground(node, dict(zip(map(str, names), chosen, strict=True)))
             mismatches.append(self._terms.not_(self._values.equal([expected], [after.read(leaf, chosen)])))
@@ -263,9 +286,11 @@ class RefinementChecker:
     def _exclude(
         self, assumed: Expr, diffs: Sequence[_Difference], describe: Describer, budget: SolverBudget | None = None
     ) -> None:
+        """Raise ``TranslationMismatch`` for the first difference that a state shows in which ``assumed`` holds."""
         exact = {diff.condition: diff for diff in reversed(diffs) if diff.condition is not None}
         query = self._terms.and_(assumed, self._terms.or_(*exact))
         cells = self.instance.find_state(query, budget or SolverBudget(DEFAULT_RLIMIT))
+
         if cells is not None:
             truths = dict(zip(exact, evaluate(list(exact), cells), strict=True))
             first = next((diff for diff in diffs if diff.condition is not None and truths[diff.condition]), diffs[0])

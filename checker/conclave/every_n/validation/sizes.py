@@ -23,6 +23,7 @@ from conclave.language.model import Model
 from conclave.smt.solvers import check
 
 ALWAYS_CHECKED_NODES = 3
+"""All instances with up to this many nodes are validated."""
 
 RLIMIT = 1_000_000
 """Z3's resource limit for a query about a branch."""
@@ -47,6 +48,7 @@ class _ConstantFinder:
         if id(value) in self._seen:
             return
         self._seen.add(id(value))
+
         inner: list[Any] = []
         if isinstance(value, Expression):
             yield from self._beside([int(s) if s.isdigit() else s for s in re.findall(r"\w+", value.text)], {})
@@ -57,15 +59,21 @@ class _ConstantFinder:
             inner = [item for item in inner if isinstance(item, FunctionType)]
         elif isinstance(value, type) and issubclass(value, Model):
             inner = [item for base in value.__mro__ if base not in Model.__mro__ for item in vars(base).values()]
-        elif isinstance(value, Domain | dict):
-            inner = list((value if isinstance(value, dict) else vars(value)).values())
+        elif isinstance(value, dict):
+            inner = list(value.values())
+        elif isinstance(value, Domain):
+            inner = list(vars(value).values())
         elif isinstance(value, tuple | list):
             inner = list(value)
+
         for item in inner:
             yield from self.beside_n(item)
 
     def _beside(self, tokens: Sequence[Any], outer: dict[str, Any]) -> Iterator[int]:
-        for token in tokens if "n" in tokens else ():
+        """Yield the integers among ``tokens``, and those that their names stand for, if n is one of them."""
+        if "n" not in tokens:
+            return
+        for token in tokens:
             if isinstance(token, str) and token != "n":
                 token = self._model.parameters.get(token, getattr(type(self._model), token, global_value(outer, token)))
             numbers = token if isinstance(token, tuple | frozenset) else (token,)
@@ -73,6 +81,7 @@ class _ConstantFinder:
 
 
 def _lines(code: CodeType) -> Iterator[list[Any]]:
+    """Yield the names and constants that each line of ``code`` loads, including the lines of inner functions."""
     lines: defaultdict[int | None, list[Any]] = defaultdict(list)
     for instruction in instructions_of(code):
         if isinstance(instruction.argval, CodeType):
@@ -101,13 +110,17 @@ class BranchSizes:
         networks = {name for name, leaf in rules.leaves.items() if leaf.is_network}
         self._open_networks = networks - self._vocabulary.capacities.keys()
         self._facts = [kind.high == self._numbers for kind in rules.vocabulary.unbounded]
-        self._facts += [self._numbers >= InstanceSize.numbers, *(() if max_nodes is None else (max_nodes >= N,))]
+        self._facts.append(self._numbers >= InstanceSize.numbers)
+        if max_nodes is not None:
+            self._facts.append(max_nodes >= N)
 
     def needed(self, branch: Branch, checked: Collection[InstanceSize]) -> InstanceSize | None:
         """Return the smallest size that may enter ``branch``, if none of the ``checked`` sizes can."""
         solver = self._solver(self._without_quantifiers(branch.condition), ())
         solver.add(z3.Or([z3.And(size.nodes == N, self._numbers == size.numbers) for size in checked]))
-        return self.smallest(branch, checked) if check(solver) == z3.unsat else None
+        if check(solver) == z3.unsat:
+            return self.smallest(branch, checked)
+        return None
 
     def smallest(self, branch: Branch, tried: Collection[InstanceSize]) -> InstanceSize | None:
         """Return the smallest untried size that may enter ``branch``, ignoring quantified conditions."""
@@ -115,12 +128,17 @@ class BranchSizes:
         minima = []
         if check(solver) != z3.sat:
             return None
+
+        # Minimize the nodes first and then the numbers, each by bisection.
         for unknown in (N, self._numbers):
             low = 0
             high = solver.model().eval(unknown, True).as_long()
             while low < high:
                 middle = (low + high) // 2
-                low, high = (low, middle) if check(solver, unknown <= middle) == z3.sat else (middle + 1, high)
+                if check(solver, unknown <= middle) == z3.sat:
+                    high = middle
+                else:
+                    low = middle + 1
             solver.add(unknown == high)
             minima.append(high)
             if check(solver) != z3.sat:
@@ -132,6 +150,8 @@ class BranchSizes:
         without = self._without_quantifiers(branch.condition)
         if check(self._solver(without, checked)) == z3.unsat:
             return True
+
+        # Only if the cheap query fails do quantifiers, axioms and lemmas come in.
         solver = self._solver(without, checked)
         solver.add(branch.condition, *self._rules.axioms, *lemmas)
         return bool(check(solver) == z3.unsat)
@@ -158,6 +178,7 @@ class BranchSizes:
         leaf = self._rules.leaves.get(name)
         if leaf is not None and leaf.value is COPIES:
             yield term <= vocabulary.capacities.get(name, self._numbers - 2)
+
         witness = vocabulary.witnesses.get(name) if is_havoc(term) else None
         if witness is not None:
             pairs = list(zip(witness.parameters, term.children(), strict=True))
