@@ -31,9 +31,11 @@ class ConfirmationScript:
         self.encoding = encoding = Encoding(subject.system, subject.has_sets)
         cells = {subject.system.cells[link].name: link for link in encoding.alphabets}
         encoding.admit([(cells[name], m) for name, messages in proof.alphabets.items() for m in messages])
+
         props = [subject.properties[name] for name in proof.arguments]
         with session():
             obligations = Obligations(encoding, proof, props, subject.counter_limit is not None)
+            # The simulation comes second, because it also checks the conditions that the obligations translate.
             simulation = Simulation(encoding)
             self.preamble = [*obligations.preamble(), *simulation.preamble()]
         subject.require_capacity_independence(encoding)
@@ -78,7 +80,8 @@ def read_proof(text: str) -> StoredProof:
         alphabets = {name: [int(m) for m in messages] for name, messages in data["alphabets"].items()}
         sizes = {name: int(size) for name, size in data["sizes"].items()}
         proof = Proof(alphabets, _parse_diagram(data["invariant"]), arguments)
-        return StoredProof(proof, data["room"] and int(data["room"]), sizes)
+        counter_limit = data["room"] and int(data["room"])
+        return StoredProof(proof, counter_limit, sizes)
     except (StopIteration, ValueError, LookupError, TypeError, AttributeError):
         raise NotSmtLib(f"its line '{_PROOF_PREFIX.strip()}' is missing or damaged") from None
 
@@ -94,6 +97,7 @@ def verify(text: str, subject: ProofSubject, proof: Proof, limits: Limits) -> st
         _require_proved(script.confirm(limits))
     except (LookupError, Unsupported) as error:
         raise Refused(f"the proof does not fit the model: {error}") from None
+
     # Another version may compile a step to other terms, so the stored script may differ from the regenerated one.
     if stored != ProofScript.read(script.smtlib.text()):
         preamble = [command for command in stored.preamble if "set-logic" not in tokenize(command)[:2]]
@@ -102,6 +106,7 @@ def verify(text: str, subject: ProofSubject, proof: Proof, limits: Limits) -> st
             for k, obligation in enumerate(stored.obligations, 1)
         ]
         _require_proved(discharge(preamble, numbered, limits, usable_cores()))
+
     sets = ", for links without a capacity" if proof.alphabets else ""
     try:
         return script.smtlib.check_with_cvc5(limits) + sets
@@ -121,12 +126,16 @@ def _require_proved(confirmation: Confirmation) -> None:
 def _to_json(value: Diagram | Argument | Rank | RankKind) -> Any:
     if isinstance(value, Diagram):
         return [value.root, value.nodes]
-    return value.value if isinstance(value, RankKind) else vars(value)
+    if isinstance(value, RankKind):
+        return value.value
+    return vars(value)
 
 
 def _parse_diagram(data: Any) -> Diagram:
     root = int(data[0])
     nodes = tuple((str(name), int(k), int(a), int(b)) for name, k, a, b in data[1])
+
+    # The numbers 0 and 1 are the leaves. A node may refer only to earlier ones, which rules out cycles.
     is_ordered = all(0 <= child < index for index, node in enumerate(nodes, start=2) for child in node[2:])
     if not is_ordered or not 0 <= root < len(nodes) + 2:
         raise ValueError(root)

@@ -29,6 +29,8 @@ BYTES_PER_NODE = 40
 """Memory of an OxiDD node, including its share of the tables."""
 STACK_BYTES = 64 << 20
 """Stack of a manager's worker thread. OxiDD's default is 1 GiB, and it aborts if it cannot reserve that much."""
+MAX_SPARE_NODES = 1 << 21
+"""At most this many nodes are made between two garbage collections."""
 
 SortKey = tuple[int, ...]
 Order = Mapping[int, SortKey]
@@ -44,17 +46,25 @@ _LINK_KEYS: tuple[Callable[[int, int], SortKey], ...] = (
 
 
 def candidate_orders(system: TransitionSystem) -> list[Order]:
-    written: dict[bool, set[int]] = {False: set(), True: set()}
+    """Return the distinct variable orders that result from each placement of links, with the nodes either way round."""
+    by_faults: set[int] = set()
+    by_others: set[int] = set()
     for instance in system.instances:
-        written[system.rules[instance.rule].kind is RuleKind.FAULT] |= instance.updates.keys()
+        if system.rules[instance.rule].kind is RuleKind.FAULT:
+            by_faults |= instance.updates.keys()
+        else:
+            by_others |= instance.updates.keys()
+    only_by_faults = by_faults - by_others
+
     keys = {cell: key for typ, cells in system.places.values() for cell, key in zip(cells, _keys(typ), strict=True)}
+
     distinct: dict[tuple[int, ...], Order] = {}
     for sign in (1, -1):
         for link in _LINK_KEYS:
             order: dict[int, SortKey] = {}
             for cell in system.variable_cells:
                 nodes = [sign * key for key in keys[cell]]
-                if not nodes or cell in written[True] - written[False]:
+                if not nodes or cell in only_by_faults:
                     order[cell] = (0, cell)
                 elif system.cells[cell].variable in system.model.networks:
                     order[cell] = (1, *link(nodes[0], nodes[1]), 0, cell)
@@ -126,7 +136,8 @@ class Diagrams:
         self.bits: dict[EncodedVariable, range] = {}
         self._cache: dict[Expr, Any] = {}
         self._relations: dict[object, TransitionRelation] = {}
-        self._collect_at = self._spare = min(max_nodes // 4, 1 << 21)
+        self._spare = min(max_nodes // 4, MAX_SPARE_NODES)
+        self._collect_at = self._spare
 
     def declare(self, variables: Iterable[EncodedVariable]) -> None:
         """Allocate bits for new variables, and update the variable order."""
@@ -135,7 +146,12 @@ class Diagrams:
             self.bits[var] = self.manager.add_vars(2 * var.width)[::2]
         if new:
             ordered = sorted(self.bits, key=lambda var: sort_key(self.order, var))
-            self.manager.set_var_order([k for var in ordered for bit in self.bits[var][::-1] for k in (bit, bit + 1)])
+            # Within a variable the most significant bit comes first, and each bit is followed by its copy.
+            levels = []
+            for var in ordered:
+                for bit in reversed(self.bits[var]):
+                    levels += [bit, bit + 1]
+            self.manager.set_var_order(levels)
 
     def collect_garbage(self) -> None:
         """Check the deadline, and free unused nodes if there may be many."""
@@ -157,7 +173,8 @@ class Diagrams:
     def restrict(self, states: Bdd, parts: Iterable[Expr]) -> Bdd:
         """Intersect ``states`` with each condition in turn, since their conjunction alone may be far larger."""
         for expr in parts:
-            for part in expr.args if expr.op is Op.AND else (expr,):
+            conjuncts = expr.args if expr.op is Op.AND else (expr,)
+            for part in conjuncts:
                 if states.satisfiable():
                     states &= self.truth(part)
         return states
@@ -190,9 +207,11 @@ class Diagrams:
         var = self.manager.var
         read = self.variables.read_by([guard, *updates.values()])
         self.declare([*read, *updates])
+
         taken = self.truth(guard)
         same = self.true
         written = []
+
         # Build one part per cell first: the whole relation is far too large to rebuild for each bit.
         by_cell = dict.fromkeys((var.cell for var in updates), taken)
         for target in sorted(updates, key=lambda target: sort_key(self.order, target), reverse=True):
@@ -200,15 +219,19 @@ class Diagrams:
             values = [new] if isinstance(new, Bdd) else self.arithmetic.rebased(new, target.expr.low, target.width)
             for bit, value in zip(self.bits[target], values, strict=True):
                 self.collect_garbage()
-                if (taken & (var(bit) ^ value)).satisfiable():
-                    may_be_lost = is_lossy and target.role is Role.HAS
-                    by_cell[target.cell] &= var(bit + 1).imp(value) if may_be_lost else var(bit + 1).equiv(value)
+                if (taken & (var(bit) ^ value)).satisfiable():  # a bit that never changes is left out
+                    if is_lossy and target.role is Role.HAS:
+                        by_cell[target.cell] &= var(bit + 1).imp(value)
+                    else:
+                        by_cell[target.cell] &= var(bit + 1).equiv(value)
                     same &= var(bit).equiv(var(bit + 1))
                     written.append(bit)
+
         pairs = taken
         for part in by_cell.values():
             self.collect_garbage()
             pairs &= part
+
         before = self.cube(written)
         after = self.cube(bit + 1 for bit in written)
         return TransitionRelation(pairs, before & self.inputs(read), before, after, same, frozenset(written))
@@ -228,9 +251,11 @@ class Diagrams:
     # Conversion to and from plain data.
 
     def export_diagram(self, states: Bdd) -> Diagram:
+        """Return a BDD as plain data, in which children come before their parents."""
         names = {bit: (var.name, k) for var, bits in self.bits.items() for k, bit in enumerate(bits)}
         numbers = {self.false: 0, self.true: 1}
         nodes = []
+
         stack = [states]
         while stack:
             node = stack.pop()

@@ -50,6 +50,7 @@ def discharge(
             stoppable(lambda: work.process(contexts), lambda: work.stop(contexts))
     except GaveUp as error:
         stopped = error
+
     if work.refuted:
         return Confirmation(len(work.proved), len(obligations), min(work.refuted, key=lambda pair: pair[0])[1])
     assert stopped is not None or len(work.proved) == len(obligations)
@@ -81,7 +82,10 @@ class _BatchQueue:
         parser = z3.ParserContext(context)
         try:
             parser.from_string(self._preamble)
-            while not self.refuted and not self._is_stopped and (taken := next(self._pending, None)):
+            while not self.refuted and not self._is_stopped:
+                taken = next(self._pending, None)
+                if taken is None:
+                    return
                 self._solve_batch(*taken, parser)
         except z3.Z3Exception as error:
             self._is_stopped = True
@@ -90,6 +94,11 @@ class _BatchQueue:
             raise
 
     def _solve_batch(self, number: int, batch: list[Obligation], parser: Any) -> bool:
+        """Solve the obligations of a batch in order, and return whether all are proved.
+
+        They share their first assertion. The others are guarded by a fresh literal, which is assumed for one query.
+        """
+
         def formulas(parts: Sequence[str]) -> Any:
             return parser.from_string("".join(f"(assert {part})" for part in parts))
 
@@ -98,7 +107,9 @@ class _BatchQueue:
         is_shared = len(batch) > 1
         if is_shared:
             solver.set(max_conflicts=MAX_SHARED_CONFLICTS)
-        solver.add(formulas(batch[0].parts[: 1 if is_shared else None]))
+        common = batch[0].parts[:1] if is_shared else batch[0].parts
+        solver.add(formulas(common))
+
         for k, obligation in enumerate(batch):
             literals = [z3.FreshBool(ctx=parser.ctx)] if is_shared else []
             solver.add([z3.Implies(literal, part) for literal in literals for part in formulas(obligation.parts[1:])])
@@ -106,6 +117,7 @@ class _BatchQueue:
             if result == z3.sat:
                 self.refuted.append((number, obligation.name))
             elif result == z3.unknown and is_shared and solver.reason_unknown() == _TOO_HARD:
+                # This obligation gets a solver of its own, and the rest of the batch a fresh one.
                 return all(self._solve_batch(number, part, parser) for part in ([obligation], batch[k + 1 :]) if part)
             elif result == z3.unknown and not self._is_stopped:
                 self._is_stopped = True

@@ -84,9 +84,10 @@ def negate_temporal_property(system: TransitionSystem, name: str, formula: Formu
     formulas = StateFormulas(system)
     if is_ctl(formula):
         runs = [_negate_reachability(formula, formulas)]
-    elif (patterns := patterns_of(to_nnf(formula, positive=False))) is None:
-        raise Unsupported(f"the formula has more than {MAX_CASES} cases")
     else:
+        patterns = patterns_of(to_nnf(formula, positive=False))
+        if patterns is None:
+            raise Unsupported(f"the formula has more than {MAX_CASES} cases")
         runs = [_bad_runs(pattern, formulas) for pattern in patterns]
     return NegatedProperty(name, formulas.error, runs=tuple(runs))
 
@@ -100,16 +101,24 @@ def _negate_reachability(formula: Formula, formulas: StateFormulas) -> BadRuns:
                 case CtlFormula("E", "F", (goal,)) if is_propositional(premise) and is_propositional(goal):
                     start = formulas.value(to_nnf(premise))
                     away = formulas.value(to_nnf(goal, positive=False))
-                    return BadRuns(False, (start,), (away,), fair_only=True)
+                    return BadRuns(from_start=False, trigger=(start,), within=(away,), fair_only=True)
     raise Unsupported("of branching time, only AG(p -> EF q) is proved")
 
 
 def _bad_runs(pattern: Pattern, formulas: StateFormulas) -> BadRuns:
     for name in pattern.finite_steps:
         parse_step_names(formulas.system.model, name)  # raises for an unknown name
+
     groups = pattern.first, pattern.trigger, pattern.invariant, pattern.persistent, pattern.recurring
     first, trigger, within, lasting, recurring = (tuple(map(formulas.value, parts)) for parts in groups)
-    return BadRuns(not trigger, trigger or first, within, lasting, recurring, pattern.finite_steps)
+    return BadRuns(
+        from_start=not trigger,
+        trigger=trigger or first,
+        within=within,
+        lasting=lasting,
+        recurring=recurring,
+        ceasing=pattern.finite_steps,
+    )
 
 
 @dataclass(frozen=True)
@@ -126,24 +135,32 @@ def fairness_constraints(encoding: Encoding, shape: BadRuns) -> dict[str, Fairne
     constraints = {"some step": FairnessConstraint(terms.false, dict.fromkeys(encoding.steps, terms.true))}
     for k, expr in enumerate(shape.recurring):
         constraints[f"recurring {k}"] = FairnessConstraint(encoding.condition(expr), {})
-    groups: dict[Hashable, list[EncodedStep]] = defaultdict(list)
-    for step in encoding.steps:
-        group = step.rule.fairness_group(step.block.arguments)
-        block = step.block
-        is_random = any(parameter.is_random for parameter in step.rule.parameters)
-        is_plain = (block.message is None or block.queue is not None) and not is_random
-        if step.is_fair and (group is not None or is_plain):
-            groups[block if group is None else group].append(step)
-    for key, steps in groups.items():
+
+    for key, steps in _fairness_groups(encoding).items():
         name = steps[0].name.partition(" of message")[0]
         disabled = terms.and_(*encoding.all_disabled(frozenset(steps).__contains__))
         link = key.queue if isinstance(key, LabelBlock) else None
         # Fairness applies to the message at the head, which other steps may remove.
-        moving = [] if link is None else _steps_applying(encoding, link, Op.POP, Op.PREPEND, Op.FIFO_EMPTY)
+        moving = []
+        if link is not None:
+            moving = _steps_applying(encoding, link, Op.POP, Op.PREPEND, Op.FIFO_EMPTY)
         constraints[name] = FairnessConstraint(disabled, dict.fromkeys([*steps, *moving], terms.true))
         if link is not None and link in encoding.alphabets:
             constraints |= _message_constraints(encoding, name, link, disabled)
     return constraints
+
+
+def _fairness_groups(encoding: Encoding) -> dict[Hashable, list[EncodedStep]]:
+    """Return the sets of steps that are fair as a whole: those of a declared group, and else those of one block."""
+    groups: dict[Hashable, list[EncodedStep]] = defaultdict(list)
+    for step in encoding.steps:
+        block = step.block
+        group = step.rule.fairness_group(block.arguments)
+        is_random = any(parameter.is_random for parameter in step.rule.parameters)
+        is_plain = (block.message is None or block.queue is not None) and not is_random
+        if step.is_fair and (group is not None or is_plain):
+            groups[block if group is None else group].append(step)
+    return groups
 
 
 def _message_constraints(encoding: Encoding, name: str, link: int, disabled: Expr) -> dict[str, FairnessConstraint]:
@@ -151,6 +168,7 @@ def _message_constraints(encoding: Encoding, name: str, link: int, disabled: Exp
     terms = encoding.terms
     constraints = {}
     disrupting = dict.fromkeys(_steps_applying(encoding, link, Op.PREPEND, Op.FIFO_EMPTY), terms.true)
+
     for has in encoding.variables_of(link):
         excused = terms.or_(terms.not_(has.expr), disabled)
         message = terms.int(has.index)
@@ -162,6 +180,7 @@ def _message_constraints(encoding: Encoding, name: str, link: int, disabled: Exp
 
 
 def _steps_applying(encoding: Encoding, link: int, *operators: Op) -> list[EncodedStep]:
+    """Return the steps that apply one of ``operators`` to a link, or fill it from another queue."""
     return [
         step
         for step in encoding.steps

@@ -51,7 +51,11 @@ class ProofSubject:
         for step in (*encoding.steps, *encoding.horizon):
             sent = (part for entries in step.sends.values() for entry in entries for part in entry)
             roots += [step.guard, step.error, *step.updates.values(), *sent]
-        for variable in encoding.variables.read_by(roots) if self.open_links else ():
+
+        if not self.open_links:
+            return
+        for variable in encoding.variables.read_by(roots):
+            # A test for the last slot comes from a loop over the link, which a longer link would continue.
             is_loop = variable.role is Role.AT_LEAST and variable.index == SLOTS - 1
             if variable.cell in self.open_links and (is_loop or variable.role in (Role.PEEK, Role.LENGTH)):
                 raise Unsupported(COUNTING_UNSUPPORTED)
@@ -70,9 +74,11 @@ def proof_subject(
         model = absolute_model(model, counter_limit)
     if networks:
         model = resized(model, dict.fromkeys(networks, SLOTS))
+
     terms = OpenLinkTerms(_cells_of(model, networks))
     states = [prop for prop in states if prop.is_plain or not has_sets]  # others are not proved, and may read slots
     system = compile_model(model, states, terms)
+
     compiled = zip(states, system.predicates, strict=True)
     properties = {prop.name: negate_state_property(predicate, prop.scope) for prop, predicate in compiled}
     refused = {}
@@ -81,13 +87,21 @@ def proof_subject(
             properties[name] = negate_temporal_property(system, name, formula)
         except Unsupported as error:
             refused[name] = str(error)
+
     links = frozenset(link for link in links_of(system) if system.cells[link].variable in networks)
     if terms.is_indexed:
         raise Unsupported(INDEXING_UNSUPPORTED)
     filled = (check.capacity_of for step in system.instances for check in step.checks if check.capacity_of is not None)
     if links and any(terms.is_open(queue) and _refills(queue) for queue in filled):
         raise Unsupported(f"a step empties a link without a capacity, and sends more than {SLOTS} messages on it")
-    return ProofSubject(system, properties, refused, has_sets, counter_limit, links)
+    return ProofSubject(
+        system=system,
+        properties=properties,
+        refused=refused,
+        has_sets=has_sets,
+        counter_limit=counter_limit,
+        open_links=links,
+    )
 
 
 class OpenLinkTerms(Terms):
@@ -128,7 +142,8 @@ class OpenLinkTerms(Terms):
             self._is_quantifying = before
 
     def item(self, queue: Expr, index: Expr) -> Expr:
-        self.is_indexed |= not self._is_quantifying and index is not self.int(0) and self.is_open(queue)
+        if not self._is_quantifying and index is not self.int(0) and self.is_open(queue):
+            self.is_indexed = True
         return super().item(queue, index)
 
 
@@ -144,5 +159,6 @@ def _refills(queue: Expr) -> bool:
     for part in sorted(spine(queue), key=lambda part: part.number):  # arguments come first
         inner = [lengths[arg] for arg in part.args if arg in lengths]
         if inner or part.op is Op.FIFO_EMPTY:
-            lengths[part] = max(inner, default=0) + (part.op in (Op.PUSH, Op.PREPEND))
+            added = 1 if part.op in (Op.PUSH, Op.PREPEND) else 0
+            lengths[part] = max(inner, default=0) + added
     return lengths.get(queue, 0) >= SLOTS

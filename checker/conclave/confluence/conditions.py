@@ -51,13 +51,19 @@ def eager_condition(abstract: AbstractSystem, k: int) -> Bdd:
     instance = abstract.instances[k]
     step = abstract.steps[k]
     variables.begin_task()
+
+    # The condition may read only the cells in ``key``. All other variables are quantified away.
     link = abstract.system.block_of(instance.label).queue
     key = abstract.local_cells[abstract.system.process_of(instance)] | (variables.links.keys() & {link})
     hidden = variables.all_but(bit for cell in key for bit in variables.of(cell))
     enabled = abstract.invariant.about(key | step.reads) & step.succeeds
     condition = possible = enabled.exists(hidden)
+
+    # Visibility, (2) above.
     for hides, known in abstract.hiding(step, key):
         condition &= ~hides.apply_exists(AND, known, hidden)
+
+    # Confluence, (1) above. The condition must also survive normalization, and each step that it commutes with.
     lowerings = (abstract.lowering(shift, key) for shift in abstract.shifts)
     must_stay = [(enabled & states, preimage) for states, preimage in lowerings]
     for other in abstract.steps.values():

@@ -41,7 +41,10 @@ def dead_cells(
     """
     dead = {}
     for cell, value in _resettable(variables):
-        if cell not in excluded and (states := _dead_states(variables, cell, steps, observed)).satisfiable():
+        if cell in excluded:
+            continue
+        states = _dead_states(variables, cell, steps, observed)
+        if states.satisfiable():
             dead[cell] = DeadCell(states, value)
     return dead
 
@@ -55,12 +58,9 @@ def _resettable(variables: Variables) -> Iterator[tuple[int, int]]:
         element = value_type
         while isinstance(element, MapType):
             element = element.element_type
-        if (
-            name not in counters
-            and len(element.leaves) == 1
-            and initial.kind is InitialKind.LISTED
-            and initial.count == 1
-        ):
+
+        has_one_start = initial.kind is InitialKind.LISTED and initial.count == 1
+        if name not in counters and len(element.leaves) == 1 and has_one_start:
             pairs = zip(cells, value_type.split(initial.listed[0]), strict=True)
             yield from (pair for pair in pairs if pair[0] in variables.bits and pair[0] not in variables.links)
 
@@ -81,6 +81,7 @@ def _dead_states(
     for function, cells in observed:
         if cell in cells and dead.satisfiable():
             dead &= ~affected(function, dead).exists(hidden)
+
     must_stay = []
     for step in steps:
         variables.check_effort()
@@ -89,10 +90,13 @@ def _dead_states(
         if cell in step.reads:
             dead &= ~(affected(step.succeeds, dead) | affected(step.fails, dead)).exists(hidden)
             for result in _results(step, cell):
-                if (care := dead & step.succeeds).satisfiable():
+                care = dead & step.succeeds
+                if care.satisfiable():
                     dead &= ~affected(result, care).exists(hidden)
         if not dead.satisfiable():
             return dead
+
+        # Where the value of the cell survives a step, the cell must be dead after it, too.
         if not key.isdisjoint(step.scalars):
             survives = variables.false
             for bit in step.scalars.get(cell) or variables.of(cell):
@@ -103,15 +107,26 @@ def _dead_states(
 
 def _results(step: AbstractStep, cell: int) -> Iterator[Bdd]:
     """Yield all that a step computes, except for the new value of one cell."""
-    yield from (bit for other, bits in step.scalars.items() if other != cell for bit in bits)
+    for other, bits in step.scalars.items():
+        if other != cell:
+            yield from bits
     for clears, pops, appends in step.links.values():
-        yield from (clears, pops, *(part for is_used, bits in appends for part in (is_used, *bits)))
+        yield clears
+        yield pops
+        for is_used, bits in appends:
+            yield is_used
+            yield from bits
 
 
 def reset_step(variables: Variables, cell: int, dead: DeadCell) -> AbstractStep:
     """Return the reset of a cell as a step."""
     offset = dead.value - variables.number(cell).low
-    bits = [variables.true if offset >> k & 1 else variables.false for k in range(len(variables.bits[cell]))]
+    bits = [variables.true if (offset >> k) & 1 else variables.false for k in range(len(variables.bits[cell]))]
     return AbstractStep(
-        dead.states, variables.false, {cell: bits}, {}, frozenset(variables.scalars[SHARED]), frozenset()
+        succeeds=dead.states,
+        fails=variables.false,
+        scalars={cell: bits},
+        links={},
+        reads=frozenset(variables.scalars[SHARED]),
+        writes=frozenset(),
     )

@@ -28,16 +28,21 @@ def find_reduction(
     """
     instances = [instance for instance in system.instances if system.rules[instance.rule] not in HORIZONS]
     abstract = AbstractSystem(system, instances, visible, observed, open_links, memory)
+
     # The slots of an unordered link keep changing places.
     candidates = (k for k in abstract.steps if abstract.is_driving(k) and instances[k].message_code is None)
     eager: dict[int, Bdd] = {}
     for _, steps in groupby(candidates, lambda k: instances[k].rule):
         with suppress(MemoryError):  # a rule is reduced for all nodes or for none, which keeps the symmetry
-            eager |= {k: condition for k in steps if (condition := eager_condition(abstract, k)).satisfiable()}
+            conditions = {k: eager_condition(abstract, k) for k in steps}
+            eager |= {k: condition for k, condition in conditions.items() if condition.satisfiable()}
+
     stubborn: dict[int, Bdd] = {}
     with suppress(MemoryError):
         for process in sorted(abstract.local_cells.keys() - {SHARED}):
             stubborn[process] = StubbornSet(abstract, process).condition()
+
+    # Cells that are dead in the same states are reset together.
     resets = defaultdict[Bdd, dict[int, int]](dict)
     for cell, (states, value) in abstract.dead.items():
         resets[states][cell] = value

@@ -39,21 +39,27 @@ class StubbornSet:
         is_own = {k: abstract.system.process_of(abstract.instances[k]) == process for k in abstract.steps}
         self._own = {k: step for k, step in abstract.steps.items() if is_own[k]}
         self._others = [step for k, step in abstract.steps.items() if not is_own[k]]
+
         links = {link for step in self._own.values() for link in step.heads}
         self._key = abstract.local_cells[process] | links
         bits = [bit for cell in self._key for bit in variables.of(cell)]
         self._hidden = variables.all_but([*bits, *(variables.links[link].has_head for link in links)])
 
     def condition(self) -> Bdd:
+        """Return the condition under which the steps of this process are a stubborn set."""
         abstract = self._abstract
-        variables = self._abstract.variables
+        variables = abstract.variables
         hidden = self._hidden
         variables.begin_task()
+
         possible = self._known().exists(hidden)
+        # Some step is a key step, (2) above.
         condition = variables.false
         for k, step in self._own.items():
             if abstract.is_driving(k):
                 condition |= possible & ~self._where_no_key(step)
+
+        # Normalization enables no step of the process, and preserves the condition.
         must_stay: list[tuple[Bdd, Preimage]] = []
         for shift in abstract.shifts:
             for step in self._own.values():
@@ -62,6 +68,8 @@ class StubbornSet:
                 condition &= ~(states & enables).apply_exists(AND, self._known(step), hidden)
             states, preimage = abstract.lowering(shift, self._key)
             must_stay.append((states & possible, preimage))
+
+        # The same for the steps of other processes, which must also commute, (1) above.
         for other in self._others:
             for step in self._own.values():
                 if step.interferes(other) and condition.satisfiable():
@@ -84,6 +92,7 @@ class StubbornSet:
         for other in self._others:
             if step.interferes(other) and other.fails.satisfiable():
                 reasons.append((other.fails & ~abstract.preimage(step)(other.fails), self._known(step, other)))
+
         unfit = abstract.variables.false
         for states, known in reasons:
             unfit |= states.apply_exists(AND, known, self._hidden)
@@ -95,6 +104,7 @@ class StubbornSet:
         states = self._known(step, other) & condition & other.succeeds
         if step.frozen or other.frozen & other.writes & step.reads or not states.satisfiable():
             return states
+
         preimage = abstract.preimage(other)
         follows = states & step.succeeds & preimage(step.succeeds)
         does_not_commute = follows & ~abstract.compare(step, other, follows).commutes

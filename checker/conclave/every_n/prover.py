@@ -38,6 +38,12 @@ MIN_NODES = 3
 MIN_NODES_WITH_MAJORITIES = 4
 """With three nodes, a single vote besides a node's own would be a majority."""
 
+MAX_LITERALS = 5
+"""Maximum length of a guessed lemma."""
+
+MAX_LITERALS_WITH_FAULTS = 3
+"""The same for lemmas that are guessed from samples with all faults."""
+
 
 class LemmasNeeded(ModelMistake):
     """The model states no lemmas for a property, and none can be guessed."""
@@ -52,11 +58,13 @@ class InvariantProver:
         targets = ("", *invariants)  # lemmas may also be checked as properties
         relevant = {name for target in targets for name in lemmas_for(model, target)}
         names = [name for name in model.lemma_names if name in relevant]
+
         for counts_messages in (False, True):  # counting is slower, and most lemmas do not need it
             rules = translate_rules(model, counts_messages)
             stated = {name: translate_lemmas(rules.vocabulary, getattr(type(model), name)) for name in names}
             if not any(has_havoc_values(lemma.formula) for lemmas in stated.values() for lemma in lemmas):
                 break
+
         self._stated = stated
         self._rules = with_histories(rules)
         vocabulary = rules.vocabulary
@@ -67,6 +75,7 @@ class InvariantProver:
         goal = self._goal(function)
         if stated := self._stated_lemmas(function):
             return prove_first(self._rules, [goal, *stated])
+
         if any(leaf.is_length for leaf in self._rules.leaves.values()):
             problem = f"{type(self._model).__name__} has queues: no lemmas are guessed for that"
             raise LemmasNeeded(problem, f"say why {function.__name__} holds, in methods marked with @lemma")
@@ -75,6 +84,7 @@ class InvariantProver:
             raise LemmasNeeded(problem, "say why it does, in methods marked with @lemma", position_of(function))
         if any(kind.element for leaf in self._rules.leaves.values() for kind in (*leaf.keys, leaf.value)):
             return prove_first(self._rules, [goal])  # no lemmas are guessed about sets in records or messages
+
         if proof := prove_by_voting(self._rules, goal, MIN_NODES_WITH_MAJORITIES):
             return proof
         for candidates in self._candidate_sources(goal):
@@ -86,7 +96,9 @@ class InvariantProver:
     def _stated_lemmas(self, function: Callable[[Any], bool]) -> list[Lemma]:
         names = lemmas_for(self._model, function.__name__.replace("_", " "))
         lemmas = [lemma for name in names if name in self._stated for lemma in self._stated[name]]
-        return [*lemmas, *self._history_lemmas] if lemmas else []
+        if not lemmas:
+            return []
+        return [*lemmas, *self._history_lemmas]
 
     def describe_cti(self, function: Callable[[Any], bool], gap: ProofGap) -> str:
         """Describe a state that further lemmas must exclude. The text is empty if none is found with few nodes."""
@@ -120,7 +132,8 @@ class InvariantProver:
 
     def describe_lemmas(self, proof: Proof) -> list[str]:
         """Describe the lemmas of a proof, shortest first."""
-        lemmas = sorted([*proof][1:], key=lambda lemma: len(lemma.literals))
+        _, *lemmas = proof
+        lemmas.sort(key=lambda lemma: len(lemma.literals))
         return list(dict.fromkeys(lemma.description or describe_lemma(lemma, self._rules.leaves) for lemma in lemmas))
 
     def certificate(self, proof: Proof, origin: CertificateSubject) -> str:
@@ -129,7 +142,7 @@ class InvariantProver:
     def check(self, text: str, function: Callable[[Any], bool], limits: Limits) -> CertificateCheck:
         """Check that a certificate proves the property, and validate its formulas against the model."""
         goal = self._goal(function)
-        return verify(text, self._rules, goal, limits, (), partial(self._validate, function, goal))
+        return verify(text, self._rules, goal=goal, limits=limits, validate=partial(self._validate, function, goal))
 
     def _goal(self, function: Callable[[Any], bool]) -> Lemma:
         return translate_goal(self._rules.vocabulary, function)
@@ -151,11 +164,11 @@ class InvariantProver:
 
     @cached_property
     def _with_faults(self) -> CandidateLemmas:
-        return CandidateLemmas(self._predicate_sets, self._samples(with_faults=True), max_literals=3)
+        return CandidateLemmas(self._predicate_sets, self._samples(with_faults=True), MAX_LITERALS_WITH_FAULTS)
 
     @cached_property
     def _as_declared(self) -> CandidateLemmas:
-        return CandidateLemmas(self._predicate_sets, self._samples(with_faults=False), max_literals=5)
+        return CandidateLemmas(self._predicate_sets, self._samples(with_faults=False), MAX_LITERALS)
 
     def _samples(self, with_faults: bool) -> list[SampledStates]:
         min_nodes = MIN_NODES_WITH_MAJORITIES if self._rules.vocabulary.has_majorities else MIN_NODES
@@ -169,19 +182,28 @@ def with_all_obstacles(first: ModelMistake, model: Model, predicates: Iterable[C
     vocabulary.obstacles = obstacles
     attempts: list[Callable[[], Any]] = [partial(translate_or_refuse, vocabulary, rule, {}) for rule in model.rules]
     attempts += [partial(translate_predicate, vocabulary, function) for function in predicates]
+
     for attempt in attempts:
         try:
             attempt()
         except ModelMistake as mistake:
             obstacles.append(mistake)
+
     distinct = {str(mistake): mistake for mistake in obstacles if mistake is first or not is_built_in(mistake.position)}
     listed = {(m.position.file, m.position.line) for m in distinct.values() if m.position}
     dependent = [at for at in vocabulary.unexamined if not is_built_in(at) and (at.file, at.line) not in listed]
     if len(distinct) == 1 and not dependent:
         return first
-    head, *rest = sorted(distinct.values(), key=lambda m: (m.position.file, m.position.line) if m.position else ("", 0))
+
+    head, *rest = sorted(distinct.values(), key=_source_order)
     lines = [head.remedy, *map(str, rest)]
     if dependent:
         places = ", ".join(f"{file}:{line}" for file, line in sorted({(at.short_file, at.line) for at in dependent}))
         lines.append(f"not examined, for lack of a value that is refused above: {places}")
     return ModelMistake(head.problem, "\n".join(lines), head.position)
+
+
+def _source_order(mistake: ModelMistake) -> tuple[str, int]:
+    if mistake.position:
+        return mistake.position.file, mistake.position.line
+    return "", 0

@@ -23,6 +23,9 @@ from conclave.every_n.translation.translator import RuleTranslator
 from conclave.every_n.translation.vocabulary import Vocabulary
 from conclave.language.diagnostics.source_positions import position_of
 
+TRIVIALITY_RLIMIT = 10_000
+"""Z3's resource limit for showing that a lemma is trivial."""
+
 
 def translate_goal(vocabulary: Vocabulary, function: Callable[[Any], bool]) -> Lemma:
     predicate = translate_predicate(vocabulary, function)
@@ -30,8 +33,10 @@ def translate_goal(vocabulary: Vocabulary, function: Callable[[Any], bool]) -> L
 
 
 def translate_lemmas(vocabulary: Vocabulary, function: Callable[[Any], bool]) -> list[Lemma]:
+    """Translate a stated lemma to one lemma for each conjunct, so that a query can use only those that it needs."""
     names = _variable_names(function)
     description = (inspect.getdoc(function) or function.__name__).partition("\n")[0]
+
     formula = translate_predicate(vocabulary, function).formula
     formula = split_equalities(expand_small_quantifiers(formula, vocabulary.kinds))
     lemmas = [_prenex_lemma(vocabulary, part, names) for part in _split_conjuncts(formula)]
@@ -43,7 +48,7 @@ def _is_trivial(vocabulary: Vocabulary, lemma: Lemma) -> bool:
     if has_quantifier(lemma.formula):
         return False
     ranges = (kind.contains(variable) for variable, kind in lemma.variables)
-    return is_unsat(10_000, *vocabulary.typing(lemma.formula), *ranges, z3.Not(lemma.formula))
+    return is_unsat(TRIVIALITY_RLIMIT, *vocabulary.typing(lemma.formula), *ranges, z3.Not(lemma.formula))
 
 
 def history_lemma(vocabulary: Vocabulary, history: History) -> Lemma:
@@ -60,6 +65,7 @@ def translate_predicate(
     translator = RuleTranslator(vocabulary)
     with translator.read_only():
         value = translator.call(function, [SELF, *arguments])
+
     if not isinstance(value, bool) and not (is_term(value) and z3.is_bool(value)):
         problem = f"{function.__name__}, which does not always return a truth value,"
         raise ModelMistake(f"{problem} cannot be translated for every n", REMEDY, position_of(function))

@@ -7,6 +7,7 @@ one long attempt. A small instance suggests which lemmas to try.
 from collections.abc import Sequence
 from functools import cache, cached_property
 from itertools import product
+from typing import NamedTuple
 
 import z3
 
@@ -18,9 +19,12 @@ from conclave.every_n.translation.transitions import TranslatedRules
 from conclave.smt.solvers import check, new_context
 
 SEEDS = (0, 1, 2)
+
 FIRST_RLIMIT = 1_000_000
+"""Z3's resource limit for the first attempts."""
+
 SHORT_RLIMIT = 3_000_000
-"""Z3's resource limits for the first attempts and for attempts with few lemmas (about a second)."""
+"""Resource limit for attempts with few lemmas (about a second)."""
 
 LONG_RLIMIT = 5 * SHORT_RLIMIT
 """Resource limit for one attempt per set of lemmas, if the short attempts fail."""
@@ -32,7 +36,18 @@ MAX_CASES = 20_000
 LemmaCore = Sequence[Lemma] | None
 
 
+class _Attempt(NamedTuple):
+    """One query: the lemmas that it may use, and the settings of Z3 (see ``try_unsat_core``)."""
+
+    lemmas: Sequence[Lemma]
+    use_mbqi: bool
+    rlimit: int
+    seed: int = SEEDS[0]
+
+
 class LemmaSelector:
+    """Finds the lemmas that refute queries about one model."""
+
     def __init__(self, rules: TranslatedRules) -> None:
         self._rules = rules
         self._count_cases = cache(lambda lemma: self._instance.count_cases(lemma.closed))
@@ -44,25 +59,35 @@ class LemmaSelector:
         the small instance satisfies the formulas and all lemmas, no refutation exists.
         """
         simple = [lemma for lemma in lemmas if lemma is target or lemma.is_simple]
-        strategies = ((simple, False), (lemmas, False), (lemmas, True))
-        core = self._first_core(formulas, [(*strategy, FIRST_RLIMIT, SEEDS[0]) for strategy in strategies])
+        first = [
+            _Attempt(simple, use_mbqi=False, rlimit=FIRST_RLIMIT),
+            _Attempt(lemmas, use_mbqi=False, rlimit=FIRST_RLIMIT),
+            _Attempt(lemmas, use_mbqi=True, rlimit=FIRST_RLIMIT),
+        ]
+        core = self._first_core(formulas, first)
         if core is not None:
             return core
+
         is_small = sum(map(self._count_cases, lemmas)) <= MAX_CASES
         relevant = self._instance.refute(formulas, lemmas) if is_small else lemmas
         if relevant is None:
             return None
-        short = [(relevant, use_mbqi, SHORT_RLIMIT, seed) for seed, use_mbqi in product(SEEDS, (True, False))]
-        long = [(lemmas, False, LONG_RLIMIT, SEEDS[0]), (relevant, True, LONG_RLIMIT, SEEDS[0])]
-        return self._first_core(formulas, [*short, *long] if len(relevant) < len(lemmas) else [*long, *short])
+
+        short = [_Attempt(relevant, use_mbqi, SHORT_RLIMIT, seed) for seed, use_mbqi in product(SEEDS, (True, False))]
+        long = [
+            _Attempt(lemmas, use_mbqi=False, rlimit=LONG_RLIMIT),
+            _Attempt(relevant, use_mbqi=True, rlimit=LONG_RLIMIT),
+        ]
+        # Short attempts are promising only if the small instance has ruled some lemmas out.
+        if len(relevant) < len(lemmas):
+            return self._first_core(formulas, [*short, *long])
+        return self._first_core(formulas, [*long, *short])
 
     @cached_property
     def _instance(self) -> SmallInstance:
         return SmallInstance(self._rules, max(NODES, self._rules.vocabulary.min_nodes))
 
-    def _first_core(
-        self, formulas: Sequence[Term], attempts: Sequence[tuple[Sequence[Lemma], bool, int, int]]
-    ) -> LemmaCore:
+    def _first_core(self, formulas: Sequence[Term], attempts: Sequence[_Attempt]) -> LemmaCore:
         for lemmas, use_mbqi, rlimit, seed in attempts:
             flags = {f"lemma {k}": lemma for k, lemma in enumerate(lemmas)}
             solver = z3.Solver()
@@ -89,6 +114,7 @@ def try_unsat_core(text: str, use_mbqi: bool, rlimit: int, seed: int, names: Seq
     ``use_mbqi`` enables model-based quantifier instantiation besides pattern matching.
     """
     check_deadlines()
+
     context = new_context()
     solver = z3.SimpleSolver(ctx=context)
     solver.set("smt.random_seed", seed)
@@ -96,6 +122,7 @@ def try_unsat_core(text: str, use_mbqi: bool, rlimit: int, seed: int, names: Seq
     solver.set("smt.phase_selection", 0)  # a lemma counts as false until it is needed
     solver.set("rlimit", rlimit)
     solver.from_string(text)
+
     if check(solver, *(z3.Bool(name, context) for name in names)) != z3.unsat:
         return None
     core = {flag.decl().name() for flag in solver.unsat_core()}

@@ -45,13 +45,16 @@ class Lemma:
 
     @cached_property
     def _type_guards(self) -> list[Term]:
-        return [] if self.has_own_guards else [kind.contains(variable) for variable, kind in self.variables]
+        if self.has_own_guards:
+            return []
+        return [kind.contains(variable) for variable, kind in self.variables]
 
     @cached_property
     def closed(self) -> Term:
         """The universal closure of the lemma."""
         formula = z3.Implies(z3.And(self._type_guards), self.formula) if self._type_guards else self.formula
         variables = [variable for variable, _ in self.variables]
+
         eliminated: list[Term] = []
         for predicate, polarity in self.literals:  # the premise "term[x] is t" determines t
             if not polarity and z3.is_eq(predicate) and any(predicate.arg(1).eq(var) for var in variables[1:]):
@@ -60,6 +63,7 @@ class Lemma:
                     formula = z3.substitute(formula, (term, value))
                     variables = [var for var in variables if not var.eq(term)]
                     eliminated.append(term)
+
         return with_patterns(z3.ForAll(variables, formula)) if variables else formula
 
     @cached_property
@@ -93,6 +97,7 @@ class CandidateLemmas:
         self._seen = [np.unique(np.concatenate([_distinct_rows(ps, s) for s in samples])) for ps in predicate_sets]
         # A negated majority predicate would need a Skolem node for each node, and Z3 would not terminate.
         self._existential_masks = [np.uint64(_mask(group, z3.is_quantifier)) for group in predicate_sets]
+
         self._rejected: set[_Clause] = set()
         self._keys: dict[Lemma, _Clause] = {}
         self.trusted: Sequence[Lemma] = ()
@@ -111,11 +116,13 @@ class CandidateLemmas:
         self.remaining_ctis -= 1
         if self.remaining_ctis < 0:
             return
+
         groups = self._predicate_sets
         mentioned = {name for lemma in lemmas for name in _leaves_in(lemma.formula, cti)}
         novel = [_mask(group, lambda atom: not _leaves_in(atom, cti) <= mentioned) for group in groups]
         deferred: list[_Clause] = []
         unseen = [np.setdiff1d(_distinct_rows(group, cti), self._seen[k]) for k, group in enumerate(groups)]
+
         for size in range(1, self._max_literals + 1):
             scores: dict[_Clause, int] = {}
             for k, rows in enumerate(unseen):
@@ -127,6 +134,7 @@ class CandidateLemmas:
                         key = _Clause(k, mask, int(row) & mask)
                         if key not in self._rejected and key not in scores and _is_minimal(mask, differences):
                             scores[key] = int(np.count_nonzero(rows & np.uint64(mask) == np.uint64(key.row)))
+
             ranked = sorted(scores, key=lambda key: -scores[key])
             yield from map(self._make_clause, [*deferred, *(key for key in ranked if not key.mask & novel[key.group])])
             deferred = [key for key in ranked if key.mask & novel[key.group]]
@@ -139,7 +147,8 @@ class CandidateLemmas:
     def _make_clause(self, key: _Clause) -> Lemma:
         group = self._predicate_sets[key.group]
         atoms = enumerate(group.predicates)
-        lemma = clause(group, [(atom, not key.row >> bit & 1) for bit, atom in atoms if key.mask >> bit & 1])
+        literals = [(atom, not (key.row >> bit) & 1) for bit, atom in atoms if (key.mask >> bit) & 1]
+        lemma = clause(group, literals)
         self._keys[lemma] = key
         return lemma
 
@@ -171,9 +180,13 @@ def _hitting_sets(differences: Rows, size: int) -> Iterator[int]:
     """Yield the masks of ``size`` bits that intersect every element of ``differences``."""
     if size == 0 and not len(differences):
         yield 0
-    nearest = int(differences[np.bitwise_count(differences).argmin()]) if size and len(differences) else 0
+    if size == 0 or not len(differences):
+        return
+
+    # Every mask has a bit of the difference with the fewest bits, so branching on these gives the fewest cases.
+    nearest = int(differences[np.bitwise_count(differences).argmin()])
     while nearest:
-        bit = nearest & -nearest
+        bit = nearest & -nearest  # the lowest one
         nearest -= bit
         is_hit = differences & np.uint64(bit) != 0
         for rest in _hitting_sets(differences[~is_hit], size - 1):
@@ -184,5 +197,6 @@ def _hitting_sets(differences: Rows, size: int) -> Iterator[int]:
 
 
 def _is_minimal(mask: int, differences: Rows) -> bool:
+    """Return whether each bit of ``mask`` is the only one that hits some difference."""
     hits = np.unique(differences & np.uint64(mask))
     return all(np.uint64(1 << k) in hits for k in range(64) if mask >> k & 1)

@@ -19,6 +19,7 @@ MAX_INSTANCES = 3
 """Number of instance sizes to try while the lemmas are inductive for a small instance but not for every n."""
 
 CANDIDATES_PER_CTI = 12
+"""Number of candidates among which the lemma that blocks a CTI is chosen."""
 
 
 @dataclass(frozen=True)
@@ -43,11 +44,14 @@ def infer_invariant(rules: TranslatedRules, goal: Lemma, candidates: CandidateLe
     nodes = max(nodes, rules.vocabulary.min_nodes)
     has_majorities = rules.vocabulary.has_majorities
     candidates.remaining_ctis = MAX_CTIS
+    sizes = (nodes, nodes + 2) if has_majorities else range(nodes, nodes + MAX_INSTANCES)
+
     result: Proof | ProofGap | None = None
-    for n in (nodes, nodes + 2) if has_majorities else range(nodes, nodes + MAX_INSTANCES):
+    for n in sizes:
         instance = SmallInstance(rules, n)
         if gap := _strengthen(lemmas, candidates, instance):
             return gap
+
         candidates.trusted = lemmas[1:]
         lemmas = _used_lemmas(rules, lemmas, instance)
         if n > nodes or not has_majorities:  # with three nodes, a single vote besides a node's own is a majority
@@ -64,15 +68,20 @@ def prove_by_voting(rules: TranslatedRules, goal: Lemma, nodes: int) -> Proof | 
     lemmas = [clause(guess, [(atom, atom is conclusion) for atom in guess.predicates]) for guess, conclusion in guesses]
     if not lemmas:
         return None
+
     instance = SmallInstance(rules, max(nodes, rules.vocabulary.min_nodes))
-    before = 0
     lemmas = [goal, *(lemma for lemma in lemmas if instance.counterexample(rules.initially, lemma, []) is None)]
-    while before != (before := len(lemmas)):
+
+    # Dropping one lemma may leave another without support, so this repeats until none is dropped.
+    size_before = 0
+    while len(lemmas) != size_before:
+        size_before = len(lemmas)
         for lemma in reversed(lemmas.copy()):
             if any(instance.counterexample(step, lemma, lemmas) is not None for step in rules.steps):
                 if lemma is goal:
                     return None
                 lemmas.remove(lemma)
+
     result = prove_first(rules, _used_lemmas(rules, lemmas, instance))
     return None if isinstance(result, ProofGap) else result
 
@@ -99,7 +108,7 @@ def _strengthen(lemmas: list[Lemma], candidates: CandidateLemmas, instance: Smal
         else:
             candidates.reject(worklist[0])
             lemmas.remove(worklist[0])
-            worklist = list(lemmas)
+            worklist = list(lemmas)  # any of the others may have relied on the dropped one
     return None
 
 
@@ -111,6 +120,7 @@ def _block_ctis(
     lemma = worklist[0]
     if instance.counterexample(rules.initially, lemma, []) is not None:
         return rules.initially
+
     for step in rules.steps:
         while (cti := instance.counterexample(step, lemma, lemmas)) is not None:
             best = _best_candidate(islice(candidates.excluding(cti, lemmas), CANDIDATES_PER_CTI), lemmas, instance)
@@ -150,7 +160,8 @@ def prove_inductive(
             used: Sequence[Lemma] | None = [lemma]
             if step.is_first or step.changes(lemma.formula):
                 violation = [step.guard, *lemma.violation_after(step)]
-                used = selector.refute(violation, () if step.is_first else lemmas, target=lemma)
+                assumed = () if step.is_first else lemmas
+                used = selector.refute(violation, assumed, target=lemma)
             if used is None:
                 return ProofGap(step, lemma)
             proof[lemma][step] = used

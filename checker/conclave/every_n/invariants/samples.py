@@ -39,6 +39,10 @@ STEPS_PER_NODE = 20
 """History variables need whole runs: ``RUNS`` random runs are sampled, with this many steps per node."""
 
 INT_LIMIT = 8
+"""The least size that an open ``int`` gets in a sampled instance."""
+
+NONE_PROBABILITY = 0.3
+"""The probability that a random value of an optional type is None."""
 
 FAULT_BUDGET = 2
 """Number of times that each fault may occur in a sampled instance."""
@@ -46,6 +50,7 @@ FAULT_BUDGET = 2
 MAX_INITIAL_STATES = 5000
 """Maximum number of initial states. If there are more, this many are chosen at random."""
 BATCH_SIZE = 4096
+"""Number of states that are expanded at once."""
 FAULT_RARITY = 10
 """Factor by which random walks take faults less often than other steps."""
 
@@ -59,6 +64,7 @@ class StateSample:
         self._random = np.random.default_rng(0)
         kinds = [batches.system.rules[instance.rule].kind for instance in batches.system.instances]
         self._rarity = np.array([[FAULT_RARITY if kind is RuleKind.FAULT else 1] for kind in kinds])
+
         self._seen: set[bytes] = set()
         self._blocks: list[Rows] = []
         self.initial = self._initial_rows()
@@ -110,11 +116,15 @@ class StateSample:
         enabled = np.zeros((len(instances), len(rows)), np.bool_)
         for k, instance in enumerate(instances):
             enabled[k] = self.batches.enabled(instance, rows)
+
         survivors = np.asarray(enabled.any(axis=0))
         rows = rows[survivors]
         enabled = enabled[:, survivors]
+
+        # The enabled step with the highest score is taken. The power makes the scores of faults small.
         scores = self._random.random(enabled.shape) ** self._rarity
         choice = (scores * enabled).argmax(axis=0) if len(rows) else np.zeros(0, np.int64)
+
         after = rows.copy()
         for k in np.unique(choice):
             after[choice == k] = self.batches.successors(instances[k], rows[choice == k])
@@ -124,6 +134,7 @@ class StateSample:
         system = self.batches.system
         if count_initial(system.model) <= MAX_INITIAL_STATES:
             return self.batches.rows(system.initial_states())
+
         random = Random(0)
         variables = system.model.initial_values.values()
         drawn = (tuple(_random_start(values, random) for values in variables) for _ in range(MAX_INITIAL_STATES))
@@ -136,7 +147,9 @@ def _random_start(values: InitialValues, random: Random) -> Plain:
     if values.kind is InitialKind.PERMUTATIONS:
         assert isinstance(values.type, types.MapType)
         return tuple(random.sample(list(values.type.element_type.values()), len(values.type.keys)))
-    return random.choice(values.listed) if values.kind is InitialKind.LISTED else random_value(values.type, random)
+    if values.kind is InitialKind.LISTED:
+        return random.choice(values.listed)
+    return random_value(values.type, random)
 
 
 def random_value(typ: Type, random: Random, counter_values: int | None = None) -> Plain:
@@ -150,7 +163,7 @@ def random_value(typ: Type, random: Random, counter_values: int | None = None) -
     if isinstance(typ, types.MapType):
         return tuple(draw(typ.element_type) for _ in typ.keys)
     if isinstance(typ, types.OptionalType):
-        return None if random.random() < 0.3 else draw(typ.element_type)
+        return None if random.random() < NONE_PROBABILITY else draw(typ.element_type)
     if isinstance(typ, types.SetType):
         return frozenset(item for item in typ.element_type.values() if random.random() < 0.5)
     if isinstance(typ, types.FifoType):
@@ -174,21 +187,26 @@ def sample_instances(
         for name in budgets:
             with suppress(ConclaveError):
                 small = type(model)(**{**small.parameters, name: FAULT_BUDGET})
-        small = absolute_model(small) if rules.histories else small
+        if rules.histories:
+            small = absolute_model(small)
         if Size(INT_SIZE) in open_sizes(small):  # a proof ignores bounds, so lemmas must hold beyond them
             with suppress(ConclaveError):
                 small = resized(small, dict.fromkeys((INT_SIZE, NEGATIVE_INT_SIZE), int_limit))
             vars(small)[IGNORES_BOUNDS] = True
-        if rules.histories:
-            yield _sample_runs(small, rules)
-            continue
-        batches = BatchEvaluator(compile_model(small, []))
-        sample = StateSample(batches, MAX_STATES)
+
+        yield _sample_runs(small, rules) if rules.histories else _sample_states(small, rules)
+
+
+def _sample_states(model: Model, rules: TranslatedRules) -> SampledStates:
+    """Sample states breadth first and, if that does not find them all, by random walks to states farther away."""
+    batches = BatchEvaluator(compile_model(model, []))
+    sample = StateSample(batches, MAX_STATES)
+    if not sample.complete:
         rows = sample.rows[:: 1 + len(sample) // WALKERS]
-        for _ in range(0 if sample.complete else WALK_LENGTH):  # states that are farther away
+        for _ in range(WALK_LENGTH):
             rows, _ = sample.random_step(rows)
             sample.add(rows)
-        yield SampledStates(small, _variable_values(batches, sample.rows), rules)
+    return SampledStates(model, _variable_values(batches, sample.rows), rules)
 
 
 def _sample_runs(model: Model, rules: TranslatedRules) -> SampledStates:
@@ -199,11 +217,13 @@ def _sample_runs(model: Model, rules: TranslatedRules) -> SampledStates:
     levels = [rows]
     last = np.arange(RUNS)
     predecessors = [last]
+
     for _ in range(STEPS_PER_NODE * model.parameters["n"]):
         rows, survivors = sample.random_step(rows)
         levels.append(rows)
         predecessors.append(last[survivors])
         last = np.arange(len(rows)) + sum(map(len, levels[:-1]))
+
     values = _variable_values(batches, np.concatenate(levels))
     return SampledStates(model, values, rules, np.concatenate(predecessors).tolist())
 

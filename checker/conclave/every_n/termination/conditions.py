@@ -57,6 +57,7 @@ class TerminationConditions:
         self._model = model
         self._rules = rules
         self.measures = measures
+
         nnf = to_nnf(formula)
         self.ending = final_condition(nnf)
         self.fulfilled = witness_condition(nnf)
@@ -106,12 +107,13 @@ class TerminationConditions:
         """Yield the conditions that ``step`` decreases some measure and increases no earlier one."""
         taken: list[Term] = [step.guard, z3.Not(self.is_fulfilled)]
         unchanged: list[Term] = []
-        for m in self.measures:
-            if step.changes(m.value):
-                problem = f'step {step.name} may raise "{m.description}" and lower nothing that comes before'
-                is_raised = [*taken, *unchanged, *m.increased_by(step)]
-                yield VerificationCondition(f"{step.name} does not raise: {m.description}", problem, is_raised)
-                unchanged.append(m.unchanged_by(step))
+        for measure in self.measures:
+            if step.changes(measure.value):
+                problem = f'step {step.name} may raise "{measure.description}" and lower nothing that comes before'
+                is_raised = [*taken, *unchanged, *measure.increased_by(step)]
+                yield VerificationCondition(f"{step.name} does not raise: {measure.description}", problem, is_raised)
+                unchanged.append(measure.unchanged_by(step))
+
         problem = f"step {step.name} may lower no measure"
         local = [*taken, *self._no_local_decrease(step)]
         easier = VerificationCondition(f"{step.name} lowers a measure of its own nodes", problem, local)
@@ -124,6 +126,8 @@ class TerminationConditions:
         kinds = self._rules.vocabulary.kinds
         node = self._rules.vocabulary.node_kind
         nodes = [term for term in terms if kinds[str(term)] is node]
+
+        # An argument that is an identifier makes its owner one of the step's nodes.
         for leaf in self._rules.identifiers:
             owner = z3.Function(f"owner of {leaf.name}", z3.IntSort(), z3.IntSort())
             for term in terms:
@@ -131,10 +135,13 @@ class TerminationConditions:
                     is_owned = z3.And(node.contains(owner(term)), leaf(owner(term)) == term)
                     yield z3.Implies(leaf.value.contains(term), is_owned)
                     nodes.append(owner(term))
+
         for measure in self.measures:
             if step.changes(measure.value):
                 sorts = [term.sort() for term in measure.names[measure.arity :]]
-                messages = [parts for parts in arguments if [term.sort() for term in parts] == sorts] if sorts else [()]
+                messages: list[Sequence[Term]] = [()]
+                if sorts:
+                    messages = [parts for parts in arguments if [term.sort() for term in parts] == sorts]
                 for chosen, message in product(product(nodes, repeat=measure.arity), messages):
                     yield measure.instantiate([*chosen, *message]).not_decreased_by(step)
 
@@ -147,6 +154,7 @@ class TerminationConditions:
             return False
         if rule.function is tick:
             return True
+
         parameters = {str(part) for argument in step.arguments for part in constants_of(argument)}
         hangs = rule.may_hang and self._model.parameters.get("hangs", 0) != 0
         has_no_havoc = {str(term) for term in fresh_symbols(step.guard)} <= parameters
@@ -156,6 +164,8 @@ class TerminationConditions:
         """Return whether a link's head can be delivered if any message can. The formulas do not know the order."""
         if rule.network is None or self._model.networks[rule.network].order is not Order.FIFO:
             return True
+
+        # Ask whether some message in transit is refused while another is accepted.
         variable = self._rules.vocabulary.attribute(rule.network)
         target, source, message = step.arguments[:3]
         first, parts = RuleTranslator(self._rules.vocabulary).fresh_value("first", variable.kind)
@@ -169,10 +179,14 @@ class TerminationConditions:
         While a timer runs, either time passes or a prompt step is enabled, and that step is fair too.
         """
         if self._declared[step.name].function is tick:
-            return z3.Not(step.requirements[0][0])
+            some_timer_runs, _ = step.requirements[0]
+            return z3.Not(some_timer_runs)
+
         constants = {str(term): term for term in fresh_symbols(step.narrow_guard)}
         is_disabled = z3.Not(step.narrow_guard)
-        return with_patterns(z3.ForAll([*constants.values()], is_disabled)) if constants else is_disabled
+        if not constants:
+            return is_disabled
+        return with_patterns(z3.ForAll([*constants.values()], is_disabled))
 
     def _translate(self, formula: Nnf) -> Term:
         match formula:
@@ -181,9 +195,11 @@ class TerminationConditions:
             case Literal(Atom() as atom, positive):
                 assert atom.predicate is not None
                 pred = translate_predicate(self._rules.vocabulary, atom.predicate, atom.arguments)
-                self.predicates.append(pred if positive else replace(pred, formula=z3.Not(pred.formula), value=False))
-                return self.predicates[-1].formula
+                literal = pred if positive else replace(pred, formula=z3.Not(pred.formula), value=False)
+                self.predicates.append(literal)
+                return literal.formula
             case NnfAnd(parts) | NnfOr(parts):
+                # The parts are sorted, so that the formula is the same in every run.
                 operands = [self._translate(part) for part in sorted(parts, key=str)]
                 return z3.And(operands) if isinstance(formula, NnfAnd) else z3.Or(operands)
         raise AssertionError(formula)

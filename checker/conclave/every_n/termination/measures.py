@@ -55,13 +55,18 @@ class Measure:
     def instantiate(self, values: Sequence[Term]) -> Measure:
         variables = [(value, kind) for value, (_, kind) in zip(values, self.variables, strict=True)]
         pairs = zip(self.names, values, strict=True)
-        return replace(self, variables=variables, value=z3.substitute(self.value, *pairs) if values else self.value)
+        value = z3.substitute(self.value, *pairs) if values else self.value
+        return replace(self, variables=variables, value=value)
 
     def unchanged_by(self, step: GuardedTransition, below: Term | None = None) -> Term:
         """State that ``step`` changes no entry, or none whose first node is less than ``below``."""
-        guards = [*self.type_guards, *(() if below is None else (self.names[0] < below,))]
+        guards = self.type_guards
+        if below is not None:
+            guards.append(self.names[0] < below)
         same = self.value == step.after(self.value)
-        return z3.ForAll(self.names, z3.Implies(z3.And(guards), same)) if self.variables else same
+        if not self.variables:
+            return same
+        return z3.ForAll(self.names, z3.Implies(z3.And(guards), same))
 
     def increased_by(self, step: GuardedTransition) -> list[Term]:
         """State that ``step`` increases the entry at the variables, and changes no entry of higher priority."""
@@ -76,7 +81,9 @@ class Measure:
         """State that ``step`` does not decrease the entry at the variables."""
         new = step.after(self.value)
         stays = z3.Implies(self.value, new) if z3.is_bool(new) else self.value <= new
-        return z3.Implies(z3.And(self.type_guards), stays) if self.variables else stays
+        if not self.variables:
+            return stays
+        return z3.Implies(z3.And(self.type_guards), stays)
 
 
 def measures_of(model: Model, rules: TranslatedRules) -> list[Measure]:
@@ -90,6 +97,7 @@ def _fault_measures(model: Model, rules: TranslatedRules) -> Iterator[Measure]:
     possible = {step.name for step in rules.steps}
     faults = [rule.name for rule in model.rules if rule.is_bounded and rule.function and rule.name in possible]
     budgets = dict.fromkeys(f"{budget_parameter(name, model.declared_parameters)}_left" for name in faults)
+
     for name in (*budgets, *TRANSIENT_FAULT_FLAGS):
         variable = rules.vocabulary.variables.get(name)
         node = rules.vocabulary.node_kind
@@ -103,32 +111,41 @@ def _reader(name: str, keys: int) -> Callable[..., Any]:
     """Return a function of the model and ``keys`` nodes that reads the variable ``name``."""
     if keys == 0:
         return lambda m: getattr(m, name)
-    return (lambda m, i: getattr(m, name)[i]) if keys == 1 else (lambda m, i, j: getattr(m, name)[i][j])
+    if keys == 1:
+        return lambda m, i: getattr(m, name)[i]
+    return lambda m, i, j: getattr(m, name)[i][j]
 
 
 def _translate_measure(cls: type[Any], name: str, rules: TranslatedRules) -> Measure:
     function = getattr(cls, name)
     mark = mark_of(cls, name)
     assert mark is not None
+
     vocabulary = rules.vocabulary
-    node = rules.vocabulary.node_kind
+    node = vocabulary.node_kind
     arguments = function.__code__.co_varnames[1 : function.__code__.co_argcount]
     variables = [(vocabulary.variable(f"{name} {arg}", node), node) for arg in arguments]
     translator = RuleTranslator(vocabulary)
     with translator.read_only():  # a measure must not change the state
         value = translator.call(function, [SELF, *(var for var, _ in variables)])
+
     position = position_of(function)
     remedy = "return what one node or one link holds, and take the nodes as arguments"
     if not isinstance(value, int) and not (is_term(value) and (z3.is_bool(value) or z3.is_int(value))):
         raise ModelMistake(f"the measure {name} returns no truth value and no number", remedy, position)
     value = as_term(value)
-    if (total := vocabulary.totals.get(str(value))) is not None:
+
+    # A sum over messages has no exact formula, so each message is counted separately.
+    total = vocabulary.totals.get(str(value))
+    if total is not None:
         message = [(f"{name} message {k}", vocabulary.kinds[str(var)]) for k, var in enumerate(total.message)]
         parts = [(vocabulary.variable(*pair), pair[1]) for pair in message]
         value = z3.substitute(total.copies, *zip(total.message, (var for var, _ in parts), strict=True))
         variables += parts
+
     if fresh_symbols(value):
         raise ModelMistake(f"the measure {name} cannot be translated exactly for every n", remedy, position)
+
     for var, kind in variables:
         vocabulary.variable(primed_name(var), kind)
     description = (inspect.getdoc(function) or name.replace("_", " ")).partition("\n")[0]

@@ -70,11 +70,13 @@ class TerminationProver:
         lemmas = [part for method in lemmas_for(self._model, name) for part in self._stated[method]]
         lemmas += self._history_lemmas
         discharged = [self._discharge(vc, lemmas) for vc in conditions.conditions]
+
         used = list(dict.fromkeys(lemma for _, core in discharged for lemma in core))
         result = prove_inductive(self._rules, used, lemmas, self._selector)
         if isinstance(result, ProofGap):
             problem = f'step {result.step.name} may violate the lemma "{result.lemma.description}"'
-            raise self._failure(problem, result.violation, () if result.step.is_first else lemmas)
+            assumed = () if result.step.is_first else lemmas
+            raise self._failure(problem, result.violation, assumed)
         return TerminationProof(conditions, discharged, result)
 
     def _discharge(
@@ -82,15 +84,21 @@ class TerminationProver:
     ) -> tuple[VerificationCondition, Sequence[Lemma]]:
         """Return the variant of ``vc`` that was refuted, and the lemmas used. Raises ``NotProved``."""
         for variant in (vc.easier, vc):
-            if variant is not None and (used := self._selector.refute(variant.formulas, lemmas)) is not None:
+            if variant is None:
+                continue
+            used = self._selector.refute(variant.formulas, lemmas)
+            if used is not None:
                 return variant, used
         raise self._failure(vc.problem, vc.formulas, lemmas)
 
     def _failure(self, problem: str, formulas: Sequence[Term], lemmas: Sequence[Lemma]) -> NotProved:
         state = describe_example(self._rules, formulas, lemmas)
-        details = f"{state}; all else is as it begins" if state else "all is as it begins"
-        example = "" if state is None else f". In such a state, {details}"
-        return NotProved(f"{problem}, and no lemma rules this out{example}")
+        message = f"{problem}, and no lemma rules this out"
+        if state:
+            message += f". In such a state, {state}; all else is as it begins"
+        elif state is not None:
+            message += ". In such a state, all is as it begins"
+        return NotProved(message)
 
     def describe(self, proof: TerminationProof) -> list[str]:
         """Describe the measures of a proof in order, and then its lemmas."""
@@ -114,10 +122,17 @@ class TerminationProver:
     def check(self, text: str, prop: Property | TemporalProperty, limits: Limits) -> CertificateCheck:
         """Check that a certificate proves the property, and validate its formulas against the model."""
         conditions = self.conditions_for(prop)
-        required = [
-            vc.easier if vc.easier and f'(echo "{vc.easier.name}")' in text else vc for vc in conditions.conditions
-        ]
-        return verify(text, self._rules, None, limits, required, partial(self._validate, conditions))
+
+        # Each condition is checked in the variant that the certificate has proved.
+        required = []
+        for vc in conditions.conditions:
+            if vc.easier and f'(echo "{vc.easier.name}")' in text:
+                required.append(vc.easier)
+            else:
+                required.append(vc)
+
+        validate = partial(self._validate, conditions)
+        return verify(text, self._rules, goal=None, limits=limits, extra=required, validate=validate)
 
     @cached_property
     def _validator(self) -> Validator:
@@ -131,6 +146,7 @@ def formula_for_every_n(model: Model, prop: TemporalProperty) -> Formula:
     hidden = {"n", *(name for name, param in model.declared_parameters.items() if isinstance(param, PerNodeParameter))}
     model.__dict__["parameters"] = {name: value for name, value in parameters.items() if name not in hidden}
     model.__dict__["_resolved"] = {}  # cached values derived from n, such as the nodes
+
     try:
         formula = prop.formula(model)
     except ModelMistake as mistake:
@@ -139,5 +155,6 @@ def formula_for_every_n(model: Model, prop: TemporalProperty) -> Formula:
         raise ModelMistake(problem, remedy, position_of(prop.function)) from mistake
     finally:
         model.__dict__.update(parameters=parameters, _resolved=saved)
+
     assert not isinstance(formula, LeftOut)
     return resolve_atoms(model, formula)

@@ -23,6 +23,7 @@ from conclave.language.model import State
 from conclave.runs.interpreter import Interpreter
 
 MAX_NODES = 4
+"""The test skips instances with more nodes."""
 
 COMPARED_STATES = 60
 """Number of states per instance in which the formulas of the measures are compared with Python."""
@@ -58,6 +59,7 @@ class _RankingChecker:
         """Check that every step from ``state`` decreases the rank, and that the property holds if the run may end."""
         if self._holds(self._conditions.fulfilled, state):
             return
+
         with_n = f"with n={self.instance.nodes}"
         outcomes = self._interpreter.outcomes(state)
         for outcome in outcomes:
@@ -65,6 +67,7 @@ class _RankingChecker:
                 continue
             before = self._rank(state)
             after = self._rank(outcome.state)
+            # The order is lexicographic, so the first component that changes decides.
             changed = next(((a, b) for a, b in zip(before, after, strict=True) if a != b), None)
             position = self._rules[outcome.step.rule].position
             if changed is None:
@@ -72,6 +75,7 @@ class _RankingChecker:
             if any(new > old for old, new in zip(*changed, strict=True)):
                 problem = f"{outcome.step} {with_n} raises a measure and lowers none that comes before"
                 raise TranslationMismatch(problem, position)
+
         must_continue = any(self._conditions.prevents_end(self._rules[outcome.step.rule]) for outcome in outcomes)
         if not must_continue and not self._holds(self._conditions.ending, state) and not self._is_at_horizon(state):
             raise TranslationMismatch(f"a run {with_n} may end in another state than the proof says")
@@ -88,8 +92,11 @@ class _RankingChecker:
             rank: list[RankComponent] = []
             for measure in self.measures:
                 values = self.value(measure, state)
-                parts = groupby(values, key=lambda nodes: nodes[0]) if measure.in_order else [(None, values)]
-                rank += [tuple(values[nodes] for nodes in part) for _, part in parts]
+                if measure.in_order:  # one component for each first node
+                    groups = groupby(values, key=lambda nodes: nodes[0])
+                    rank += [tuple(values[nodes] for nodes in group) for _, group in groups]
+                else:
+                    rank.append(tuple(values.values()))
             self._ranks[state] = rank
         return self._ranks[state]
 
@@ -114,7 +121,9 @@ def _compare_measures(checker: _RankingChecker, formulas: Sequence[Function], po
     """Check that the translated measures agree with Python at ``point``, which need not be reachable."""
     instance = checker.instance
     tables = instance.tables(point.state, point.memory)
+    # A key of a network is the source, the target, and then the parts of the message.
     sent = {key[2:] for table in tables if isinstance(table, CopyTable) for key in table}
+
     for measure, coded in zip(checker.measures, formulas, strict=True):
         variables = [*map(str, measure.names)]
         parts = len(measure.names) - measure.arity

@@ -73,7 +73,9 @@ _HAS_QUANTIFIERS = z3.Probe("has-quantifiers")
 
 
 def has_quantifier(formula: Term) -> bool:
+    """Ask Z3 whether a term contains a quantifier, which spares a traversal in Python."""
     goal = z3.Goal()
+    # A goal takes only formulas, so any other term is wrapped in an equation.
     goal.add(formula if z3.is_bool(formula) else formula == formula)
     return bool(_HAS_QUANTIFIERS(goal))
 

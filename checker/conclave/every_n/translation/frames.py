@@ -22,6 +22,8 @@ Exit = tuple[Term, Names]
 
 @dataclass(eq=False)
 class Iteration:
+    """The paths that have left one iteration of a loop."""
+
     continues: list[Exit] = field(default_factory=list)
     breaks: list[Exit] = field(default_factory=list)
 
@@ -38,7 +40,12 @@ class Frame:
 
 
 def refusal(error: Untranslatable, node: core.Node) -> ModelMistake:
-    subject = error.subject or (f"{node.text}, {error.reason}," if error.reason else node.text)
+    if error.subject:
+        subject = error.subject
+    elif error.reason:
+        subject = f"{node.text}, {error.reason},"
+    else:
+        subject = node.text
     return ModelMistake(f"{subject} cannot be translated for every n", error.remedy, node.position)
 
 
@@ -55,7 +62,9 @@ def merge_names(ctx: TranslatorState, condition: Term, then: Names, otherwise: N
     A name that only one path defines keeps its value, because reading it on the other path is a model error.
     """
     names = otherwise | then
-    for name in (name for name in then if name in otherwise and then[name] is not otherwise[name]):
+    for name in then:
+        if name not in otherwise or then[name] is otherwise[name]:
+            continue
         mistake = next((value for value in (then[name], otherwise[name]) if isinstance(value, ModelMistake)), None)
         try:
             names[name] = mistake or choose(ctx, condition, then[name], otherwise[name])
@@ -76,4 +85,6 @@ def merge_exits(ctx: TranslatorState, exits: Iterable[Exit], node: core.Node) ->
 def path_without(path: Term, exits: Iterable[tuple[Term, Any]]) -> Term:
     """Return the path condition for taking none of ``exits``."""
     taken = [condition for condition, _ in exits]
-    return z3.simplify(z3.And(path, z3.Not(z3.Or(taken)))) if taken else path
+    if not taken:
+        return path
+    return z3.simplify(z3.And(path, z3.Not(z3.Or(taken))))

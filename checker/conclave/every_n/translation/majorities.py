@@ -29,17 +29,21 @@ def majority_body(formula: Term) -> Term | None:
     """Return the body of a formula built by ``for_majority``, or None for any other formula."""
     if not z3.is_quantifier(formula) or formula.is_forall() or formula.var_name(0) != str(MAJORITY):
         return None
+    # Exists(majority, And(is_majority, ForAll(node, Implies(is_member, body))))
     return formula.body().arg(1).body().arg(1)
 
 
 def axioms() -> list[Term]:
+    """Return the axioms. Skolem functions name the common member of two majorities, and two members of each."""
     a, b, node = z3.Ints("a b node")
     shared = _COMMON(a, b)
     is_shared = z3.And(shared >= 0, shared < N, _HAS(a, shared), _HAS(b, shared))
+
     first = _MEMBER(a, 0)
     second = _MEMBER(a, 1)
     are_two = z3.And(first != second, *(z3.And(node >= 0, node < N, _HAS(a, node)) for node in (first, second)))
     are_majorities = _IS_MAJORITY(a), _IS_MAJORITY(b)
+
     return [
         _IS_MAJORITY(0),
         z3.ForAll([node], z3.Implies(z3.And(node >= 0, node < N), _HAS(0, node))),

@@ -24,16 +24,22 @@ from conclave.language.data.data_types import custom_behavior, field_defaults, f
 if TYPE_CHECKING:
     from conclave.every_n.translation.translator import RuleTranslator
 
+MAX_CONSTANT_ITEMS = 4096
+"""A longer collection in the model's module is not converted item by item."""
+
 
 def from_python(value: Any) -> Any:
     """Convert an object from the model's module or class to a value of the translator."""
     cls: Any = type(value)
-    if cls in (tuple, list, range, set, frozenset) and len(value) <= 4096:
+    if cls in (tuple, list, range, set, frozenset) and len(value) <= MAX_CONSTANT_ITEMS:
         if isinstance(value, set | frozenset):
-            return SetLiteral(map(from_python, sorted(value, key=repr)))
-        return (tuple if isinstance(value, tuple) else ListValue)(map(from_python, value))
+            return SetLiteral(map(from_python, sorted(value, key=repr)))  # sorted, so that formulas are reproducible
+        items = map(from_python, value)
+        return tuple(items) if isinstance(value, tuple) else ListValue(items)
+
     if is_record_class(cls) and not custom_behavior(cls) and not special_method(cls):
         return Object([Alternative(TRUE, cls, {name: from_python(getattr(value, name)) for name in field_names(cls)})])
+
     is_subclass = isinstance(value, tuple | int | str) and cls not in (bool, int, str) and not isinstance(value, Enum)
     return object() if is_subclass else value  # opaque, so that it is not taken for a value of its base class
 
@@ -45,6 +51,7 @@ def construct(cls: type, arguments: Sequence[Any], named: Mapping[str, Any]) -> 
         given = signature_of(cls).bind(*arguments, **named).arguments
     except TypeError:
         raise Untranslatable("with these arguments", f"give the fields {', '.join(field_names(cls))}") from None
+
     fields = {name: from_python(value) for name, value in field_defaults(cls).items()} | given
     return Object([Alternative(TRUE, cls, {name: fields[name] for name in field_names(cls)})])
 
@@ -54,6 +61,7 @@ def narrow(ctx: RuleTranslator, value: Any) -> Any:
     cases = alternatives(value) if is_object(value) else ()
     if sum(case.cls is not NoneType for case in cases) < 2:
         return value
+
     possible = [case for case in cases if not is_unsat(RLIMIT, ctx.enabled, ctx.path, *ctx.filters, case.condition)]
     return Object(possible) if 0 < len(possible) < len(cases) else value
 
@@ -63,6 +71,7 @@ def attribute(ctx: RuleTranslator, value: Any, name: str) -> Any:
     cases = [case for case in alternatives(narrow(ctx, value)) if name in case.fields or hasattr(case.cls, name)]
     if cases and all(name in case.fields for case in cases):
         return select(ctx, [(case.condition, case.fields[name]) for case in cases])
+
     member = inspect.getattr_static(cases[0].cls, name) if len(cases) == 1 else None
     if isinstance(member, property) and inspect.isfunction(member.fget):
         return ctx.call(member.fget, [Object(cases)])
@@ -100,7 +109,10 @@ def _classes(value: Any) -> list[tuple[Term, type]]:
 def is_instance(ctx: RuleTranslator, subject: core.Expression, classes: core.Expression) -> Term:
     value, given = ctx.operands([subject, classes])
     listed = given if is_sequence(given) else [given]
-    wanted = [cls for item in listed for cls in (get_args(item) if isinstance(item, UnionType) else [item])]
+    wanted: list[Any] = []
+    for item in listed:
+        wanted += get_args(item) if isinstance(item, UnionType) else [item]
+
     if not all(type(cls) in (type, EnumMeta) for cls in wanted):  # another metaclass may define the test
         raise Untranslatable("with such a class", "name a dataclass, a named tuple or an Enum")
     return z3.simplify(z3.Or([condition for condition, cls in _classes(value) if issubclass(cls, tuple(wanted))]))
@@ -108,7 +120,9 @@ def is_instance(ctx: RuleTranslator, subject: core.Expression, classes: core.Exp
 
 def matches_sequence(ctx: RuleTranslator, subject: core.Expression) -> Any:
     value = ctx.value(subject)
-    return is_sequence(value) or z3.Or([condition for condition, cls in _classes(value) if issubclass(cls, tuple)])
+    if is_sequence(value):
+        return True
+    return z3.Or([condition for condition, cls in _classes(value) if issubclass(cls, tuple)])
 
 
 def match_argument(ctx: RuleTranslator, *operands: core.Expression) -> Any:

@@ -169,11 +169,10 @@ def select(ctx: TranslatorState, entries: Sequence[tuple[Term, Any]]) -> Any:
 def binary(ctx: TranslatorState, symbol: str, a: Any, b: Any) -> Any:
     if sets.is_array(a) and isinstance(b, SetLiteral) and symbol in ("|", "-"):
         kind = sets.element_kind(ctx, a)
-        is_union = symbol == "|"
         # Only an element that is added has to fit the type of the set.
-        elements = sets.checked_elements(ctx, b, kind) if is_union and kind is not None else map(term, b)
+        elements = sets.checked_elements(ctx, b, kind) if symbol == "|" and kind is not None else map(term, b)
         for element in elements:
-            a = z3.Store(a, element, TRUE if is_union else FALSE)
+            a = z3.Store(a, element, TRUE if symbol == "|" else FALSE)
         return a
     if symbol == "|" and all(isinstance(side, type | UnionType | NoneType) for side in (a, b)) and (a or b):
         return a | b  # classes, for isinstance

@@ -36,6 +36,7 @@ def element_kind(ctx: TranslatorState, array: Term) -> ScalarKind | None:
     """Return the element type of an array, or None if it is unknown."""
     if array.get_id() in ctx.arrays:
         return ctx.arrays[array.get_id()][1]
+
     kind = ctx.vocabulary.kind_of(array)
     op = array.decl().kind()
     if kind is not None:
@@ -43,14 +44,17 @@ def element_kind(ctx: TranslatorState, array: Term) -> ScalarKind | None:
     if op == z3.Z3_OP_ITE:
         a, b = (element_kind(ctx, part) for part in array.children()[1:])
         return a if str(a) == str(b) else None
-    return element_kind(ctx, array.arg(0)) if op == z3.Z3_OP_STORE else None
+    if op == z3.Z3_OP_STORE:
+        return element_kind(ctx, array.arg(0))
+    return None
 
 
 def as_collection(ctx: TranslatorState, value: Any) -> Any:
     """Return the elements of an array, and any other value unchanged."""
     if not is_array(value):
         return value
-    if (element := element_kind(ctx, value)) is None:
+    element = element_kind(ctx, value)
+    if element is None:
         raise Untranslatable("a set of which the type is not known")
     return SymbolicCollection(element, lambda x: z3.And(element.contains(x), z3.Select(value, x)), is_set=True)
 
@@ -60,11 +64,14 @@ def as_sets(ctx: TranslatorState, a: Any, b: Any) -> tuple[SymbolicCollection, S
     kind = next((value.kind for value in (a, b) if isinstance(value, SymbolicCollection)), None)
     if not isinstance(kind, ScalarKind):
         return None
+
     lhs, rhs = (_as_set(ctx, value, kind) for value in (a, b))
     if lhs is None or rhs is None:
         return None
     if str(lhs.kind) == str(rhs.kind):
         return lhs, rhs
+
+    # Sets of different ranges are compared in the range that includes the other.
     for wide, other in ((lhs.kind, rhs.kind), (rhs.kind, lhs.kind)):
         are_numbers = all(isinstance(kind, ScalarKind) and kind.low is not None for kind in (wide, other))
         if are_numbers and ctx.is_valid(wide.parts[0].contains(ctx.fresh("x", other.parts[0]))):
@@ -84,6 +91,7 @@ def checked_elements(ctx: TranslatorState, values: Sequence[Any], kind: ScalarKi
     """Convert ``values`` to terms. They must belong to ``kind``, since formulas about sets see no other values."""
     terms = [parts_of(kind, value)[0] for value in values]
     fits = [kind.contains(value) for value in terms]
+    # Converting None to an enumeration that lacks it gives an arbitrary member, so None is excluded here.
     if members_of(kind.sort) and None not in members_of(kind.sort):
         fits += [z3.Not(test) for value in values for test, case in cases_of(as_term(value)) if case is None]
     if not ctx.is_valid(z3.And(fits), on_path=True):
@@ -96,6 +104,7 @@ def is_full(ctx: TranslatorState, items: SymbolicCollection) -> Term:
     assert isinstance(items.kind, ScalarKind)
     if items.kind.small_domain is not None:
         return z3.simplify(z3.And([items.contains(value) for value in items.kind.small_domain]))
+
     element = ctx.fresh("x", items.kind)
     return z3.ForAll([element], z3.Implies(items.kind.contains(element), items.contains(element)))
 

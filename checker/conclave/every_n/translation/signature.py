@@ -29,6 +29,7 @@ TRUE = z3.BoolVal(True)
 FALSE = z3.BoolVal(False)
 
 MAX_ENUMERATED_VALUES = 16
+"""A type with at most this many values, whatever n is, counts as small."""
 
 
 @dataclass(frozen=True, eq=False)
@@ -63,8 +64,10 @@ class ScalarKind:
         """The initial value of variables that declare none."""
         if self.element is not None:
             return set_of(self.element, ())
-        if self.optional or self.sort == z3.BoolSort():
-            return None if self.optional else False
+        if self.optional:
+            return None
+        if self.sort == z3.BoolSort():
+            return False
         if self.low is None:
             return self.sort.constructor(0)()
         return self.low if self.first is None else self.first
@@ -77,7 +80,10 @@ class ScalarKind:
         """State that ``term`` is a value of this type."""
         if self.low is None:
             return TRUE
-        in_range = self.low <= term if self.high is None else z3.And(self.low <= term, term < self.high)
+        if self.high is None:
+            in_range = self.low <= term
+        else:
+            in_range = z3.And(self.low <= term, term < self.high)
         return z3.Or(term == NIL, in_range) if self.optional else in_range
 
     def value(self, parts: Sequence[Term]) -> Term:
@@ -89,9 +95,11 @@ class ScalarKind:
         """All values, if the type is small for every n. Types with one value are left to ``Cardinality``."""
         if self.low is None or self.optional is not None:
             return [FALSE, TRUE] if self.sort == z3.BoolSort() else None
+
         size = z3.simplify(self.high - self.low)
-        is_small = z3.is_int_value(size) and 1 < size.as_long() <= MAX_ENUMERATED_VALUES
-        return [z3.simplify(self.low + k) for k in range(size.as_long())] if is_small else None
+        if not z3.is_int_value(size) or not 1 < size.as_long() <= MAX_ENUMERATED_VALUES:
+            return None
+        return [z3.simplify(self.low + k) for k in range(size.as_long())]
 
 
 BOOL = ScalarKind("Bool", z3.BoolSort())
@@ -232,11 +240,17 @@ def convert(term: Term, sort: Any) -> Term:
     """Convert a term to another finite sort. If that lacks None, the result for None is arbitrary."""
     if term.sort() == sort:
         return term
+
+    # The type is part of the key, because True == 1 in Python.
     members = {(type(value), value): member for value, member in zip(members_of(sort), member_terms(sort), strict=True)}
     cases = [(test, members.get((type(value), value)), value) for test, value in cases_of(term)]
     if not cases or not members or any(member is None and value is not None for _, member, value in cases):
         raise KindMismatch
-    *rest, (_, last) = [(test, x) for test, x, _ in cases if x is not None] or [(TRUE, member_terms(sort)[0])]
+
+    known = [(test, member) for test, member, _ in cases if member is not None]
+    if not known:  # the term is always None
+        return member_terms(sort)[0]
+    *rest, (_, last) = known
     return reduce(lambda otherwise, case: z3.If(*case, otherwise), rest, last)
 
 

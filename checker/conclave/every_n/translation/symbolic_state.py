@@ -47,6 +47,7 @@ class TranslatorState:
     # Fresh constants and havoc values.
 
     def fresh(self, name: str, kind: ScalarKind) -> Term:
+        # A local called "any" must not make its constant look like a havoc value.
         prefix = "some" if f"{name}!" == HAVOC_PREFIX else name.lstrip("%")
         return self.vocabulary.variable(f"{prefix}!{next(self.vocabulary.fresh_ids)}", kind)
 
@@ -61,7 +62,8 @@ class TranslatorState:
         ``is_determined``: the guard will leave only one value, or only equivalent ones.
         """
         variables = [loop.variable for loop in self.loop_vars]
-        name = f"{formulas.DETERMINED_PREFIX if is_determined else HAVOC_PREFIX}{next(self.vocabulary.fresh_ids)}"
+        prefix = formulas.DETERMINED_PREFIX if is_determined else HAVOC_PREFIX
+        name = f"{prefix}{next(self.vocabulary.fresh_ids)}"
         if not variables:
             return z3.Const(name, sort)
         return z3.Function(name, *(variable.sort() for variable in variables), sort)(*variables)
@@ -110,8 +112,11 @@ class TranslatorState:
         guard = condition if as_bool(self.path) is True else z3.Implies(self.path, condition)
         for loop in reversed(self.loop_vars):
             guard = z3.ForAll([loop.variable], z3.Implies(loop.in_range, guard))
+
         self.enabled = z3.And(self.enabled, guard)
         self.requirements.append((guard, self.position))
+
+        # This path ends here. If it is the only one, and in no loop that might be empty, so does the step.
         if as_bool(condition) is False:
             self.is_disabled |= as_bool(self.path) is True and not self.loop_vars
             self.path = FALSE
@@ -143,6 +148,7 @@ class TranslatorState:
         if self.is_read_only:
             subject = "a change of the state inside of a condition"
             raise Untranslatable(subject=subject, remedy="change it in a statement of its own")
+
         if leaf.name not in self.vocabulary.constants:
             self.accesses.append(Access(leaf, write.keys, write.value, write.condition))
         write = replace(write, position=self.position, enabled=self.enabled)
@@ -154,6 +160,7 @@ class TranslatorState:
         """Return whether ``formula`` follows from the declared types and, if ``on_path``, the guard and path."""
         context = (self.enabled, self.path, *self.filters) if on_path else ()
         negated = z3.And(z3.Not(formula), *(term for term in conjuncts(z3.And(context)) if not has_quantifier(term)))
+
         kinds = self.vocabulary.kinds
         constants = (term for term in subterms(negated) if z3.is_const(term) and term.decl().name() in kinds)
         ranges = [kinds[constant.decl().name()].contains(constant) for constant in constants]

@@ -61,11 +61,15 @@ class RuleTranslator(TranslatorState):
         lowered: core.Function = function.function if is_inner else lower(function)
 
         def default(name: str) -> Any:
-            return function.defaults[name] if is_inner else from_python(default_of(lowered, name))
+            if is_inner:
+                return function.defaults[name]
+            return from_python(default_of(lowered, name))
 
         names = bind(lowered, arguments, named or {}, self.position, default)
-        frame = Frame(lowered, {**(function.names if is_inner else {}), **names})
+        captured = function.names if is_inner else {}
+        frame = Frame(lowered, {**captured, **names})
         path = self.path
+
         with self.at(lowered):
             if any(caller.function is lowered for caller in self.frames):
                 raise Untranslatable(subject=f"{lowered.name}, which calls itself,")
@@ -74,6 +78,8 @@ class RuleTranslator(TranslatorState):
             self.frames.pop()
             if frame.obstacle is not None:
                 raise frame.obstacle
+
+            # A path that reaches the end of the body returns None.
             if as_bool(self.path) is not False or not frame.returns:
                 frame.returns.append((self.path, None))
             self.path = path
@@ -114,6 +120,7 @@ class RuleTranslator(TranslatorState):
 
             after = self._names_after(statement, names, mistake)
             frame.iterations = [*iterations, Iteration()]
+            # The last name is no attribute: that round only restores the state.
             for part in ("then", "body", "otherwise", ""):
                 vars(self).update(before)
                 frame.names = dict(after)
@@ -184,6 +191,7 @@ class RuleTranslator(TranslatorState):
         """
         if not nodes:
             return []
+
         first = self._unknown(nodes[0]) if may_be_unknown else None
         first = first or self.evaluate(nodes[0])
         value = self.load(first)
@@ -191,8 +199,12 @@ class RuleTranslator(TranslatorState):
             return [value, *self.operands(nodes[1:], may_be_unknown)]
 
     def _unknown(self, node: core.Expression) -> ModelMistake | None:
-        inner = node.arguments[0] if isinstance(node, core.Builtin) and node.name == "len" else node
-        value = self.frame.names.get(inner.name) if isinstance(inner, core.Local) else None
+        """Return the mistake that a local holds, if ``node`` is that local or its length."""
+        if isinstance(node, core.Builtin) and node.name == "len":
+            node = node.arguments[0]
+        if not isinstance(node, core.Local):
+            return None
+        value = self.frame.names.get(node.name)
         return value if isinstance(value, ModelMistake) else None
 
     @contextmanager

@@ -39,7 +39,8 @@ def _checked_key(key: Any, sort: Any, place: Place) -> Term:
 
 
 def field(place: Place, kind: RecordKind, name: str) -> Place:
-    leaves = place.leaves[int(kind.is_optional) :][field_slice(kind, name)]
+    field_leaves = place.leaves[1:] if kind.is_optional else place.leaves  # the first one says whether it is None
+    leaves = field_leaves[field_slice(kind, name)]
     return replace(place, leaves=leaves, kind=kind.fields[name])
 
 
@@ -62,6 +63,7 @@ def load(ctx: TranslatorState, place: Place) -> Any:
         return replace(place, snapshot=snapshot(ctx, place))
     if not place.is_value:
         raise Untranslatable(subject="a whole network as a value")
+
     parts = [ctx.read(leaf, place.keys) for leaf in place.leaves]
     if isinstance(place.kind, ScalarKind):
         return record_element_kind(ctx, parts[0], place.kind)
@@ -77,7 +79,7 @@ def _check_snapshot(ctx: TranslatorState, place: Place) -> None:
 def contents(ctx: TranslatorState, place: Place) -> SymbolicCollection:
     """Return the current contents of a set or link. Later writes do not affect the result."""
     leaf = place.leaf
-    writes = ctx.writes.get(place.leaf.name, ())
+    writes = ctx.writes.get(leaf.name, ())
     ctx.record_read(leaf, (*place.keys, *ctx.fresh_value("x", place.kind)[1]))
 
     def keys(value: Any) -> Keys:
@@ -92,9 +94,15 @@ def contents(ctx: TranslatorState, place: Place) -> SymbolicCollection:
 
     if not leaf.is_network:
         return SymbolicCollection(place.kind, is_member, is_set=True)
-    link = SymbolicCollection(place.kind, is_member, may_repeat=True, copies=copies if leaf.value is COPIES else None)
-    capacity = ctx.vocabulary.capacities.get(leaf.name, DEFAULT_CAPACITY)
-    return replace(link, weight=lambda value: exact_copies(leaf, writes, keys(value)), capacity=capacity)
+
+    return SymbolicCollection(
+        place.kind,
+        is_member,
+        may_repeat=True,
+        copies=copies if leaf.value is COPIES else None,
+        weight=lambda value: exact_copies(leaf, writes, keys(value)),
+        capacity=ctx.vocabulary.capacities.get(leaf.name, DEFAULT_CAPACITY),
+    )
 
 
 def contains(ctx: TranslatorState, place: Place, value: Any) -> Any:
@@ -119,6 +127,7 @@ def put(ctx: TranslatorState, place: Place, value: Any) -> None:
         _fill(ctx, place, items)
     elif place.is_value:
         for leaf, new in zip(place.leaves, parts_of(place.kind, value), strict=True):
+            # The end of an unbounded type is arbitrary, and every finite run stays within some end.
             if leaf.value.bare in ctx.vocabulary.unbounded:
                 ctx.require(new < leaf.value.high if leaf.value.bare.first is None else leaf.value.contains(new))
             for fact in cardinality_facts(ctx, new):
@@ -130,7 +139,8 @@ def put(ctx: TranslatorState, place: Place, value: Any) -> None:
 
 def set_membership(ctx: TranslatorState, place: Place, value: Any, is_in: Term) -> None:
     valid, parts = as_element(ctx, place.kind, value)
-    ctx.write(place.leaf, Write(ctx.path if valid is TRUE else z3.And(ctx.path, valid), (*place.keys, *parts), is_in))
+    condition = ctx.path if valid is TRUE else z3.And(ctx.path, valid)
+    ctx.write(place.leaf, Write(condition, (*place.keys, *parts), is_in))
 
 
 def _fill(ctx: TranslatorState, place: Place, value: SymbolicCollection) -> None:
@@ -194,6 +204,7 @@ def delete_from_queue(ctx: TranslatorState, queue: Place, at: Term) -> None:
     index = element_at(ctx, queue, at).keys[-1]
     size = as_term(queue_length(ctx, queue))
     ctx.require(z3.And(index >= 0, index < size))
+
     position = ctx.fresh("place", queue.leaf.value)
     for leaf in queue.leaves[1:]:
         successor = as_term(ctx.read(leaf, (*queue.keys, position + 1)))

@@ -97,6 +97,7 @@ class Vocabulary:
                     return ()  # it stays empty, since no append to it can be translated
                 raise variable
             return variable
+
         if name in self.parameters:
             return N if name == "n" else self.parameters[name]
         return inspect.getattr_static(self.cls, name, None)
@@ -122,7 +123,9 @@ class Vocabulary:
 
     def declaration(self, leaf: Leaf) -> Any:
         """Return the declaration of the variable that ``leaf`` belongs to, or None for a ghost variable."""
-        return self.variable_of(leaf).declared if leaf.variable in self.variables else None
+        if leaf.variable not in self.variables:
+            return None
+        return self.variable_of(leaf).declared
 
     def variable(self, name: str, kind: ScalarKind) -> Term:
         """Return a typed constant that quantifiers may bind."""

@@ -39,26 +39,29 @@ class Write:
         variables = {loop.variable.get_id() for loop in self.loop_vars}
         bindings: dict[int, tuple[Term, Term]] = {}
         conditions = [self.condition, *(loop.in_range for loop in self.loop_vars)]
+
+        # A key that is a loop variable selects the iteration, which saves a quantifier.
         for place, key in zip(self.keys, keys, strict=True):
             if place.get_id() in variables - bindings.keys():
                 bindings[place.get_id()] = place, key
             else:
                 conditions.append(place == key)
+
         hit = z3.substitute(z3.And(conditions), *bindings.values())
         rest = [loop.variable for loop in self.loop_vars if loop.variable.get_id() not in bindings]
-        return (z3.Exists(rest, hit) if rest else hit), z3.substitute(self.value, *bindings.values())
+        is_hit = z3.Exists(rest, hit) if rest else hit
+        return is_hit, z3.substitute(self.value, *bindings.values())
 
 
 def value_after(leaf: Leaf, writes: Sequence[Write], keys: Keys) -> Term:
+    """Return the value of ``leaf`` at ``keys``, of which the last write that hits them decides."""
     value = leaf(*keys)
     for write in writes:
         hit, new = write.at(keys)
         truth = as_bool(hit)
         if truth is True:
             value = new
-        elif truth is False:
-            value = value
-        else:
+        elif truth is None:
             value = z3.If(hit, new, value)
     return value
 
@@ -84,6 +87,7 @@ def are_trivially_independent(variable: Term, accesses: Sequence[Access]) -> boo
         return True
     if any(all(access.keys[k].eq(variable) for access in accesses) for k in range(len(accesses[0].leaf.keys))):
         return True
+
     is_same = all(value.eq(written[0]) and not mentions(value, variable) for value in written)
     return len(written) == len(accesses) and is_same
 

@@ -60,6 +60,7 @@ class CodedStep:
         self.guard = coder.function(step.guard)
         self._coder = coder
         self._random = Random(0)
+
         written = {name: leaf for name, leaf in coder.leaves.items() if name in step.writes}
         self._after = {name: coder.function(step.after(leaf(*key_names(leaf)))) for name, leaf in written.items()}
         self._added = {name: [*self._additions(coder.leaves[name], step.writes[name])] for name in self._after}
@@ -82,6 +83,7 @@ class CodedStep:
         if self.step.is_impossible:
             position = self._failing_position(before)
             raise TranslationMismatch(f"{label} is possible, but its formula says that it never is", position)
+
         conditions = [before.satisfies(self.guard)]
         checks: dict[str, list[Callable[[Any], bool]]] = {}
         for k, (name, leaf) in enumerate(self._coder.leaves.items()):
@@ -93,9 +95,12 @@ class CodedStep:
                     checks[name].append(partial(before.is_added, leaf, added, iteration, after[k]))
             elif before.tables[k] != after[k] and not self.step.is_first:
                 raise TranslationMismatch(f"{label} changes {leaf.title}, and its formula does not", self._position)
+
         with suppress(TooManyCases):
             if instance.is_satisfiable([*conditions, *(test for group in checks.values() for test in group)]):
                 return
+
+            # The step is not allowed. The remaining queries only find out which part to blame.
             if not instance.is_satisfiable(conditions):
                 position = self._failing_position(before)
                 raise TranslationMismatch(f"{label} is possible, but its formula says that it is not", position)
@@ -113,9 +118,16 @@ class CodedStep:
         if isinstance(after, dict) and not isinstance(after, CopyTable):
             yield from after.items()
             return
-        sampled = {key for _ in range(SAMPLED_KEYS) if (key := instance.random_key(leaf, self._random)) is not None}
+
+        sampled = set()
+        for _ in range(SAMPLED_KEYS):
+            random_key = instance.random_key(leaf, self._random)
+            if random_key is not None:
+                sampled.add(random_key)
+
         for key in {*before, *after, *sampled}:
-            yield key, after[key] if isinstance(after, CopyTable) else key in after
+            value = after[key] if isinstance(after, CopyTable) else key in after
+            yield key, value
 
     def _failing_position(self, before: PreState) -> Position | None:
         """Return the position of the conjunct of the guard that is wrongly false."""
@@ -127,8 +139,11 @@ class CodedStep:
 
     @property
     def _position(self) -> Position | None:
-        written = (write.position for writes in self.step.writes.values() for write in writes)
-        return next((p for p in (*(p for _, p in self.step.requirements), *written) if p is not None), None)
+        """The first known position of a requirement or, failing that, of a write."""
+        positions = [position for _, position in self.step.requirements]
+        for writes in self.step.writes.values():
+            positions += [write.position for write in writes]
+        return next((position for position in positions if position is not None), None)
 
 
 def key_names(leaf: Leaf) -> list[Term]:

@@ -46,7 +46,11 @@ def with_size(model: Model, size: InstanceSize) -> Model:
     if Size(INT_SIZE) in open_sizes(model):
         needed = [size_overrides(model).get(name, 0) for name in (INT_SIZE, NEGATIVE_INT_SIZE)]
         capacities |= dict.fromkeys((INT_SIZE, NEGATIVE_INT_SIZE), max(size.numbers, *needed))
-    return type(model)(**{**model.parameters, "n": size.nodes, **({SIZES: capacities} if capacities else {})})
+
+    parameters = {**model.parameters, "n": size.nodes}
+    if capacities:
+        parameters[SIZES] = capacities
+    return type(model)(**parameters)
 
 
 @dataclass
@@ -62,13 +66,16 @@ class SolverBudget:
         solver.set("rlimit", self.remaining)
         before = _spent(solver)
         result = check(solver)
+        # Z3's counter has 32 bits, and may wrap around.
         self.remaining -= (_spent(solver) - before) % 2**32
         return result
 
 
 def _spent(solver: Any) -> int:
     statistics = solver.statistics()
-    return int(statistics.get_key_value("rlimit count")) if "rlimit count" in statistics.keys() else 0  # noqa: SIM118
+    if "rlimit count" not in statistics.keys():  # noqa: SIM118
+        return 0
+    return int(statistics.get_key_value("rlimit count"))
 
 
 class CompiledInstance:
@@ -80,6 +87,7 @@ class CompiledInstance:
         self.size = size
         if _estimate_steps(model) * sum(typ.width for typ in model.variables.values()) > MAX_INSTANCE_SIZE:
             raise Inconclusive
+
         self.system = _compile_for_any_state(model, {leaf.variable for leaf in rules.leaves.values()})
         self.terms = Terms()
         self._state = state_vector(self.system)
@@ -87,9 +95,12 @@ class CompiledInstance:
         self._translator = Translator(self._values)
         self._typing: dict[int, Term] = {}
         self._unknowns = count(len(self.system.cells))
+
         self.cells = [self._cell(cell.number) for cell in self.system.cells]
         self._by_number = dict(enumerate(self.cells))
         self._imported: dict[Expr, Expr] = {}
+
+        # The entries of a map are typed one by one, so that a query needs only those that it reads.
         for typ, numbers in self.system.places.values():
             while isinstance(typ, MapType):
                 typ = typ.element_type
@@ -117,6 +128,7 @@ class CompiledInstance:
     def literal(self, leaf: ScalarLeaf | FifoLeaf, value: Any, is_bool: bool) -> Expr:
         if isinstance(leaf, ScalarLeaf):
             return self.terms.bool(bool(value)) if is_bool else self.terms.int(value)
+
         queue = self.terms.fifo_empty(leaf.bits, leaf.capacity)
         for packed in value:
             queue = self.terms.push(queue, self.terms.int(packed))
@@ -136,7 +148,8 @@ class CompiledInstance:
         number = next(self._unknowns)
         term = z3.BitVec(f"unknown {number}", width_of(low, high))
         self._values[number] = Number(term, low, high)
-        if (high - low + 1) & (high - low):
+        size = high - low + 1
+        if size & (size - 1):  # no power of two, so some bit patterns are no values
             self._typing[number] = z3.ULE(term, high - low)
         return self.terms.cell(number, low, high, Sort.INT)
 
@@ -164,14 +177,17 @@ class CompiledInstance:
         query = self.terms.and_(self._links_exist, condition)
         if query is self.terms.false:
             return None
+
         typing = {id(inv): inv for cell in sorted(cells_in([query])) if (inv := self._typing.get(cell)) is not None}
         solver = z3.SolverFor("QF_BV")
         solver.add(*typing.values(), self._translator.truth(query))
         result = budget.solve(solver)
         if result == z3.unknown:
             raise Inconclusive
-        model = None if result == z3.unsat else solver.model()
-        return None if model is None else _Assignment(self._state.read(model), self._values, model)
+        if result == z3.unsat:
+            return None
+        model = solver.model()
+        return _Assignment(self._state.read(model), self._values, model)
 
     @cached_property
     def _links_exist(self) -> Expr:
@@ -182,9 +198,12 @@ class CompiledInstance:
             cells = self.system.places[name][1]
             width = links.link.width
             for k, ends in enumerate(product(links.node, repeat=2)):
-                for cell in () if links.has_link(*ends) else cells[k * width : (k + 1) * width]:
+                if links.has_link(*ends):
+                    continue
+                for cell in cells[k * width : (k + 1) * width]:
                     link = self.cells[cell]
-                    empty.append(terms.not_(terms.truth(terms.length(link) if link.kind is Sort.FIFO else link)))
+                    content = terms.length(link) if link.kind is Sort.FIFO else link
+                    empty.append(terms.not_(terms.truth(content)))
         return terms.and_(*empty)
 
 
@@ -204,9 +223,11 @@ class _Assignment(Sequence[Any]):
             return self._state[number]
         if number not in self._values:
             raise IndexError(number)
+
         value = self._values[number]
-        term: Term = self._model.eval(value.term if isinstance(value, Number) else value, model_completion=True)
-        return value.low + term.as_long() if isinstance(value, Number) else z3.is_true(term)
+        if isinstance(value, Number):
+            return value.low + self._model.eval(value.term, model_completion=True).as_long()
+        return z3.is_true(self._model.eval(value, model_completion=True))
 
     def __iter__(self) -> Any:
         return iter(self._state)

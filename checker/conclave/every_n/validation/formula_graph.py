@@ -71,7 +71,7 @@ class FormulaGraph:
         """Convert ``term``. ``bound`` has the variables of the enclosing quantifiers, outermost first."""
         key = term.get_id(), bound
         if key not in self._cache:
-            self._cache[key] = term, self._read(term, bound)
+            self._cache[key] = term, self._read(term, bound)  # the term is kept, or Z3 might reuse its id
         return self._cache[key][1]
 
     def _read(self, term: Term, bound: tuple[Symbol, ...]) -> FormulaNode:
@@ -81,16 +81,19 @@ class FormulaGraph:
             return self._quantifier(term, bound)
         if z3.is_int_value(term):
             return _make_node(NodeForm.NUMBER, (), term.as_long())
+
         declared = term.decl()
         operator = declared.kind()
         name = declared.name()
         if operator == z3.Z3_OP_DT_CONSTRUCTOR:
             return _make_node(NodeForm.NUMBER, (), enum_index(term))
+
         arguments = [self.node(child, bound) for child in term.children()]
         if operator != z3.Z3_OP_UNINTERPRETED:
             return _make_node(operator, arguments)
         if name in self._functions:
-            return _make_node(self._functions[name][0], arguments, self._functions[name][1])
+            form, leaf = self._functions[name]
+            return _make_node(form, arguments, leaf)
         if is_havoc(term):
             return self._havoc(name, term.sort(), arguments)
         if arguments:  # a history variable, which is not part of the state
@@ -99,8 +102,11 @@ class FormulaGraph:
 
     def _name(self, text: str, sort: Any, prime: str = "") -> Symbol:
         kind = self._vocabulary.kinds.get(text)
-        ranged = None if kind is None else kind.element or kind
-        bounds = () if ranged is None or ranged.low is None else (ranged.low, ranged.high)
+        bounds: tuple[Term, ...] = ()
+        if kind is not None:
+            ranged = kind.element or kind  # a set has the bounds of its elements
+            if ranged.low is not None:
+                bounds = (ranged.low, ranged.high)
         return Symbol(text + prime, sort, kind, tuple(self.node(limit) for limit in bounds))
 
     def _quantifier(self, term: Term, bound: tuple[Symbol, ...]) -> FormulaNode:
@@ -109,9 +115,12 @@ class FormulaGraph:
             node = Symbol(f"node {len(bound)}", z3.IntSort(), None, ())
             body = self.node(predicate, (*bound, *term.num_vars() * [node], node))
             return _binder_node(NodeForm.MAJORITY, [node], [body])
+
         outer = [name.text for name in bound]
         texts = [(term.var_name(k), term.var_sort(k)) for k in range(term.num_vars())]
-        names = [self._name(text, sort, f" at {len(bound)}" * (text in outer)) for text, sort in texts]
+        # A variable that shadows an outer one gets a suffix, since nodes refer to variables by name.
+        suffix = f" at {len(bound)}"
+        names = [self._name(text, sort, suffix if text in outer else "") for text, sort in texts]
         body = self.node(term.body(), (*bound, *names))
         return _binder_node(NodeForm.FOR_ALL if term.is_forall() else NodeForm.EXISTS, names, [body])
 
@@ -138,14 +147,15 @@ class FormulaGraph:
 
 
 def _name_node(name: Symbol) -> FormulaNode:
-    return FormulaNode(NodeForm.NAME, (), name, (name.text,), True)
+    return FormulaNode(form=NodeForm.NAME, arguments=(), data=name, free=(name.text,), is_exact=True)
 
 
 def _make_node(
     form: NodeForm | int, arguments: Sequence[FormulaNode], data: Any = None, is_exact: bool = True
 ) -> FormulaNode:
     free = dict.fromkeys(name for arg in arguments for name in arg.free)
-    return FormulaNode(form, tuple(arguments), data, tuple(free), is_exact and all(arg.is_exact for arg in arguments))
+    is_exact = is_exact and all(arg.is_exact for arg in arguments)
+    return FormulaNode(form=form, arguments=tuple(arguments), data=data, free=tuple(free), is_exact=is_exact)
 
 
 def _binder_node(form: NodeForm, names: Sequence[Symbol], arguments: Sequence[FormulaNode]) -> FormulaNode:

@@ -27,8 +27,10 @@ COUNTER_VALUES = 6
 """Number of values that an unbounded counter has."""
 
 MAX_TRIES = 4000
+"""Number of conditions that one search for havoc values may evaluate."""
 
 MAX_HAVOC_VALUES = 300
+"""Number of havoc values that such a search may assign. Each one takes a level of recursion."""
 
 Key = tuple[int, ...]
 Table = Any
@@ -55,6 +57,8 @@ class CopyTable(ValueTable):
 
 
 class Subsets(Collection[frozenset[Any]]):
+    """All subsets of some values, smallest first, without storing them."""
+
     def __init__(self, values: Collection[Any]) -> None:
         self._values = values
 
@@ -115,8 +119,12 @@ class ConcreteInstance:
         variable = self.rules.vocabulary.variable_of(leaf)
         if variable.leaves[0].is_length:
             table = self.table(leaf, state)
-            yield from table.values() if isinstance(table, ValueTable) else map(bool, table)
+            if isinstance(table, ValueTable):
+                yield from table.values()
+            else:
+                yield from map(bool, table)
             return
+
         index = variable.leaves.index(leaf)
         value = state[list(self.model.variables).index(leaf.variable)]
         yield from (values[index] for _, values in entries_of(self.model.variables[leaf.variable], value))
@@ -157,8 +165,10 @@ class ConcreteInstance:
         """Return a random key of a function, or None for history variables and queues."""
         variable = self.rules.vocabulary.variables.get(leaf.variable)
         is_queue = isinstance(variable, StateVariable) and variable.leaves[0].is_length
-        typ = None if is_queue else self.model.variables.get(leaf.variable)
-        return None if typ is None else tuple(_random_key(typ, random))
+        typ = self.model.variables.get(leaf.variable)
+        if is_queue or typ is None:
+            return None
+        return tuple(_random_key(typ, random))
 
     def arguments(self, step: GuardedTransition, given: Sequence[Argument]) -> dict[str, Any]:
         """Bind the constants for a step's parameters to concrete arguments."""
@@ -183,9 +193,13 @@ class ConcreteInstance:
             return Subsets(self._values_of(sort.domain(), None if kind is None else kind.element))
         if sort != z3.IntSort():
             return range(sort.num_constructors())
-        low, high = (None, None) if kind is None else (self._number(kind.low), self._number(kind.high))
-        numbers = self._numbers if low is None or high is None else range(low - 1, high + 1)
-        return (NONE, *numbers)
+
+        if kind is not None:
+            low = self._number(kind.low)
+            high = self._number(kind.high)
+            if low is not None and high is not None:
+                return (NONE, *range(low - 1, high + 1))
+        return (NONE, *self._numbers)
 
     def _number(self, bound: Term) -> int | None:
         """Evaluate a bound of a type, or return None if the instance does not determine it."""
@@ -224,6 +238,8 @@ class ConcreteInstance:
                     range_index = missing.range_index
                 else:
                     continue
+
+                # The condition has read a value that is not chosen yet: try each, and evaluate it again.
                 for value in values[range_index]:
                     chosen[key] = value
                     if holds(k):
@@ -244,7 +260,11 @@ def _queue_tables(variable: StateVariable, queues: Sequence[tuple[Key, Any, Any]
     length, *parts = variable.leaves
     tables: dict[str, Table] = {length.name: ValueTable({keys: len(items) for keys, _, items in queues})}
     for k, leaf in enumerate(parts):
-        entries = {(*keys, p): numbers_of(q.element_type, x)[k] for keys, q, xs in queues for p, x in enumerate(xs)}
+        entries = {}
+        for keys, queue_type, items in queues:
+            for position, item in enumerate(items):
+                entries[(*keys, position)] = numbers_of(queue_type.element_type, item)[k]
+
         if leaf.value.sort == z3.BoolSort():
             tables[leaf.name] = frozenset(key for key, item in entries.items() if item)
         else:

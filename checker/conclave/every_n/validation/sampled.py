@@ -46,9 +46,13 @@ from conclave.runs.absolute_counters import absolute_model
 from conclave.runs.interpreter import Interpreter, StepOutcome
 
 MAX_NODES = 4
+"""Instances with up to this many nodes are always sampled."""
 
 SAMPLED_STATES = 120
 """Number of reachable states sampled per instance."""
+
+LARGE_INSTANCE_DIVISOR = 5
+"""An instance with more than ``MAX_NODES`` nodes gets fewer states, by this factor."""
 
 LEMMA_STATES = 60
 """Number of sampled states in which lemmas are evaluated."""
@@ -57,8 +61,13 @@ STEPS_PER_RULE = 30
 """Number of enabled steps, and of disabled ones, that are compared per rule and instance."""
 
 COMPARED_INITIAL_STATES = 20
+"""Number of initial states that are compared per instance."""
 
 MAX_SUCCESSORS = 6
+"""Number of steps that are followed from each sampled state."""
+
+MUTATION_PROBABILITY = 0.7
+"""The probability that a variable is mutated in a mutated state."""
 
 INITIAL_POOL = 200
 """Number of initial states from which the starting states are chosen."""
@@ -79,6 +88,7 @@ def sample_points(instance: ConcreteInstance, limit: int) -> list[SamplePoint]:
     interpreter = Interpreter(instance.model)
     initial = list(islice(instance.model.initial_states(), INITIAL_POOL))
     starts = random.sample(initial, min(len(initial), 1 + limit // 5))
+
     seen = dict.fromkeys((state, instance.ghost_state(state)) for state in starts)
     frontier = list(seen)
     taken = Counter[str]()
@@ -94,6 +104,7 @@ def sample_points(instance: ConcreteInstance, limit: int) -> list[SamplePoint]:
             if pair not in seen and is_covered(instance, target):
                 seen[pair] = None
                 frontier.append(pair)
+
     reached = [SamplePoint(state, memory, is_reached=True) for state, memory in seen]
     mutants = [_mutate_state(instance, point, random) for point in random.choices(reached, k=limit // 2)]
     return [*reached, *mutants]
@@ -112,7 +123,7 @@ def _mutate_state(instance: ConcreteInstance, point: SamplePoint, random: Random
     for k, (name, typ) in enumerate(instance.model.variables.items()):
         variable = rules.vocabulary.variables.get(name)
         is_mutable = isinstance(variable, StateVariable) and all(leaf.name in rules.leaves for leaf in variable.leaves)
-        if is_mutable and name not in names and random.random() < 0.7:
+        if is_mutable and name not in names and random.random() < MUTATION_PROBABILITY:
             state[k] = _mutate_value(typ, state[k], random)
     return SamplePoint(tuple(state), instance.ghost_state(tuple(state), point.memory), is_reached=False)
 
@@ -135,6 +146,7 @@ class SampledValidation:
         self.steps = {step.name: CodedStep(step, self.coder) for step in (*rules.steps, *rules.impossible)}
         self._initial = CodedStep(rules.initially, self.coder)
         self._facts = [self.coder.function(fact) for fact in rules.facts if not _mentions_owner(fact)]
+
         vocabulary = rules.vocabulary
         constants = vocabulary.constants.items()
         self._constants = [(vocabulary.leaves[name], self.coder.function(as_term(value))) for name, value in constants]
@@ -156,7 +168,9 @@ class SampledValidation:
             for point in points[:: 1 + len(points) // LEMMA_STATES]:
                 check_deadlines()
                 tables = instance.tables(point.state, point.memory)
-                for lemma, function in compiled if point.is_reached else ():
+                if not point.is_reached:
+                    continue
+                for lemma, function in compiled:
                     with suppress(TooManyCases):
                         if not instance.is_true(function, tables):
                             problem = f"a lemma of the proof is violated with n={instance.nodes}"
@@ -178,7 +192,9 @@ class SampledValidation:
                     if point.is_reached and not holds:
                         problem = f"{function.__name__} is violated with n={instance.nodes}"
                         raise TranslationMismatch(problem, position_of(function))
+
                     formula_holds = instance.is_true(compiled, tables)
+                    # A formula with havoc values may be false where the property holds, but never the reverse.
                     if formula_holds != holds and (formula_holds or not has_havoc):
                         problem = f"{function.__name__} is {holds} in a state where its formula is {formula_holds}"
                         raise TranslationMismatch(problem, position_of(function))
@@ -196,7 +212,7 @@ class SampledValidation:
             for n in range(min_nodes, max(min_nodes, MAX_NODES) + 1):
                 with suppress(ConclaveError):  # the model may reject some numbers of nodes
                     instance = self._instance(n)
-                    limit = SAMPLED_STATES if n <= MAX_NODES else SAMPLED_STATES // 5
+                    limit = SAMPLED_STATES if n <= MAX_NODES else SAMPLED_STATES // LARGE_INSTANCE_DIVISOR
                     self._instances.append((instance, sample_points(instance, limit)))
         return self._instances
 
@@ -210,7 +226,10 @@ class SampledValidation:
         points = [SamplePoint(state, instance.ghost_state(state), is_reached=False) for state in states]
         for point in points:
             _StepComparison(instance, self, limit=inf).compare([point])
-        sampled = sample_points(instance, SAMPLED_STATES // 5) if size.nodes > MAX_NODES else []
+
+        sampled = []
+        if size.nodes > MAX_NODES:
+            sampled = sample_points(instance, SAMPLED_STATES // LARGE_INSTANCE_DIVISOR)
         _StepComparison(instance, self).compare(sampled)
         self._check_initial_states(instance)
         for predicate in predicates:
@@ -292,6 +311,7 @@ class _StepComparison:
         assert outcome.state is not None
         self._check_constants(instance, outcome.state)
         self._done[rule.name, True] += 1
+
         after = instance.tables(outcome.state, instance.ghost_state(outcome.state, point.memory))
         coded.check(PreState(instance, instance.arguments(coded.step, outcome.step.arguments), tables), after, label)
 
@@ -303,6 +323,7 @@ class _StepComparison:
             return  # the formulas do not track how many messages may still be lost or duplicated
         if self._done[rule.name, False] >= self._limit:
             return
+
         self._done[rule.name, False] += 1
         if coded.allows(PreState(instance, instance.arguments(coded.step, step.arguments), tables)):
             obstacle = self._interpreter.obstacle(point.state, step)

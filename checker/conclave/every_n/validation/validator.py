@@ -6,7 +6,7 @@ on sampled states of the smallest instances, and of any instance for which Z3 is
 
 from __future__ import annotations
 
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Collection, Sequence
 from dataclasses import replace
 from functools import cached_property, partial
 from itertools import count
@@ -14,6 +14,7 @@ from itertools import count
 from conclave.base.errors import ConclaveError, ModelMistake
 from conclave.every_n.invariants.lemmas import Lemma
 from conclave.every_n.translation.evidence import Branch, PredicateFormula
+from conclave.every_n.translation.signature import Term
 from conclave.every_n.translation.transitions import TranslatedRules
 from conclave.every_n.validation.compiled_instance import CompiledInstance, InstanceSize, with_size
 from conclave.every_n.validation.errors import Inconclusive, NotCovered
@@ -72,28 +73,50 @@ class Validator:
             validate(size)
         if not checked:
             raise NotCovered("even the smallest instances are too large to compare the formulas with")
-        for branch in (branch for branch in branches if not branch.is_code):
-            if branch not in self._examined and (wanted := self._branch_sizes.needed(branch, checked)) is not None:
-                validate(wanted)
+
+        # For the outcomes of comparisons, add a size wherever none of those checked can reach one.
+        for branch in branches:
+            if not branch.is_code and branch not in self._examined:
+                wanted = self._branch_sizes.needed(branch, checked)
+                if wanted is not None:
+                    validate(wanted)
         self._examined.update(branches)
+
         assumed = [lemma.closed for lemma in lemmas]
-        for branch in (branch for branch in branches if branch.is_code):
-            first = self._branch_sizes.needed(branch, checked) if branch.site not in self._entered else None
-            for tries in count():
-                if branch.site in self._entered or self._branch_sizes.is_dead(branch, checked, assumed):
-                    break
-                wanted = self._branch_sizes.smallest(branch, tried)
-                if wanted is None or tries == len(RETRY_MIN_NODES):
-                    needs = "" if first is None else f" that needs n={first.nodes} or more"
-                    raise NotCovered(f"no instance that could be checked enters a branch{needs}", branch.position)
-                validate(replace(wanted, nodes=max(wanted.nodes, RETRY_MIN_NODES[tries])))
+        for branch in branches:
+            if branch.is_code:
+                self._cover(branch, assumed, checked, tried=tried, validate=validate)
         return _describe_checks(checked)
+
+    def _cover(
+        self,
+        branch: Branch,
+        assumed: Sequence[Term],
+        checked: Collection[InstanceSize],
+        *,
+        tried: Collection[InstanceSize],
+        validate: Callable[[InstanceSize], None],
+    ) -> None:
+        """Validate further sizes until one enters ``branch`` or it is shown dead. Raises ``NotCovered``.
+
+        ``validate`` adds to ``checked`` and ``tried``.
+        """
+        first = None if branch.site in self._entered else self._branch_sizes.needed(branch, checked)
+        for tries in count():
+            if branch.site in self._entered or self._branch_sizes.is_dead(branch, checked, assumed):
+                return
+            wanted = self._branch_sizes.smallest(branch, tried)
+            if wanted is None or tries == len(RETRY_MIN_NODES):
+                needs = "" if first is None else f" that needs n={first.nodes} or more"
+                raise NotCovered(f"no instance that could be checked enters a branch{needs}", branch.position)
+            validate(replace(wanted, nodes=max(wanted.nodes, RETRY_MIN_NODES[tries])))
 
     def _instance(self, size: InstanceSize) -> RefinementChecker | None:
         """Return the checker for ``size`` with its rules checked, or None if the size is invalid or too large."""
         if size not in self._instances:
             checker = self._compiled(size)
             if checker is not None:
+                # A rule that was too hard for Z3 in a smaller instance gets only one short query.
                 hard = {name for other_size, names in self._inconclusive.items() if other_size < size for name in names}
                 rules = {f"step {rule.name}": rule for rule in checker.instance.model.rules}
                 checks = [(name, partial(checker.check_rule, rule, name in hard)) for name, rule in rules.items()]
@@ -106,6 +129,7 @@ class Validator:
             model = absolute_model(with_size(self._model, size), size.numbers - 1)
         except ConclaveError:  # the model may reject some numbers of nodes
             return None
+
         try:
             return RefinementChecker(CompiledInstance(model, self._rules, size), self._graph)
         except Inconclusive:
@@ -124,6 +148,7 @@ class Validator:
         if ends is not None:
             checks.append(("the ends of runs", partial(checker.check_ends, ends)))
         inconclusive = [*self._inconclusive[size], *_run_checks(checks)]
+
         states = checker.covering_states(sites)
         if inconclusive:
             self.sampled.check_states(size, list(dict.fromkeys(states.values())), preds)
@@ -149,4 +174,6 @@ def _describe_checks(checked: dict[InstanceSize, list[str]]) -> str:
     summary = f"Z3 has compared the formulas with the compiled model in all states of n = {listed([*checked])}"
     names = dict.fromkeys(name for omitted in checked.values() for name in omitted)
     sampled = [f"{name} (n = {listed([size for size, left in checked.items() if name in left])})" for name in names]
-    return f"{summary}; compared in sampled states only: {', '.join(sampled)}" if sampled else summary
+    if not sampled:
+        return summary
+    return f"{summary}; compared in sampled states only: {', '.join(sampled)}"
