@@ -229,12 +229,13 @@ def _build_script(
         of equal formulas.
     """
     conditions = _all_conditions(rules, lemmas, extra)
-    axioms = rules.axioms
     if extra:
         conditions = [
             replace(vc, formulas=[rename_bound_variables(part, 0) for part in vc.formulas]) for vc in conditions
         ]
-        axioms = [rename_bound_variables(axiom, 0) for axiom in axioms]
+        axioms = [rename_bound_variables(axiom, 0) for axiom in rules.axioms]
+    else:
+        axioms = rules.axioms
 
     all_formulas = [formula for vc in conditions for formula in vc.formulas]
     declarations = _declarations([*rules.axioms, *lemmas.values(), *all_formulas])
