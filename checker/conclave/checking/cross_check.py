@@ -23,15 +23,27 @@ def run_cross_checks(result: Run, engines: Sequence[str], seconds: float, memory
     deadline = Deadline(seconds)
     names = tuple(verdict.property for verdict in result.verdicts)
     formulas = {prop.name: formula for prop, formula in select_properties(result.model, names).temporal}
-    depth = result.figures.depth if result.figures is not None and result.figures.complete else None
+
+    # A complete search tells a bounded engine how deep it must go to cover all states.
+    depth = None
+    if result.figures is not None and result.figures.complete:
+        depth = result.figures.depth
+
     verdicts: list[Verdict] = []
     interrupted = False
     for k, engine in enumerate(engines):
         supported = tuple(name for name in names if known_engines()[engine].supports(formulas.get(name)))
         if not supported:
             continue
-        share = Deadline(0.0 if interrupted else (deadline.remaining or 0.0) / (len(engines) - k))
-        recheck = run_engine(Request(result.model, result.name, supported, memory, share, known_depth=depth), engine)
+
+        if interrupted:  # the remaining engines get no time, and so answer "unknown"
+            share = Deadline(0.0)
+        else:
+            share = Deadline((deadline.remaining or 0.0) / (len(engines) - k))
+        recheck = run_engine(
+            Request(result.model, result.name, properties=supported, memory=memory, deadline=share, known_depth=depth),
+            engine,
+        )
         interrupted |= recheck.interrupted
         verdicts.extend(recheck.verdicts)
     return verdicts, interrupted
@@ -56,6 +68,7 @@ def contradictions(result: Run, cross_checks: Sequence[Verdict]) -> Iterator[Con
     by_property: dict[str, list[Verdict]] = {}
     for verdict in cross_checks:
         by_property.setdefault(verdict.property, []).append(verdict)
+
     error = primary.get(NO_MODEL_ERROR.name)
     for name, verdicts in by_property.items():
         group = [primary[name], *verdicts] if name in primary else verdicts
@@ -72,8 +85,10 @@ def _contradict(a: Verdict, b: Verdict, scope: Scope | None) -> bool:
         return False
     if (a.outcome is Outcome.HOLDS) != (b.outcome is Outcome.HOLDS):
         return True
+
     if scope is None or a.outcome is not Outcome.VIOLATED or b.outcome is not Outcome.VIOLATED:
         return False
     if a.trace is None or b.trace is None or len(a.trace) == len(b.trace):
         return False
-    return (a if len(a.trace) > len(b.trace) else b).is_shortest
+    longer = a if len(a.trace) > len(b.trace) else b
+    return longer.is_shortest

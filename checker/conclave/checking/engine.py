@@ -92,6 +92,11 @@ def engine_option_names() -> set[str]:
 
 
 def _named_subclasses(base: type[Engine]) -> list[type[Engine]]:
-    return [
-        leaf for sub in base.__subclasses__() for leaf in ([sub] if hasattr(sub, "name") else _named_subclasses(sub))
-    ]
+    """Return the engines below ``base``. A class without a name is only a base of others."""
+    named = []
+    for subclass in base.__subclasses__():
+        if hasattr(subclass, "name"):
+            named.append(subclass)
+        else:
+            named += _named_subclasses(subclass)
+    return named

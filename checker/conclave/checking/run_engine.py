@@ -21,14 +21,9 @@ def run_engine(request: Request, name: str = EXPLORER) -> Run:
 
     Raise ``UsageError`` for an unknown engine or option. Exceptions of ``Engine.check`` propagate.
     """
-    available = engines()
-    if name not in available:
-        raise UsageError(f"there is no engine {name}: there are {', '.join(available)}")
-    engine = available[name]
-    for option in request.options.keys() - {opt.name for opt in engine.options}:
-        supporting = [e.name for e in available.values() if option in {opt.name for opt in e.options}]
-        hint = f"it is for --engine {' or '.join(supporting)}" if supporting else "there is no such option"
-        raise UsageError(f"--{option.replace('_', '-')} does not work with --engine {name}: {hint}")
+    _validate_options(request, name)
+
+    # If the deadline passes, the last partial result saves the verdicts that were known by then.
     partial_results: list[Run] = []
     if request.deadline.seconds is not None:
         request = replace(request, on_partial_result=partial_results.append)
@@ -37,17 +32,40 @@ def run_engine(request: Request, name: str = EXPLORER) -> Run:
             result = _add_missing_verdicts(request, name, call_on_large_stack(lambda: dispatch(request, name)))
     except GaveUp as problem:  # the deadline passed at a point where the engine does not handle it
         result = all_unknown(request, name, stop_with_remedy(problem.cause, problem), partial_results)
+
     result = subject_of(result.model).explain_growth(result)
+    result = _add_hints(request, result)
+    return replace(result, warnings=sorted_warnings([*result.warnings, *warnings_of(request.model, result.model)]))
+
+
+def _validate_options(request: Request, name: str) -> None:
+    available = engines()
+    if name not in available:
+        raise UsageError(f"there is no engine {name}: there are {', '.join(available)}")
+
+    for option in request.options.keys() - {opt.name for opt in available[name].options}:
+        supporting = [e.name for e in available.values() if option in {opt.name for opt in e.options}]
+        if supporting:
+            hint = f"it is for --engine {' or '.join(supporting)}"
+        else:
+            hint = "there is no such option"
+        raise UsageError(f"--{option.replace('_', '-')} does not work with --engine {name}: {hint}")
+
+
+def _add_hints(request: Request, result: Run) -> Run:
+    """Add notes on the likely causes of model errors and violations. Their modules are imported only if needed."""
     for trace in [v.trace for v in result.verdicts if v.outcome is Outcome.MODEL_ERROR and v.trace is not None]:
         from conclave.checking.hints.common_mistakes import out_of_range_hint
 
-        if (hint := out_of_range_hint(trace)) and hint not in result.notes:
+        hint = out_of_range_hint(trace)
+        if hint and hint not in result.notes:
             result = replace(result, notes=(*result.notes, hint))
+
     if result.violated:
         from conclave.checking.hints.majority import majority_hints
 
         result = replace(result, notes=(*result.notes, *majority_hints(request, result, _explore)))
-    return replace(result, warnings=sorted_warnings([*result.warnings, *warnings_of(request.model, result.model)]))
+    return result
 
 
 def dispatch(request: Request, name: str) -> Run:
@@ -79,6 +97,7 @@ def _add_missing_verdicts(request: Request, name: str, result: Run) -> Run:
     requested = {p.name for p in request.selection.states} | {p.name for p, _ in request.selection.temporal}
     if {NO_MODEL_ERROR.name, *requested} <= covered:
         return result
+
     reason = f"--engine {name} cannot check this property; use --engine {EXPLORER}"
     unknown = all_unknown(request, name, Stop(Cause.UNSUPPORTED, reason))
     return replace(result, verdicts=(*result.verdicts, *(v for v in unknown.verdicts if v.property not in covered)))

@@ -48,6 +48,7 @@ class _Writer(pickle.Pickler):
             return Position, (restore_paths(obj.file), obj.line, obj.column)
         if not isinstance(obj, Trace):
             return NotImplemented
+
         types = obj.model.variables.values()
         initial = [t.split(value) for t, value in zip(types, obj.initial, strict=True)]
         steps = [(s.step.rule, [a.type.split(a.value) for a in s.step.arguments]) for s in obj]
@@ -64,15 +65,18 @@ class _Reader(pickle.Unpickler):
 
 
 def _with_sizes(model: Model, sizes: tuple[tuple[str, int], ...]) -> Model:
-    return model if dict(sizes) == size_overrides(model) else resized(model, dict(sizes))
+    if dict(sizes) == size_overrides(model):
+        return model
+    return resized(model, dict(sizes))
 
 
 def _rebuild_trace(model: Model, initial: list[Any], steps: list[Any], loop_start: int | None, remark: str) -> Trace:
     state = tuple(t.join(leaves) for t, leaves in zip(model.variables.values(), initial, strict=True))
     rules = {rule.name: rule for rule in model.rules}
-    decoded = [
-        Step(name, tuple(Argument(arg, t, t.join(leaves)) for (arg, t), leaves in zip(params, values, strict=True)))
-        for name, values in steps
-        for params in [rule_signature(model, rules[name])]
-    ]
+
+    decoded = []
+    for name, values in steps:
+        parameters = rule_signature(model, rules[name])
+        arguments = (Argument(arg, t, t.join(leaves)) for (arg, t), leaves in zip(parameters, values, strict=True))
+        decoded.append(Step(name, tuple(arguments)))
     return replace(replay(model, state, decoded, loop_start), remark=remark)

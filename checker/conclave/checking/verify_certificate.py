@@ -40,11 +40,13 @@ def check_certificate(
         text = path.read_text(encoding="utf-8")
     except (OSError, UnicodeDecodeError) as problem:
         raise UsageError(f"cannot read {path}: {problem}") from None
-    title = next(
-        (title for title in (TITLE, FORM_2_TITLE, TERMINATION_TITLE, DIAGRAMS) if text.startswith(title)), INVARIANT
-    )
+
+    # The first line says which engine wrote the certificate.
+    titles = (TITLE, FORM_2_TITLE, TERMINATION_TITLE, DIAGRAMS)
+    title = next((title for title in titles if text.startswith(title)), INVARIANT)
     origin = parse_subject(text, title)
     model = _rebuild_model(origin, name or origin.model)
+
     if title == INVARIANT:
         return origin, verify(text, _goal(origin, model), Limits(seconds))
     if title == DIAGRAMS:
@@ -52,6 +54,7 @@ def check_certificate(
         from conclave.checking.engines.bdd.verdicts import check_bdd_certificate
 
         return origin, check_bdd_certificate(text, model, origin, Limits(seconds))
+
     with session():
         if title == TERMINATION_TITLE:
             prop = _termination_property(origin, model)
@@ -64,9 +67,10 @@ def check_certificate(
 
 def _rebuild_model(origin: CertificateSubject, name: str) -> Model:
     cls = find_model(name)
-    model = instantiate(
-        cls, parse_parameters(cls, [arg for arg in origin.parameters if not arg.startswith(SIZE_PREFIX)])
-    )
+    parameters = [arg for arg in origin.parameters if not arg.startswith(SIZE_PREFIX)]
+    model = instantiate(cls, parse_parameters(cls, parameters))
+
+    # The proof is about the sizes that the check had found, so the model gets the same.
     settings = dict(arg.partition("=")[::2] for arg in origin.parameters)
     sizes = {size.name: settings.get(f"{SIZE_PREFIX}{size.name}", "") for size in open_sizes(model)}
     recorded = {size: int(value) for size, value in sizes.items() if value.isdecimal()}

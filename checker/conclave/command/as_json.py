@@ -8,7 +8,7 @@ from conclave.language.diagnostics.warnings import ModelWarning
 from conclave.runs.election_properties import unclaimed_among
 from conclave.runs.probabilistic_results import Chances, Value, format_exact
 from conclave.runs.trace import Trace
-from conclave.runs.verdict import Bound, Cost, Run, Verdict
+from conclave.runs.verdict import Bound, Cost, Run, Statistics, Verdict
 
 
 def run_as_dict(result: Run) -> dict[str, Any]:
@@ -18,23 +18,9 @@ def run_as_dict(result: Run) -> dict[str, Any]:
         "parameters": result.parameters,
         "properties": {verdict.property: verdict_as_dict(verdict) for verdict in result.verdicts},
     }
-    stats = result.figures
-    if stats is not None:
-        data |= {
-            "states": stats.states,
-            "initial_states": stats.initial,
-            "transitions": stats.transitions,
-            "depth": stats.depth,
-            "terminal": stats.terminal,
-            "quiescent": stats.quiescent,
-            "complete": stats.complete,
-            "memory": stats.memory,
-            "bits": stats.bits,
-            "on_disk": stats.on_disk,
-            "resumed_at": stats.resumed,
-            "representatives": stats.representatives,
-            "seconds": {"search": round(stats.seconds, 4), "total": round(stats.total, 4)},
-        }
+
+    if result.figures is not None:
+        data |= _statistics_as_dict(result.figures)
     data["rules"] = {
         rule.name: {"enabled": rule.enabled, "taken": rule.taken, "new": rule.fresh} for rule in result.rules
     }
@@ -42,6 +28,7 @@ def run_as_dict(result: Run) -> dict[str, Any]:
         data["bounds"] = {cost.what: cost_as_dict(cost) for cost in result.costs}
     if result.chances is not None:
         data["chances"] = chances_as_dict(result.chances)
+
     data["unreached"] = [
         {"file": Position(lines.file, lines.first, 1).short_file, "first": lines.first, "last": lines.last}
         for lines in result.unreached
@@ -51,6 +38,24 @@ def run_as_dict(result: Run) -> dict[str, Any]:
     data["not_claimed"] = unclaimed_among(type(result.model), [*data["properties"]])
     data["version"] = VERSION
     return data
+
+
+def _statistics_as_dict(stats: Statistics) -> dict[str, Any]:
+    return {
+        "states": stats.states,
+        "initial_states": stats.initial,
+        "transitions": stats.transitions,
+        "depth": stats.depth,
+        "terminal": stats.terminal,
+        "quiescent": stats.quiescent,
+        "complete": stats.complete,
+        "memory": stats.memory,
+        "bits": stats.bits,
+        "on_disk": stats.on_disk,
+        "resumed_at": stats.resumed,
+        "representatives": stats.representatives,
+        "seconds": {"search": round(stats.seconds, 4), "total": round(stats.total, 4)},
+    }
 
 
 def warning_as_dict(warning: ModelWarning) -> dict[str, Any]:
@@ -73,12 +78,14 @@ def verdict_as_dict(verdict: Verdict) -> dict[str, Any]:
         },
         "trace": None if verdict.trace is None else verdict.trace.names,
     }
+
     if verdict.trace is not None:
         if verdict.trace.loop_start is not None:
             data["loop_start"] = verdict.trace.loop_start
         data["initial"] = initial_as_dict(verdict.trace)
         if any(step.output for step in verdict.trace):
             data["output"] = [list(step.output) for step in verdict.trace]
+
     if verdict.reason:
         data["reason"] = verdict.reason
     if verdict.why:
@@ -119,15 +126,19 @@ def chances_as_dict(chances: Chances) -> dict[str, Any]:
             for avg in chances.averages
         },
     }
+
     if chances.distribution is not None:
         dist = chances.distribution
-        data["within"] = {"what": dist.what, "worst": list(map(float, dist.worst)), "best": list(map(float, dist.best))}
-        data["within"] |= {
+        data["within"] = {
+            "what": dist.what,
+            "worst": list(map(float, dist.worst)),
+            "best": list(map(float, dist.best)),
             "marks": [
                 {"at": format_exact(k), "worst": float(worst), "best": float(best)} for k, worst, best in dist.marks
             ],
             "quantile": None if dist.quantile is None else format_exact(dist.quantile),
         }
+
     if chances.trap is not None:
         data |= {"trap": chances.trap.names, "initial": initial_as_dict(chances.trap)}
     return data
@@ -136,7 +147,9 @@ def chances_as_dict(chances: Chances) -> dict[str, Any]:
 def _value(value: Value | None) -> str | list[float] | None:
     if value is None:
         return None
-    return str(value) if value.is_exact else [float(value.low), float(value.high)]
+    if value.is_exact:
+        return str(value)
+    return [float(value.low), float(value.high)]
 
 
 def initial_as_dict(trace: Trace) -> dict[str, str]:

@@ -17,6 +17,7 @@ def add_to(commands: Any) -> None:
         description="Probabilities and expected values of a model with random choices, under all fair schedulers.",
         epilog="Example: conclave chance randomized n=3",
     )
+
     add_configuration(command)
     command.add_argument(
         "--until",
@@ -51,12 +52,20 @@ def run(args: argparse.Namespace) -> int:
     load_kernels(quiet=args.json)
     model = find_model(args.model)
     bound = instantiate(model, parse_parameters(model, args.parameters))
+
     options = {"chances": True, "until": args.until, "umb": args.umb}
     with progress_display(quiet=args.json) as live:
         request = Request(
-            bound, args.model, (NO_MODEL_ERROR.name,), memory, deadline, options=options, on_progress=live.watch
+            model=bound,
+            name=args.model,
+            properties=(NO_MODEL_ERROR.name,),
+            memory=memory,
+            deadline=deadline,
+            options=options,
+            on_progress=live.watch,
         )
         result = run_engine(request)
+
     write_run(args, result)
     if args.json:
         from conclave.command.as_json import run_as_dict
@@ -68,4 +77,7 @@ def run(args: argparse.Namespace) -> int:
         print(f"{result.title}\n")
         show_chances(result.chances)
         print(f"\n{result.verdicts[0].scope}; {deadline.elapsed:.2f} s")
-    return EXIT_OK if result.chances is not None and result.chances.is_certain else EXIT_FAILED
+
+    if result.chances is not None and result.chances.is_certain:
+        return EXIT_OK
+    return EXIT_FAILED

@@ -21,6 +21,7 @@ from conclave.command.write_reports import add_outputs, check_targets, write_sui
 from conclave.runs.engine_names import EXPLORER
 
 if TYPE_CHECKING:
+    from conclave.suites.check_suites import SuiteOptions
     from conclave.suites.compare import SuiteResult
     from conclave.suites.suite import Configuration
 
@@ -33,6 +34,7 @@ def add_to(commands: Any) -> None:
         "pyproject.toml names, otherwise all shipped ones (about a minute). After an interruption, the same command "
         "continues.",
     )
+
     command.add_argument(
         "suites", nargs="*", metavar="SUITE", help="a shipped suite such as bully, a .toml file, or a folder such as ."
     )
@@ -42,6 +44,7 @@ def add_to(commands: Any) -> None:
     command.add_argument("--property", action="append", default=[], metavar="NAME", help="check this property only")
     command.add_argument("--record", action="store_true", help="write the results into the suites")
     command.add_argument("--memory", metavar="SIZE", help="memory limit, such as 2G")
+
     command.add_argument(
         "--processes", type=int, metavar="K", help="number of configurations at once (default: all cores)"
     )
@@ -55,6 +58,7 @@ def add_to(commands: Any) -> None:
     command.add_argument(
         "--budget", metavar="TIME", default="10m", help="total time for the other engines (default: 10m)"
     )
+
     command.add_argument("--json", action="store_true", help="print the results as JSON")
     add_watch(command)
     add_outputs(command, "of_suites")
@@ -64,8 +68,7 @@ def add_to(commands: Any) -> None:
 def run(args: argparse.Namespace) -> int:
     from conclave.command.progress import load_kernels
     from conclave.command.show_suites import SuiteTable, comparison_as_dict, result_as_dict
-    from conclave.runs.memory_limit import default_memory, parse_memory
-    from conclave.suites.check_suites import SuiteOptions, check_all, require_properties
+    from conclave.suites.check_suites import check_all, require_properties
     from conclave.suites.comparison_files import comparison_files, evaluate_comparisons, read_comparisons
     from conclave.suites.result_cache import check_changed
 
@@ -79,29 +82,29 @@ def run(args: argparse.Namespace) -> int:
     require_properties(configurations, args.property)
     if args.cluster and args.processes:
         raise UsageError("a cluster checks as many configurations at once as it has processors: leave --processes out")
+
     processes = min(args.processes or usable_cores(), len(configurations))
-    options = SuiteOptions(
-        parse_memory(args.memory) if args.memory else 0 if args.cluster else default_memory(),
-        tuple(args.property),
-        engines=_parse_engines(args.engines),
-        seconds=parse_duration(args.budget, "--budget") * processes / len(configurations),
-        cluster=args.cluster,
-    )
+    options = _suite_options(args, processes, len(configurations))
+
     table = None if args.json else SuiteTable(configurations, args.record)
     if table is not None and not args.suites:
         print(_shipped_banner(len(configurations)))
     counter = ProgressCounter(len(configurations))
     load_kernels(quiet=args.json)  # once, for all processes
+
     results: list[SuiteResult] = []
     previous = PreviousCheck(args.last)
-    checks = (check_all if args.all else check_changed)(configurations, options, processes)
+    check = check_all if args.all else check_changed
+    checks = check(configurations, options, processes)
     with counter:
         for checked in _report_changes_first(checks, previous):
             results.append(checked)
             counter.clear()
-            if table is not None and not (previous.exists and checked.is_cached and checked.as_expected):
+            is_unchanged = previous.exists and checked.is_cached and checked.as_expected
+            if table is not None and not is_unchanged:
                 table.print_row(checked)
             counter.show(len(results))
+
     declared = [comparison for file in comparison_files() for comparison in read_comparisons(file)]
     comparisons = evaluate_comparisons(declared, results)
     try:
@@ -111,6 +114,7 @@ def run(args: argparse.Namespace) -> int:
             table.print_summary(results, comparisons, left_out, time.perf_counter() - started)
         else:
             print(json.dumps([*map(result_as_dict, results), *map(comparison_as_dict, comparisons)], indent=2))
+
     if args.record:
         as_expected = _record(results, quiet=args.json)
     else:
@@ -120,6 +124,27 @@ def run(args: argparse.Namespace) -> int:
     return EXIT_OK if as_expected else EXIT_FAILED
 
 
+def _suite_options(args: argparse.Namespace, processes: int, configurations: int) -> SuiteOptions:
+    from conclave.runs.memory_limit import default_memory, parse_memory
+    from conclave.suites.check_suites import SuiteOptions
+
+    if args.memory:
+        memory = parse_memory(args.memory)
+    elif args.cluster:
+        memory = 0  # each machine uses most of its own
+    else:
+        memory = default_memory()
+
+    return SuiteOptions(
+        memory,
+        tuple(args.property),
+        engines=_parse_engines(args.engines),
+        # The budget is wall-clock time, and several configurations are checked at once.
+        seconds=parse_duration(args.budget, "--budget") * processes / configurations,
+        cluster=args.cluster,
+    )
+
+
 def _report_changes_first(checks: Iterator[SuiteResult], previous: PreviousCheck) -> Iterator[SuiteResult]:
     """Pass results through. In watch mode, hold them back until the changes since the last check are printed."""
     results = []
@@ -127,6 +152,7 @@ def _report_changes_first(checks: Iterator[SuiteResult], previous: PreviousCheck
         results.append(checked)
         if not previous.exists:
             yield checked
+
     runs = {f"{r.configuration.suite.stem}: {r.configuration.name}": r.run for r in results}
     previous.report_changes({name: summarize(run) for name, run in runs.items() if run is not None})
     if previous.exists:
@@ -147,9 +173,14 @@ def _select_configurations(args: argparse.Namespace) -> tuple[list[Configuration
                 left_out += 1
                 continue
             configurations.append(config)
+
     if not configurations:
-        hint = f": the name of none contains {args.only!r}" if args.only and not left_out else ""
-        raise UsageError(f"nothing to check: no configuration is chosen{' (see --large)' if left_out else hint}")
+        hint = ""
+        if left_out:
+            hint = " (see --large)"
+        elif args.only:
+            hint = f": the name of none contains {args.only!r}"
+        raise UsageError(f"nothing to check: no configuration is chosen{hint}")
     return configurations, left_out
 
 
@@ -157,7 +188,10 @@ def _shipped_banner(count: int) -> str:
     from conclave.suites.suite import suites_in
 
     local = suites_in(Path())
-    hint = f"\nTo check the suites of this folder ({local[0].name}, ...): conclave check ." if local else ""
+    hint = ""
+    if local:
+        hint = f"\nTo check the suites of this folder ({local[0].name}, ...): conclave check ."
+
     if count > 100:
         suffix = "s, which takes about a minute the first time"
     elif count > 1:
@@ -191,6 +225,7 @@ def _record(results: Sequence[SuiteResult], quiet: bool) -> bool:
         title = "violations without a reason; the suite fails until you add because = { ... }:"
         _print_list(title, unexplained(results))
         _print_list("not recorded, because they were not checked completely:", skipped)
+
     try:
         record(results)
     except OSError as problem:

@@ -1,26 +1,29 @@
 """Exit statuses and arguments shared by the subcommands."""
 
-from typing import Any
+from argparse import ArgumentParser
 
 EXIT_OK = 0
+"""All is as expected."""
 EXIT_FAILED = 1
+"""A result is unexpected or unknown."""
 EXIT_USAGE = 2
+"""A usage error, or an invalid model."""
 EXIT_BUG = 3
-"""All as expected; an unexpected result; a usage error or an invalid model; a bug in Conclave."""
+"""A bug in Conclave."""
 
 
-def add_model(command: Any) -> None:
+def add_model(command: ArgumentParser) -> None:
     command.add_argument("model", help="a shipped name (see conclave list), or path/to/file.py:Class")
 
 
-def add_configuration(command: Any, example: str = "n=4") -> None:
+def add_configuration(command: ArgumentParser, example: str = "n=4") -> None:
     add_model(command)
     command.add_argument(
         "parameters", nargs="*", default=[], metavar="name=value", help=f"parameters of the model, such as {example}"
     )
 
 
-def add_cluster(command: Any) -> None:
+def add_cluster(command: ArgumentParser) -> None:
     command.add_argument(
         "--cluster",
         default="",

@@ -63,6 +63,7 @@ def _parameters(parsed_args: argparse.Namespace, **_: Any) -> Iterable[str]:
     from conclave.checking.loading.find_model import find_model
 
     model = getattr(parsed_args, "model", None) or getattr(parsed_args, "new", None)
-    with suppress(ConclaveError):
-        return [f"{name}=" for name in find_model(model).declared_parameters] if model else []
+    if model:
+        with suppress(ConclaveError):
+            return [f"{name}=" for name in find_model(model).declared_parameters]
     return []

@@ -32,5 +32,10 @@ def cache_dataclass_methods() -> None:
             new[text] = marshal.dumps(source)
         exec(source, scope, *more)
 
+    def save() -> None:
+        if new:
+            write_cached(path, marshal.dumps(cached | new))
+
+    # A global of that module takes precedence over the built-in function.
     vars(dataclasses)["exec"] = execute
-    atexit.register(lambda: new and write_cached(path, marshal.dumps(cached | new)))
+    atexit.register(save)

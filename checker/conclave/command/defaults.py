@@ -34,6 +34,7 @@ def with_defaults(args: argparse.Namespace) -> argparse.Namespace:
 
 def _read_defaults(folder: Path) -> dict[str, Any]:
     for path in (place / "pyproject.toml" for place in (folder, *folder.parents)):
+        # Most projects do not mention Conclave, and then no parser of TOML has to be imported.
         if path.is_file() and b"conclave" in path.read_bytes():
             from conclave.suites.toml_values import read_toml
 
@@ -46,13 +47,16 @@ def _read_defaults(folder: Path) -> dict[str, Any]:
 def _validate(table: Any, path: Path) -> dict[str, Any]:
     if not isinstance(table, dict):
         raise UsageError(f"{path}: conclave is a table: [tool.conclave]")
+
     for key, value in table.items():
         if key not in _KEYS:
             raise UsageError(f"{path}: [tool.conclave] knows no {key}; it knows {', '.join(_KEYS)}")
         types, expected = _KEYS[key]
-        parts = value if isinstance(value, list) else [""]
-        if not isinstance(value, types) or isinstance(value, bool) or not all(isinstance(part, str) for part in parts):
+        has_type = isinstance(value, types) and not isinstance(value, bool)  # to Python, a bool is an int
+        has_bad_entry = isinstance(value, list) and not all(isinstance(part, str) for part in value)
+        if not has_type or has_bad_entry:
             raise UsageError(f"{path}: [tool.conclave] {key} = {value!r}; it is {expected}")
+
     suites = [_relative_suite(path.parent, name) for name in table.get("suites", [])]
     return {**table, "suites": suites}
 

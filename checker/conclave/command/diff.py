@@ -29,6 +29,7 @@ def add_to(commands: Any) -> None:
         ),
         epilog="Exit status: 0 if no visible behavior has changed, 1 if it has, or if this is unknown.",
     )
+
     command.add_argument("old", nargs="?", metavar="OLD", help="the old version")
     command.add_argument("new", nargs="?", metavar="NEW", help="the new version")
     command.add_argument("parameters", nargs="*", metavar="name=value", help="one configuration, such as n=3 crashes=1")
@@ -55,30 +56,44 @@ def run(args: argparse.Namespace) -> int:
     if bool(args.since) == bool(args.new):
         raise UsageError("give two versions to compare, or --since COMMIT for all that have changed")
     load_kernels(quiet=False)
+
     changes: list[VersionChange] = []
     skipped: list[NotCompared] = []
     with ExitStack() as stack:
-        for item in _compare_since(args, stack) if args.since else _compare_named(args, stack):
+        compare = _compare_since if args.since else _compare_named
+        for item in compare(args, stack):
             if isinstance(item, NotCompared):
                 skipped.append(item)
                 print(not_compared_text(item), flush=True)
             else:
                 changes.append(item)
                 print(change_text(item), flush=True)
+
         if not changes and not skipped:
             print("no model and no suite has changed in this folder and below")
         if args.summary:
             write_file(args.summary, change_markdown(changes, skipped))
-    same = sum(c.is_none for c in changes)
-    unknown = sum(c.is_unknown for c in changes)
-    if len(changes) > 1:
-        suffix = f", {unknown} unknown" if unknown else ""
-        changed = len(changes) - same - unknown
-        print(f"\n{plural(len(changes), 'configuration')}: {same} the same, {changed} changed{suffix}")
+
+    _print_totals(changes)
+
     reasons = {item.reason for item in skipped}
     if SkipReason.MISTAKE in reasons:
         return EXIT_USAGE
-    return EXIT_OK if same == len(changes) and reasons <= {SkipReason.NEW, SkipReason.LEFT_OUT} else EXIT_FAILED
+    # A new model, or one that never worked, changes no behavior that anyone relies on.
+    if all(change.is_none for change in changes) and reasons <= {SkipReason.NEW, SkipReason.LEFT_OUT}:
+        return EXIT_OK
+    return EXIT_FAILED
+
+
+def _print_totals(changes: Sequence[VersionChange]) -> None:
+    if len(changes) <= 1:
+        return
+
+    same = sum(change.is_none for change in changes)
+    unknown = sum(change.is_unknown for change in changes)
+    changed = len(changes) - same - unknown
+    suffix = f", {unknown} unknown" if unknown else ""
+    print(f"\n{plural(len(changes), 'configuration')}: {same} the same, {changed} changed{suffix}")
 
 
 def _compare_named(args: argparse.Namespace, stack: ExitStack) -> Iterator[VersionChange]:
@@ -87,8 +102,9 @@ def _compare_named(args: argparse.Namespace, stack: ExitStack) -> Iterator[Versi
 
     old, new = (stack.enter_context(load_version(name)) for name in (args.old, args.new))
     suites: list[Suite] = []
-    with suppress(UsageError):  # outside of a repository
-        suites = [] if args.parameters else suites_of_repository(root_of_repository())
+    if not args.parameters:
+        with suppress(UsageError):  # outside of a repository
+            suites = suites_of_repository(root_of_repository())
     return _compare_pair(args, old, new, suites)
 
 
@@ -101,16 +117,20 @@ def _compare_since(args: argparse.Namespace, stack: ExitStack) -> Iterator[Versi
         if isinstance(item, NotCompared):
             yield item
             continue
+
         old, new = item
         try:
             yield from _compare_pair(args, old, new, models.suites)
         except ConclaveError as mistake:
             parameters = _configurations([new, old], models.suites)[0][1]
-            was_valid, is_valid = (_compiles(v, parameters) for v in item)
-            if was_valid or models.has_suite(Path(new.name.rpartition(":")[0])):
-                reason = SkipReason.UNKNOWN if is_valid and not was_valid else SkipReason.MISTAKE
+            was_valid = _compiles(old, parameters)
+            is_valid = _compiles(new, parameters)
+            if is_valid and not was_valid:
+                reason = SkipReason.UNKNOWN
+            elif was_valid or models.has_suite(Path(new.name.rpartition(":")[0])):
+                reason = SkipReason.MISTAKE
             else:
-                reason = SkipReason.UNKNOWN if is_valid else SkipReason.LEFT_OUT
+                reason = SkipReason.LEFT_OUT
             yield NotCompared(reason, new.name, str(mistake))
 
 
@@ -144,14 +164,19 @@ def _compare_pair(
         except UsageError as mistake:
             if len(configurations) == 1:
                 raise
-            print(f"  left out  {pair}: {title}: {str(mistake).partition(chr(10))[0]}")
+            first_line = str(mistake).partition("\n")[0]
+            print(f"  left out  {pair}: {title}: {first_line}")
             continue
+
         is_compared = True
         shown = after.title.removeprefix(new.name).strip()
         heading = ": ".join(filter(None, (pair, title or shown)))
-        yield compare_versions(heading, before, after, args.seen.split(","), old.entered, new.entered)
+        yield compare_versions(
+            heading, old=before, new=after, visible=args.seen.split(","), in_old=old.entered, in_new=new.entered
+        )
         if deadline.is_interrupted:
             raise KeyboardInterrupt
+
     if not is_compared:
         raise UsageError(f"{old.name} and {new.name} have no configuration in common: give one, such as n=3")
 
@@ -160,5 +185,9 @@ def _configurations(versions: Sequence[ModelVersion], suites: Sequence[Suite]) -
     """Return (name, parameters) from the suites of the first version that has any, or else the defaults."""
     from conclave.suites.model_suites import smallest_first, suites_for
 
-    selected = next((matching for v in versions if (matching := suites_for(v.model, suites))), [])
+    selected: list[Suite] = []
+    for version in versions:
+        selected = suites_for(version.model, suites)
+        if selected:
+            break
     return [(config.name, config.parameters) for config in smallest_first(selected)] or [("", {})]

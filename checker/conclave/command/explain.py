@@ -17,6 +17,7 @@ def add_to(commands: Any) -> None:
         description="Is there a run of the model that does what these logs say? Give a log for each node.",
         epilog="Example: conclave explain raft a.log b.log c.log",
     )
+
     add_model(command)
     command.add_argument(
         "logs",
@@ -46,7 +47,9 @@ def add_to(commands: Any) -> None:
 
 def _expand(path: str) -> list[str]:
     """Expand a folder to the visible files below it. Return any other path unchanged."""
-    return sorted(str(file) for file in Path(path).rglob("[!.]*") if file.is_file()) if Path(path).is_dir() else [path]
+    if not Path(path).is_dir():
+        return [path]
+    return sorted(str(file) for file in Path(path).rglob("[!.]*") if file.is_file())
 
 
 def run(args: argparse.Namespace) -> int:
@@ -60,10 +63,13 @@ def run(args: argparse.Namespace) -> int:
     from conclave.systems.logs.files import LogFiles
 
     check_targets(args)
+
+    # Logs and parameters share one list. An argument with "=" is a parameter, unless a file has that name.
     paths = [arg for arg in args.logs if "=" not in arg or Path(arg).exists()]
     files = [file for path in paths for file in _expand(path)]
     if not files:
         raise UsageError("name a log for each node, such as a.log b.log c.log")
+
     model = find_model(args.model)
     given = parse_parameters(model, [arg for arg in args.logs if arg not in paths])
 
@@ -72,13 +78,18 @@ def run(args: argparse.Namespace) -> int:
 
     modules = [base.__module__ for base in model.__mro__ if base.__module__.startswith("conclave.models.")]
     logs = LogFiles(files, args.group, [module.rpartition(".")[2] for module in modules], given.get("n"))
-    explanation = follow(logs, explain_logs) if args.follow else explain_logs(logs.read())
+    if args.follow:
+        explanation = follow(logs, explain_logs)
+    else:
+        explanation = explain_logs(logs.read())
     result = explanation_result(explanation, args.model)
+
     write_run(args, result)
     if args.json:
         print(json.dumps(explanation_as_dict(explanation, result), indent=2))
     else:
         show_explanation(explanation, result, args.diagram)
+
     if explanation.doubts:
         return EXIT_USAGE
     if explanation.is_explained:

@@ -13,6 +13,7 @@ def add_to(commands: Any) -> None:
         help="explore a model step by step in the browser",
         description="Serve a page, for this machine only, on which you choose each step of a model.",
     )
+
     add_configuration(command)
     command.add_argument("--port", type=int, default=0, metavar="K", help="the port (default: any that is free)")
     command.add_argument(
@@ -41,11 +42,14 @@ def run(args: argparse.Namespace) -> int:
     model = find_model(args.model)
     values = parse_parameters(model, args.parameters)
     bound = instantiate(model, values)
+
     if args.output is not None:
         page = explore(args.model, **values)
         page.save(args.output)
-        size = len(page.html.encode()) / 1e6
-        large = f" ({size:.1f} MB: fewer nodes make a smaller file)" if size > 1 else ""
+        megabytes = len(page.html.encode()) / 1e6
+        large = ""
+        if megabytes > 1:
+            large = f" ({megabytes:.1f} MB: fewer nodes make a smaller file)"
         print(f"{args.output}: open it in any browser{large}")
         return EXIT_OK
 
@@ -56,13 +60,16 @@ def run(args: argparse.Namespace) -> int:
     properties = [prop for prop in state_properties(bound) if prop.name not in unclaimed]
     title = title_of(args.model, bound)
     summary = " ".join((model.__doc__ or "").split("\n\n")[0].split())
+
     try:
         serve(
             ExplorerSession(subject_of(bound).for_single_runs(fit_sizes), properties, check),
-            title,
-            summary,
-            args.port,
-            lambda address: print(f"{title}: open {address}\n(for this machine only; Ctrl-C ends it)", flush=True),
+            title=title,
+            summary=summary,
+            port=args.port,
+            ready=lambda address: print(
+                f"{title}: open {address}\n(for this machine only; Ctrl-C ends it)", flush=True
+            ),
         )
     except (OSError, OverflowError) as problem:
         raise UsageError(f"port {args.port} cannot be used: {problem}; leave --port out for a free one") from None

@@ -31,6 +31,7 @@ def follow(files: LogFiles, explain: Callable[[Logs], Explanation]) -> Explanati
     suspect = ""
     printed: set[str] = set()
     waits_since = 0.0
+
     while True:
         started = time.monotonic()
         try:
@@ -41,27 +42,42 @@ def follow(files: LogFiles, explain: Callable[[Logs], Explanation]) -> Explanati
             line_count = 0
             time.sleep(POLL_SECONDS)
             continue
+
         if logs.relevant != line_count or suspect or waits_since:
             line_count = logs.relevant
             result = explain(logs)
-            culprit = next((s.event.lines[0] for s in result.stuck if not s.obstacle.awaits_message), None)
-            culprit = result.breaches[0].lines[-1] if result.breaches else culprit
-            place = culprit.location if culprit else ""
+            place = _contradiction_place(result)
+
             lagging = "" if result.breaches else describe_early_end(logs, result.stuck)
-            waits_since = (waits_since or started) if lagging else 0.0
+            if not lagging:
+                waits_since = 0.0
+            elif not waits_since:
+                waits_since = started
             if lagging and started - waits_since < LAG_SECONDS:
                 place = ""
                 if lagging not in printed:
                     printed.add(lagging)
                     print(f"waiting: {lagging.partition(':')[0]}", file=sys.stderr, flush=True)
+
             if result.logs.hint or (place and place == suspect):
                 return result
             suspect = place
+
             _print_progress(result, printed)
             if logs.complete and result.is_explained:
                 files.trim()
             pause = max(POLL_SECONDS, IDLE_FACTOR * (time.monotonic() - started))
         time.sleep(pause)
+
+
+def _contradiction_place(explanation: Explanation) -> str:
+    """Return the location of the first line that contradicts the model, or ""."""
+    if explanation.breaches:
+        return explanation.breaches[0].lines[-1].location
+    for stuck in explanation.stuck:
+        if not stuck.obstacle.awaits_message:
+            return stuck.event.lines[0].location
+    return ""
 
 
 def _print_progress(explanation: Explanation, printed: set[str]) -> None:

@@ -40,12 +40,15 @@ def run(args: argparse.Namespace) -> int:
         raise UsageError(f"--output {args.output}: the ending must be one of {', '.join(writers)}")
     if suffix in pictures:
         check_picture("--output", args.output)
+
     model = find_model(args.model)
     bound = instantiate(model, parse_parameters(model, args.parameters))
     title = title_of(args.model, bound)
     graph = reachable_graph(subject_of(bound).for_single_runs(fit_sizes), title, args.most)
     if args.fold:
         graph = fold_graph(graph)
-    (write_picture if suffix in pictures else write_file)(args.output, writers[suffix](graph))
+
+    write = write_picture if suffix in pictures else write_file
+    write(args.output, writers[suffix](graph))
     print(f"{title}: {plural(len(graph.vertices), 'node')} and {plural(len(graph.edges), 'edge')} in {args.output}")
     return EXIT_OK

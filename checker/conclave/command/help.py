@@ -46,6 +46,7 @@ def run(args: argparse.Namespace) -> int:
         print("\n".join(f"{page.topic:<{width}}  {page.title}" for page in pages()))
         print("\nconclave help TOPIC shows a page, or the section about any word; conclave COMMAND --help the options.")
         return EXIT_OK
+
     _, commands = build_parser()
     if topic in commands:
         commands[topic].print_help()
@@ -80,11 +81,18 @@ def find_topic(topic: str) -> list[HelpSection]:
     exact = [page for page in pages() if page.topic == _PAGE_ALIASES.get(topic, topic.replace(" ", "-"))]
     stem = re.sub("(ies|y|s)$", "", topic)  # match both "majority" and "majorities"
     pattern = r"\b" + "[- ]".join(map(re.escape, re.split("[- ]", stem)))
-    matches = exact or _engine_page(topic) or [section for section in sections() if re.search(pattern, section.topic)]
-    matches = matches or [page for page in pages() if re.search(pattern, page.title, re.I)][:1]
+
+    # From the most specific kind of match to the least.
+    matches = exact or _engine_page(topic)
+    if not matches:
+        matches = [section for section in sections() if re.search(pattern, section.topic)]
+    if not matches:
+        matches = [page for page in pages() if re.search(pattern, page.title, re.I)][:1]
+
     if not matches:
         hits = {section: len(re.findall(pattern, section.text, re.I)) for section in sections()}
         matches = [section for section, count in hits.items() if count and count == max(hits.values())][:1]
+
     if not matches:
         topics = [*(page.topic for page in pages()), *(section.topic for section in sections())]
         close = difflib.get_close_matches(topic, topics, 1)
@@ -115,6 +123,7 @@ def _print_markdown(text: str) -> None:
     if not sys.stdout.isatty():
         print(text.strip())
         return
+
     from rich.console import Console
     from rich.markdown import Markdown
 

@@ -36,6 +36,7 @@ def run(args: argparse.Namespace) -> int:
     if args.every_n:
         _show_every_n(models)
         return EXIT_OK
+
     entries = [_describe(name, model) for name, model in models.items()]
     if args.json:
         print(json.dumps(entries, indent=2))
@@ -45,6 +46,7 @@ def run(args: argparse.Namespace) -> int:
         width = max(len(entry["name"]) for entry in entries)
         for entry in entries:
             print(f"{entry['name']:<{width}}  {entry['summary']}")
+
         if args.mistakes:
             print("\nconclave run NAME --diagram shows what comes of one; conclave list NAME says where it was made.")
         else:
@@ -88,8 +90,10 @@ def _has_no_effect(model: type[Any], name: str) -> bool:
 
     if name != "order" and model.declared_parameters[name].default != 0:
         return False
+
     try:
-        instantiate(model, parse_parameters(model, ["order=any" if name == "order" else f"{name}=1"]))
+        setting = "order=any" if name == "order" else f"{name}=1"
+        instantiate(model, parse_parameters(model, [setting]))
     except (UsageError, ModelMistake) as refusal:
         return "no effect" in str(refusal)
     return False
@@ -103,19 +107,24 @@ def _show_model(entry: dict[str, Any], model: type[Any]) -> None:
 
     print(f"{entry['name']} ({entry['class']} in {entry['file']})\n")
     print(printable(inspect.getdoc(model) or ""))
+
     if violated_by_mistake(model):
         failing = parse_parameters(model, []).items()
         where = " ".join(f"{name}={model.declared_parameters[name].show(value)}" for name, value in failing)
         print(f"\nIt violates {model.shows} where {where}.")
+
     print("\nparameters:")
     inherited = {name for base in model.__mro__ if base.__module__.startswith(_ENVIRONMENT) for name in vars(base)}
     refused = [name for name in model.declared_parameters if name in inherited and _has_no_effect(model, name)]
+    # The model's own parameters come first.
     for parameter in sorted(entry["parameters"], key=lambda parameter: parameter["name"] in inherited):
         if parameter["name"] not in refused:
             doc = printable(reworded(parameter["doc"]))
             print(f"  {parameter['name']}={parameter['default']}  {doc} ({parameter['takes']})")
+
     if refused:  # other parameters may give them an effect
         print(f"\nfaults that have no effect with these defaults: {', '.join(refused)}")
+
     print(f"\nrules: {', '.join(entry['rules'])}")
     for key, label in (("claims", "claims"), ("not claimed", "not claimed"), ("properties", "properties of its own")):
         if entry[key]:

@@ -40,7 +40,7 @@ class _Parser(argparse.ArgumentParser):
 
     def error(self, message: str) -> None:  # type: ignore[override]
         usage = self.format_usage().rstrip()
-        if usage.count("\n") > 3:
+        if usage.count("\n") > 3:  # a long usage would bury the message
             usage = f"see {self.prog} --help"
         raise UsageError(f"{message}{self._hint(message)}\n{usage}")
 
@@ -49,12 +49,16 @@ class _Parser(argparse.ArgumentParser):
         import difflib
 
         typo = re.match(r"unrecognized arguments: (-[\w-]+)|.*invalid choice: '(.*?)'", message)
-        valid = [*self._option_string_actions, *(name for a in self._actions for name in a.choices or ())]
-        close = difflib.get_close_matches(typo[1] or typo[2], valid, 1, 0.8) if typo else []
-        if close:
-            return f"; did you mean {close[0]}?"
+        if typo:
+            valid = [*self._option_string_actions, *(name for a in self._actions for name in a.choices or ())]
+            close = difflib.get_close_matches(typo[1] or typo[2], valid, n=1, cutoff=0.8)
+            if close:
+                return f"; did you mean {close[0]}?"
+
         dashed = re.fullmatch(r"unrecognized arguments: --?(\w+)[= ](\S+)", message)
-        return f"; a parameter of a model has no dashes: {dashed[1]}={dashed[2]}" if dashed else ""
+        if dashed:
+            return f"; a parameter of a model has no dashes: {dashed[1]}={dashed[2]}"
+        return ""
 
 
 _MODULES = {
@@ -84,9 +88,11 @@ def build_parser(command: str = "") -> tuple[argparse.ArgumentParser, dict[str, 
         "Exit status: 0 as expected, 1 not as expected or unknown, 2 error in the command, suite or model, "
         "3 bug in Conclave.",
     )
+
     top.add_argument("--version", action="version", version=f"conclave {VERSION}")
     commands = top.add_subparsers(dest="command", metavar="COMMAND", parser_class=_Parser)
-    for name in [command] if command in _MODULES else _MODULES:
+    names = [command] if command in _MODULES else list(_MODULES)
+    for name in names:
         import_module(f"conclave.command.{_MODULES[name]}").add_to(commands)
     return top, commands.choices
 
@@ -102,9 +108,11 @@ def main(arguments: Sequence[str] | None = None) -> int:
         from conclave.command.completion import complete
 
         complete(*build_parser())
+
     cache_dataclass_methods()
     prepare_streams()
     handle_sigterm()
+
     status = _run(sys.argv[1:], _ignore_interrupts)
     _end_process(status)
     return status
@@ -117,6 +125,7 @@ def _run(arguments: Sequence[str], on_finished: Callable[[], None]) -> int:
         args = _parse(arguments)
         if args is None:
             return EXIT_USAGE
+
         status = _dispatch(args, arguments)
         on_finished()
         sys.stdout.flush()
@@ -148,6 +157,7 @@ def _dispatch(args: argparse.Namespace, arguments: Sequence[str]) -> int:
         return watch(args, arguments)
     if getattr(args, "last", None):  # started by --watch
         end_with_parent(os.getppid())
+
     try:
         return int(args.action(args))
     except SystemExit:  # no subcommand exits by itself
@@ -157,7 +167,9 @@ def _dispatch(args: argparse.Namespace, arguments: Sequence[str]) -> int:
 def _describe_os_error(problem: OSError) -> str:
     if problem.errno in (errno.ENOSPC, errno.EDQUOT, errno.EFBIG):
         return f"the output cannot be written: {problem.strerror}; send it elsewhere"
-    return f"{problem.filename}: {problem.strerror}" if problem.filename else f"the system refuses: {problem}"
+    if problem.filename:
+        return f"{problem.filename}: {problem.strerror}"
+    return f"the system refuses: {problem}"
 
 
 def _parse(arguments: Sequence[str]) -> argparse.Namespace | None:
@@ -166,6 +178,7 @@ def _parse(arguments: Sequence[str]) -> argparse.Namespace | None:
     top, commands = build_parser(command)
     if command in commands:  # options may come between the model and its parameters
         return with_defaults(commands[command].parse_intermixed_args(_without_dashes(arguments[1:])))
+
     args = top.parse_args(arguments)
     if args.command is None:
         top.print_help()

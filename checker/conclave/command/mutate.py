@@ -42,10 +42,12 @@ def run(args: argparse.Namespace) -> int:
     model = find_model(args.model)
     if not subject_class(model).has_editable_rules:
         raise UsageError("mutate changes the rules of a model; an Actor has none, so use a mutation tester for Python")
-    parse_parameters(model, args.parameters)
+
+    parse_parameters(model, args.parameters)  # raises if one is invalid; the workers get them as text
     parameters = dict(arg.split("=", 1) for arg in args.parameters)
     if args.parameters and args.suite:
         raise UsageError("give a suite or parameters, not both")
+
     if args.suite:
         suites = [read_suite(find_suite(args.suite))]
     elif args.parameters:
@@ -53,21 +55,36 @@ def run(args: argparse.Namespace) -> int:
     else:
         suites = suites_for(model)
     configurations = smallest_first(suites)
+
     mutants = mutants_of(model)
     if not mutants:
         raise UsageError(f"{args.model} has no rule of its own to change")
+
     names = dict.fromkeys(config.suite.name for config in configurations)
     basis = ", ".join(names) or " ".join(args.parameters) or "its defaults, because it has no suite"
     print(f"{args.model}: {plural(len(mutants), 'mutant')}, one at a time, checked with {basis}\n", flush=True)
     load_kernels(quiet=False)
+
     results: list[MutantResult] = []
     with suppress(KeyboardInterrupt):
-        for result in run_mutants(args.model, mutants, configurations, parameters, args.seconds, args.cluster):
+        for result in run_mutants(
+            args.model,
+            mutants=mutants,
+            configurations=configurations,
+            parameters=parameters,
+            seconds=args.seconds,
+            cluster=args.cluster,
+        ):
             results.append(result)
             if sys.stderr.isatty():
                 end = "" if len(results) < len(mutants) else "\r\x1b[K"
                 print(f"\r{len(results)} of {len(mutants)} ", end=end, file=sys.stderr, flush=True)
+
+    # After Ctrl-C, the report still lists every mutant.
     tried = {result.mutant for result in results}
     results += [MutantResult(mutant, MutantStatus.LEFT_OUT) for mutant in mutants if mutant not in tried]
     print(mutants_text(results))
-    return EXIT_FAILED if any(r.status in (MutantStatus.SURVIVED, MutantStatus.LEFT_OUT) for r in results) else EXIT_OK
+
+    if any(result.status in (MutantStatus.SURVIVED, MutantStatus.LEFT_OUT) for result in results):
+        return EXIT_FAILED
+    return EXIT_OK

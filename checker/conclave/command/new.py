@@ -37,13 +37,16 @@ def run(args: argparse.Namespace) -> int:
         raise UsageError("give either a NAME, as in conclave new my_election, or --examples")
     if args.examples:
         return _write_examples(Path("examples"))
+
     module = _module_name(args.name)
     class_name = "".join(part[:1].upper() + part[1:] for part in module.split("_"))
     texts = {file: (_TEMPLATES / file.format("my_election")).read_text("utf-8") for file in _FILES}
     _require_unused(args.name, module, class_name, texts["{}.py"].replace("MyElection", ""))
+
     for file, text in texts.items():
         with open(file.format(module), "x", encoding="utf-8") as target:
             target.write(text.replace("my_election", module).replace("MyElection", class_name))
+
     width = max(len(file.format(module)) for file in _FILES)
     print("\n".join(f"{file.format(module):<{width}}  {purpose}" for file, purpose in _FILES.items()))
     print(f"\nTry:\n  conclave run {module}.py n=3 --watch\n  conclave check {module}.toml\n  pytest test_{module}.py")
@@ -62,6 +65,7 @@ def _write_examples(folder: Path) -> int:
             target.parent.mkdir(parents=True, exist_ok=True)
             target.write_bytes(source.read_bytes())
             print(target)
+
     print(f"\nTry:\n  conclave run {folder}/classics.py:Bully n=3 crashes=1")
     return EXIT_OK
 

@@ -15,25 +15,35 @@ from conclave.runs.verdict import Run, Verdict
 
 _QUIET_SECONDS = 1.0
 """Searches that end sooner show no progress."""
+
 _PLAIN_SECONDS = 10.0
+"""Interval between two lines of progress if the output is not a terminal."""
+
+_CLEAR_LINE = "\r\x1b[2K"
+"""Moves the cursor to the start of the line, and erases the line."""
 
 
 def progress_line(progress: Progress) -> str:
     if progress.activity:
         memory = f", {progress.memory >> 20} of {progress.limit >> 20} MB" if progress.memory else ""
         return f"{progress.title}: {progress.activity}, {progress.seconds:.0f} s{memory}"
+
+    # The most important parts come first, since a narrow terminal loses the last ones.
+    parts = [
+        f"{progress.title}: {plural(progress.states, 'state')}",
+        f"depth {progress.depth}",
+        f"{progress.seconds:.0f} s",
+    ]
+    if progress.violated:
+        parts.append(f"violated so far: {' + '.join(progress.violated)}")
+
     pace = "making room" if progress.is_reclaiming else f"{progress.rate / 1e6:.1f} million/s"
-    return ", ".join(
-        [
-            f"{progress.title}: {plural(progress.states, 'state')}",
-            f"depth {progress.depth}",
-            f"{progress.seconds:.0f} s",
-            *([f"violated so far: {' + '.join(progress.violated)}"] if progress.violated else []),
-            f"{plural(progress.transitions, 'transition')} ({pace})",
-            f"frontier {format_count(progress.frontier)}",
-            f"{progress.memory >> 20} of {progress.limit >> 20} MB",
-        ]
-    )
+    parts += [
+        f"{plural(progress.transitions, 'transition')} ({pace})",
+        f"frontier {format_count(progress.frontier)}",
+        f"{progress.memory >> 20} of {progress.limit >> 20} MB",
+    ]
+    return ", ".join(parts)
 
 
 class ProgressDisplay:
@@ -78,6 +88,7 @@ class _TerminalDisplay(ProgressDisplay):
         self.watch = self._show
 
     def on_verdict(self, verdict: Verdict) -> None:
+        # Printing waits for the next report of progress, so that a short search prints only its final report.
         self._pending.append(verdict)
 
     def _show(self, progress: Progress) -> None:
@@ -86,7 +97,7 @@ class _TerminalDisplay(ProgressDisplay):
         if self._pending and sys.stdout.isatty():
             self._print_violations()
         self._is_shown = True
-        sys.stderr.write(f"\r\x1b[2K{_truncate(progress_line(progress))}")
+        sys.stderr.write(_CLEAR_LINE + _truncate(progress_line(progress)))
         sys.stderr.flush()
 
     def _print_violations(self) -> None:
@@ -105,7 +116,7 @@ class _TerminalDisplay(ProgressDisplay):
 
     def end(self) -> None:
         if self._is_shown:
-            sys.stderr.write("\r\x1b[2K")
+            sys.stderr.write(_CLEAR_LINE)
             sys.stderr.flush()
 
 
@@ -119,6 +130,7 @@ def progress_display(quiet: bool = False, everything: bool = False, diagram: boo
         display = _TerminalDisplay(everything, diagram)
     else:
         display = _LogDisplay()
+
     try:
         yield display
     finally:
@@ -129,14 +141,17 @@ def load_kernels(quiet: bool) -> None:
     """Load the compiled search kernels, and warn if they cannot be cached."""
     from conclave.native.kernels.load_kernels import load_kernels
 
-    load_kernels(None if quiet else lambda text: print(f"conclave: {text}", file=sys.stderr, flush=True))
+    def warn(text: str) -> None:
+        print(f"conclave: {text}", file=sys.stderr, flush=True)
+
+    load_kernels(None if quiet else warn)
 
 
 def _truncate(line: str) -> str:
     """Fit a status line to the terminal by dropping trailing parts, and the title if it is too long."""
     import shutil
 
-    width = shutil.get_terminal_size().columns - 1
+    width = shutil.get_terminal_size().columns - 1  # a line that wraps could not be erased
     if len(line.partition(", ")[0]) > width // 2:
         line = line.partition(": ")[2]
     while len(line) > width and ", " in line:
@@ -170,5 +185,5 @@ class ProgressCounter:
 
     def clear(self) -> None:
         if self._is_shown:
-            sys.stderr.write("\r\x1b[2K")
+            sys.stderr.write(_CLEAR_LINE)
             sys.stderr.flush()

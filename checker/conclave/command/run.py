@@ -37,6 +37,7 @@ def add_to(commands: Any) -> None:
         description="Check one configuration of a model, over every interleaving.",
         epilog="Example: conclave run bully n=3 crashes=1 restarts=1",
     )
+
     add_configuration(command)
     command.add_argument(
         "--property", action="append", default=[], metavar="NAME", help="check this property only (may be repeated)"
@@ -44,16 +45,8 @@ def add_to(commands: Any) -> None:
     command.add_argument("--seconds", type=float, metavar="S", help="time limit in seconds")
     command.add_argument("--memory", metavar="SIZE", help="memory limit, such as 2G (default: most of the free memory)")
     command.add_argument("--threads", type=int, metavar="K", help="threads of the search (default: all cores)")
-    summaries = "\n".join(f"{name:<9}  {engine.summary}" for name, engine in engines().items())
-    command.add_argument_group("engines", summaries).add_argument(
-        "--engine", choices=tuple(engines()), help="conclave help ENGINE describes one"
-    )
-    groups: dict[str, Any] = {}
-    for option, names in _engine_options().items():
-        title = f"for --engine {' or '.join(names)}"
-        if title not in groups:
-            groups[title] = command.add_argument_group(title)
-        _add_option(groups[title], option)
+    _add_engine_options(command)
+
     command.add_argument("--json", action="store_true", help="print the result as JSON")
     command.add_argument(
         "--all", action="store_true", help="print all counterexamples, step by step, and figures for each rule"
@@ -69,6 +62,21 @@ def add_to(commands: Any) -> None:
     add_watch(command)
     add_outputs(command, "of_run")
     command.set_defaults(action=run)
+
+
+def _add_engine_options(command: argparse.ArgumentParser) -> None:
+    """Add ``--engine``, and the options of the engines, grouped by the engines that accept them."""
+    summaries = "\n".join(f"{name:<9}  {engine.summary}" for name, engine in engines().items())
+    command.add_argument_group("engines", summaries).add_argument(
+        "--engine", choices=tuple(engines()), help="conclave help ENGINE describes one"
+    )
+
+    groups: dict[str, Any] = {}
+    for option, names in _engine_options().items():
+        title = f"for --engine {' or '.join(names)}"
+        if title not in groups:
+            groups[title] = command.add_argument_group(title)
+        _add_option(groups[title], option)
 
 
 def _engine_options() -> dict[Option[Any], list[str]]:
@@ -100,6 +108,7 @@ def run(args: argparse.Namespace) -> int:
     deadline = Deadline(args.seconds)
     check_targets(args)
     memory = parse_memory(args.memory) if args.memory else default_memory()
+
     try:
         with time_limit(deadline):
             model = find_model(args.model)
@@ -107,21 +116,27 @@ def run(args: argparse.Namespace) -> int:
     except GaveUp as problem:
         raise UsageError(f"{problem}, while {args.model} was being loaded; give more with --seconds") from None
     debugger = subject_of(bound).debugger() if args.debug else None
+
+    # Loading the kernels may mean compiling them, which does not count against --seconds.
     with deadline.paused():
         load_kernels(quiet=args.json)
+
     with progress_display(quiet=args.json, everything=args.all, diagram=args.diagram) as display:
         request = Request(
-            bound,
-            args.model,
-            tuple(args.property) or violated_by_mistake(model),
-            memory,
-            deadline,
-            args.threads,
-            {option.name: getattr(args, option.name) for option in _engine_options() if hasattr(args, option.name)},
-            display.watch,
-            display.on_verdict,
+            model=bound,
+            name=args.model,
+            properties=tuple(args.property) or violated_by_mistake(model),
+            memory=memory,
+            deadline=deadline,
+            threads=args.threads,
+            options={
+                option.name: getattr(args, option.name) for option in _engine_options() if hasattr(args, option.name)
+            },
+            on_progress=display.watch,
+            on_verdict=display.on_verdict,
         )
         result = run_engine(request, args.engine or AUTO)
+
     if any(verdict.overflow for verdict in result.verdicts):
         from conclave.checking.sizes.sizing import suggest_sizes
 
@@ -129,13 +144,8 @@ def run(args: argparse.Namespace) -> int:
     if args.engine in (None, AUTO, EXPLORER):
         result = _suggest_every_n(request, result)
     if any(verdict.trace is not None for verdict in result.verdicts):
-        from conclave.checking.verdicts.simplification import simplify_traces
-        from conclave.command.show import counterexamples
-        from conclave.reports.output import output_formats
+        result = _simplified(args, result, display.printed, deadline)
 
-        needs_all = args.all or args.json or any(getattr(args, output.name, None) for output in output_formats())
-        shown = [verdict.property for verdict in counterexamples(result, False, display.printed)[1]]
-        result = simplify_traces(result, None if needs_all else shown, deadline)
     PreviousCheck(args.last).report_changes({result.title: summarize(result)})
     try:
         write_run(args, result)
@@ -143,13 +153,30 @@ def run(args: argparse.Namespace) -> int:
         _print(args, result, display.printed)
     if debugger is not None:
         _debug(result, debugger)
-    return EXIT_OK if result.holds and not result.interrupted else EXIT_FAILED
+
+    if result.holds and not result.interrupted:
+        return EXIT_OK
+    return EXIT_FAILED
+
+
+def _simplified(args: argparse.Namespace, result: Run, printed: Collection[str], deadline: Deadline) -> Run:
+    """Simplify the counterexamples. Explaining one is slow, so only those that will be output are explained."""
+    from conclave.checking.verdicts.simplification import simplify_traces
+    from conclave.command.show import counterexamples
+    from conclave.reports.output import output_formats
+
+    if args.all or args.json or any(getattr(args, output.name, None) for output in output_formats()):
+        return simplify_traces(result, None, deadline)
+
+    _, shown = counterexamples(result, everything=False, printed=printed)
+    return simplify_traces(result, [verdict.property for verdict in shown], deadline)
 
 
 def _debug(result: Run, debugger: Callable[[Trace], None]) -> None:
     from conclave.command.show import counterexamples
 
-    for verdict in counterexamples(result, False, ())[1]:
+    _, shown = counterexamples(result, everything=False, printed=())
+    for verdict in shown:
         assert verdict.trace is not None
         debugger(verdict.trace)
 
@@ -166,14 +193,17 @@ def _suggest_every_n(request: Request, result: Run) -> Run:
         names += [p.name for p in states if has_dedicated_lemma(request.model, p.name)]
         if marked_names(type(request.model), MEASURE):
             names += [p.name for p, formula in request.selection.temporal if p.name in may_hold and is_ltl(formula)]
+
     if not names:
         return result
+
     # Translating takes a second or two, and every shipped model that has lemmas passes.
     if type(request.model).__module__.rpartition(".")[0] != "conclave.models":
         from conclave.checking.engines.every_n.engine import translation_error
 
         if translation_error(request.model) is not None:
             return result
+
     hint = f"this can be asked for every n: --engine every-n --property {shlex.quote(names[0])}"
     return replace(result, notes=(*result.notes, hint))
 

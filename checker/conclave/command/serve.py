@@ -13,6 +13,7 @@ def add_to(commands: Any) -> None:
         description="Run one node or party of an Actor, with JSON over TCP and a file as its disk.",
         epilog="Example: conclave serve ./highest.py n=3 --node 0",
     )
+
     command.add_argument("model", metavar="ACTOR", help="a file with a subclass of Actor: ./raft.py or ./raft.py:Raft")
     command.add_argument("parameters", nargs="*", metavar="name=value", help="n, and the parameters of the class")
     command.add_argument("--node", required=True, metavar="K", help="the number of a node, or the name of a party")
@@ -42,10 +43,12 @@ def run(args: argparse.Namespace) -> int:
     actor_class: Any = subject_class(model).served_class(model, args.model)
     given = {arg.partition("=")[0].strip() for arg in args.parameters}
     values = {name: value for name, value in parse_parameters(model, args.parameters).items() if name in given}
+
     logging.basicConfig(level=logging.INFO, format="%(asctime)s %(message)s")
     disk = args.disk or f"{model.__name__.lower()}-{args.node}.json"
     addresses = args.addresses.split(",") if args.addresses else ()
     options = {"port": args.port, "tick": args.tick, "patience": args.patience}
+
     try:
         asyncio.run(serve(actor_class, args.node, disk=disk, addresses=addresses, **options, **values))
     except KeyboardInterrupt:

@@ -1,8 +1,7 @@
 """Formats a result for the terminal: the verdicts and the first counterexample, or all details."""
 
-from collections.abc import Collection, Sequence
+from collections.abc import Collection, Hashable, Sequence
 from dataclasses import replace
-from typing import Any
 
 from conclave.base.numerals import format_count, plural
 from conclave.command.terminal import colorize, fits_terminal, reworded, terminal_width, wrap_text
@@ -19,6 +18,9 @@ from conclave.runs.verdict import Cost, Outcome, Run, Statistics, Verdict
 
 PARAGRAPH = "\n\n"
 
+_MIN_SECONDS_FOR_SPEED = 0.05
+"""The speed of a shorter search is not shown."""
+
 
 def show_run(result: Run, everything: bool = False, diagram: bool = False, printed: Collection[str] = ()) -> None:
     """Print a result. If it is taller than the terminal, the verdicts come last so that they stay visible.
@@ -29,20 +31,27 @@ def show_run(result: Run, everything: bool = False, diagram: bool = False, print
     """
     violated, shown = counterexamples(result, everything, printed)
     witnesses = [verdict for verdict in result.verdicts if verdict.has_witness]
-    reached = witnesses if everything else witnesses[: 0 if shown or printed else 1]
-    parts = [verdicts_text(result), violations_text([*shown, *reached], everything, diagram)]
-    hidden = len(violated) - len(shown)
-    noun = "run" if violated and violated[-1].outcome is Outcome.UNKNOWN else "violation"
-    footer = [
-        f"{plural(hidden, f'more {noun}')}: add --all to see {'it' if hidden == 1 else 'them'}\n" if hidden else "",
-        "add --all to see the run to each state that is reached\n" if witnesses != reached else "",
-        _search_summary(result, everything),
-        *(wrap_text(note, "note: ") for note in _notes(result)),
-    ]
-    parts.append("\n".join(filter(None, footer)))
-    if not fits_terminal(PARAGRAPH.join([result.title, *parts])):
-        parts[:2] = parts[1::-1]
-    print(PARAGRAPH.join(filter(None, [result.title, *parts])))
+    if everything:
+        reached = witnesses
+    elif shown or printed:  # by default, one trace is shown in all
+        reached = []
+    else:
+        reached = witnesses[:1]
+
+    verdicts = verdicts_text(result)
+    traces = violations_text([*shown, *reached], everything, diagram)
+    footer = [_hidden_traces_hint(violated, shown)]
+    if witnesses != reached:
+        footer.append("add --all to see the run to each state that is reached\n")
+    footer.append(_search_summary(result, everything))
+    footer += [wrap_text(note, "note: ") for note in _notes(result)]
+    footer_text = "\n".join(filter(None, footer))
+
+    parts = [result.title, verdicts, traces, footer_text]
+    if not fits_terminal(PARAGRAPH.join(parts)):
+        parts = [result.title, traces, verdicts, footer_text]
+    print(PARAGRAPH.join(filter(None, parts)))
+
     if result.costs:
         _show_costs(result.costs)
     if result.chances is not None:
@@ -50,6 +59,17 @@ def show_run(result: Run, everything: bool = False, diagram: bool = False, print
 
         print()
         show_chances(result.chances)
+
+
+def _hidden_traces_hint(violated: Sequence[Verdict], shown: Sequence[Verdict]) -> str:
+    hidden = len(violated) - len(shown)
+    if not hidden:
+        return ""
+
+    # Unknown verdicts are sorted last. Their traces are not violations.
+    noun = "run" if violated[-1].outcome is Outcome.UNKNOWN else "violation"
+    pronoun = "it" if hidden == 1 else "them"
+    return f"{plural(hidden, f'more {noun}')}: add --all to see {pronoun}\n"
 
 
 def _notes(result: Run) -> list[str]:
@@ -71,7 +91,12 @@ def counterexamples(result: Run, everything: bool, printed: Collection[str]) -> 
     violated = [verdict for verdict in unprinted if verdict.trace is not None and not verdict.has_witness]
     # Violations come first, then model errors, then unknown verdicts.
     violated.sort(key=lambda verdict: (verdict.outcome is Outcome.UNKNOWN, verdict.outcome is Outcome.MODEL_ERROR))
-    return violated, violated if everything else violated[: 0 if printed else 1]
+
+    if everything:
+        return violated, violated
+    if printed:
+        return violated, []
+    return violated, violated[:1]
 
 
 def verdicts_text(result: Run) -> str:
@@ -82,13 +107,19 @@ def verdicts_text(result: Run) -> str:
         if verdict.outcome is Outcome.UNKNOWN:
             unknown.setdefault(verdict.reason, []).append(verdict.property)
     shared = {reason: names for reason, names in unknown.items() if len(names) > 1}
+
+    # That the model is empty comes first, since it makes the verdicts meaningless.
     lines = [warning_text(w) for w in result.warnings if w.kind == EMPTY_MODEL]
     for verdict in result.verdicts:
-        status = colorize("unknown", Outcome.UNKNOWN) if verdict.reason in shared else _status_text(verdict)
+        if verdict.reason in shared:
+            status = colorize("unknown", Outcome.UNKNOWN)
+        else:
+            status = _status_text(verdict)
         if type(result.model).__module__.startswith("conclave.models."):  # the user cannot edit a shipped model
             status = status.replace(" (see is_rightful)", "")
         lines.append(wrap_text(status, f"  {mark(verdict.outcome)} {verdict.property:<{width}}  ", width + 6))
     lines += [warning_text(w) for w in result.warnings if w.kind != EMPTY_MODEL]
+
     for reason, names in shared.items():
         subjects = f" ({', '.join(names)})" if len(shared) > 1 else ""
         lines.append(wrap_text(reason, f"\nunknown{subjects}: "))
@@ -99,17 +130,19 @@ def warning_text(warning: ModelWarning, indent: int = 2) -> str:
     place = f"{warning.position}: " if warning.position else ""
     start = f"{' ' * indent}{colorize('warning', Outcome.UNKNOWN)}: "
     lines = [wrap_text(printable(place + warning.problem), start, indent + 4)]
-    lines += [wrap_text(printable(warning.remedy), " " * (indent + 4), indent + 4)] if warning.remedy else []
+    if warning.remedy:
+        lines.append(wrap_text(printable(warning.remedy), " " * (indent + 4), indent + 4))
     return "\n".join(lines)
 
 
 def violations_text(verdicts: Sequence[Verdict], everything: bool = False, diagram: bool = False) -> str:
     """Format the counterexamples of ``verdicts``. A trace that refutes several properties appears once."""
-    first_use: dict[Any, str] = {}
+    first_use: dict[Hashable, str] = {}
     blocks = []
     for verdict in verdicts:
         if verdict.trace is not None:
             trace = verdict.trace
+            # A lasso with an empty loop has the same steps as the finite trace.
             loop_start = trace.loop_start if trace.loop_start != len(trace) else None
             same = first_use.setdefault((trace.initial, *trace.names, loop_start), verdict.property)
             if same != verdict.property:
@@ -122,10 +155,15 @@ def violations_text(verdicts: Sequence[Verdict], everything: bool = False, diagr
 def _heading(verdict: Verdict) -> str:
     if verdict.property == NO_MODEL_ERROR.name:  # the trace ends with the reason
         return colorize("model error (for remedies: conclave help model error)", verdict.outcome)
+
     lines = [colorize(f"{verdict.property}: {verdict.outcome.value}", verdict.outcome)]
-    lines += [wrap_text(printable(" ".join(verdict.doc.split(PARAGRAPH)[0].split())), "  ")] if verdict.doc else []
-    lines += [wrap_text(verdict.reason, "  ")] if verdict.reason else []
-    lines += [wrap_text(verdict.why, "  Why: ", piped_width=120)] if verdict.why else []
+    if verdict.doc:
+        first_paragraph = verdict.doc.split(PARAGRAPH)[0]
+        lines.append(wrap_text(printable(" ".join(first_paragraph.split())), "  "))
+    if verdict.reason:
+        lines.append(wrap_text(verdict.reason, "  "))
+    if verdict.why:
+        lines.append(wrap_text(verdict.why, "  Why: ", piped_width=120))
     return "\n".join(lines)
 
 
@@ -139,15 +177,21 @@ def _format_trace(verdict: Verdict, trace: Trace, everything: bool, diagram: boo
         from conclave.reports.flow import message_flow, routine_steps
 
         folded = routine_steps(message_flow(trace))
+
     if everything or not has_text or holds_objects:  # only the list shows actors' data
         from conclave.reports.text import trace_text
 
         views.append(trace_text(trace, terminal_width(), folded))
+
     if has_text or diagram or everything or folded:
         from conclave.reports.sequence.text import diagram_text
 
-        views.append(diagram_text(replace(trace, remark="") if views else trace, terminal_width() or 100, folded))
-    views += [f"{plural(len(folded), 'routine step')} folded (⋮): add --all to see every step"] if folded else []
+        if views:  # the list has the remark already
+            trace = replace(trace, remark="")
+        views.append(diagram_text(trace, terminal_width() or 100, folded))
+
+    if folded:
+        views.append(f"{plural(len(folded), 'routine step')} folded (⋮): add --all to see every step")
     return PARAGRAPH.join(views)
 
 
@@ -166,8 +210,14 @@ def _search_summary(result: Run, everything: bool) -> str:
     stats = result.figures
     reduced = [v for v in result.verdicts if v.engine == POR and stats and v.extent.states == stats.states]
     proofs = [v for v in result.verdicts if v.engine == EVERY_N and v.trace is None]
-    lines = [wrap_text(verdict.scope) for verdict in (reduced or proofs or result.verdicts)[:1]]  # that of the figures
-    starts = f"{plural(stats.initial, 'initial state')}, " if stats is not None and stats.initial > 1 else ""
+    # Verdicts of different engines differ in scope. The one that is shown should go with the figures.
+    candidates = reduced or proofs or result.verdicts
+    lines = [wrap_text(candidates[0].scope)] if candidates else []
+
+    starts = ""
+    if stats is not None and stats.initial > 1:
+        starts = f"{plural(stats.initial, 'initial state')}, "
+
     if stats is not None and everything:
         lines += [wrap_text(starts + format_statistics(stats)), *filter(None, [_rule_table(result)])]
     elif stats is not None and not stats.complete and result.verdicts[0].outcome is Outcome.HOLDS:
@@ -180,9 +230,14 @@ def _search_summary(result: Run, everything: bool) -> str:
 
 
 def format_statistics(stats: Statistics) -> str:
-    rate = stats.transitions / max(stats.seconds, 1e-9) / 1e6
-    speed = f", {rate:.1f} million transitions/s" if stats.seconds > 0.05 else ""
-    reduced = f"; {plural(stats.representatives, 'representative')}" if stats.representatives is not None else ""
+    speed = ""
+    if stats.seconds > _MIN_SECONDS_FOR_SPEED:
+        speed = f", {stats.transitions / stats.seconds / 1e6:.1f} million transitions/s"
+
+    reduced = ""
+    if stats.representatives is not None:
+        reduced = f"; {plural(stats.representatives, 'representative')}"
+
     return (
         f"{plural(stats.states, 'state')} ({plural(stats.bits, 'bit')} each{reduced}), "
         f"{plural(stats.transitions, 'transition')}, depth {stats.depth}, {format_count(stats.terminal)} terminal; "
@@ -206,6 +261,7 @@ def _status_text(verdict: Verdict) -> str:
     text = colorize(verdict.outcome.value, verdict.outcome)
     if verdict.engine == EVERY_N and verdict.trace is not None:
         text += f" for n={verdict.trace.model.parameters['n']}"
+
     if verdict.outcome is Outcome.VIOLATED and verdict.trace is not None and not len(verdict.trace):
         text += _empty_trace_text(verdict)
     elif verdict.outcome is Outcome.VIOLATED and verdict.trace is not None:
@@ -216,6 +272,7 @@ def _status_text(verdict: Verdict) -> str:
         text += " up to the horizon"
     elif verdict.reason:
         text += f": {reworded(verdict.reason)}"
+
     if verdict.vacuous:
         text += f", but vacuously: {verdict.vacuous}"
     return text
@@ -249,10 +306,14 @@ def _show_costs(costs: tuple[Cost, ...]) -> None:
         for cost in costs:
             if cost.until == until:
                 print(f"  {cost.what.removeprefix('all '):<8}  {describe_cost(cost)}")
-    first_use: dict[Any, str] = {}
+
+    first_use: dict[Hashable, str] = {}
     for label, bound in attained_bounds(costs):
         trace = bound.trace
         assert trace is not None
         same = first_use.setdefault((trace.initial, *trace.names, trace.loop_start), label)
-        shown = f" (the same run as for {same})" if same != label else f"\n{trace_text(trace, terminal_width())}"
+        if same == label:
+            shown = f"\n{trace_text(trace, terminal_width())}"
+        else:
+            shown = f" (the same run as for {same})"
         print(f"\n{label}: {describe_maximum(bound)}{shown}")

@@ -17,13 +17,17 @@ def show_chances(chances: Chances) -> None:
     width = max(len(label) for label, _ in rows)
     for label, value in rows:
         print(f"  {label:<{width}}   {value}")
+
     if chances.distribution is not None and len(chances.distribution.worst) > 1:
-        _show_distribution(chances.distribution, "elections" if chances.event == DEFAULT_GOAL else "runs")
+        noun = "elections" if chances.event == DEFAULT_GOAL else "runs"
+        _show_distribution(chances.distribution, noun)
+
     for average in chances.averages:
         if average.trace is not None:
             print(f"\na run under the worst-case scheduler for {average.what}:")
             print(trace_text(average.trace, terminal_width()))
             break
+
     if chances.trap is not None and len(chances.trap) == 0:
         print("\nThe goal may never be reached, even from the initial state.")
     elif chances.trap is not None:
@@ -33,12 +37,21 @@ def show_chances(chances: Chances) -> None:
 
 def _show_distribution(distribution: Distribution, noun: str) -> None:
     unit = distribution.what
-    marks = [mark for mark in distribution.marks if mark[2]][-MAX_ROWS:]
-    rows = [(format_count(k), f"{format_percent(lo):>5} %", f"{format_percent(hi):>5} %", lo) for k, lo, hi in marks]
+    marks = [(cost, worst, best) for cost, worst, best in distribution.marks if best][-MAX_ROWS:]
+    rows = [
+        (format_count(cost), f"{format_percent(worst):>5} %", f"{format_percent(best):>5} %", worst)
+        for cost, worst, best in marks
+    ]
     differ = any(low != high for _, low, high, _ in rows)
     width = max([len(unit), *(len(row[0]) for row in rows)])
-    print(f"\n  {unit:>{width}}   finished by then{' (worst-case and best-case scheduler)' if differ else ''}")
-    for k, low, high, fraction in rows:
-        print(f"  {k:>{width}}   {low}{f'  {high}' if differ else ''}  {'█' * int(fraction * BAR_WIDTH)}".rstrip())
+
+    # If the scheduler makes no visible difference, one column suffices.
+    legend = " (worst-case and best-case scheduler)" if differ else ""
+    print(f"\n  {unit:>{width}}   finished by then{legend}")
+    for cost, low, high, fraction in rows:
+        percentages = f"{low}  {high}" if differ else low
+        bar = "█" * int(fraction * BAR_WIDTH)
+        print(f"  {cost:>{width}}   {percentages}  {bar}".rstrip())
+
     if distribution.quantile is not None:
         print(f"  99 of 100 {noun} take at most {in_units(distribution.quantile, unit)}")

@@ -20,6 +20,9 @@ from conclave.systems.logs.step_matcher import StuckEvent
 PROPERTY = "explained"
 MAX_LINE_LENGTH = 200
 
+_CLOCK_LENGTH = len("12:34:56.789")
+"""Times are shown to the millisecond."""
+
 MAX_ROWS = 30
 """Longer tables show only their first and last rows."""
 
@@ -34,18 +37,28 @@ FIXED_PARAMETERS = (
 
 def explanation_result(report: Explanation, name: str) -> Run:
     """Wrap an explanation in a ``Run`` with one verdict, so that every report format can show it."""
-    is_open = report.doubts or not (report.is_complete or report.breaches)
-    outcome = Outcome.UNKNOWN if is_open else Outcome.VIOLATED
-    if report.is_explained and not report.doubts:
+    if report.doubts:
+        outcome = Outcome.UNKNOWN
+    elif report.is_explained:
         outcome = Outcome.HOLDS
+    elif report.is_complete or report.breaches:
+        outcome = Outcome.VIOLATED
+    else:
+        outcome = Outcome.UNKNOWN
+
     scope = f"{plural(report.steps, 'step')}, {report.hidden_steps} of which left no line"
     reason = "; ".join(report.doubts)
     if report.breaches:
-        reason = f"{report.breaches[0].lines[-1].location}: {report.breaches[0].rule}: {report.breaches[0].text}"
+        first = report.breaches[0]
+        reason = f"{first.lines[-1].location}: {first.rule}: {first.text}"
     elif not reason and report.stuck:
         reason = f"{_event_location(report.stuck[0].event)}: {report.stuck[0].obstacle.reason}"
+
     doc = "The logs are a run of the model."
-    verdict = Verdict(PROPERTY, outcome, scope, "logs", doc, trace=report.trace, reason=reason)
+    verdict = Verdict(
+        property=PROPERTY, outcome=outcome, scope=scope, engine="logs", doc=doc, trace=report.trace, reason=reason
+    )
+
     parameters = {key: value for key, value in shown_parameters(report.trace.model).items() if value != "unlimited"}
     if report.logs.complete:
         parameters = {key: value for key, value in parameters.items() if key not in FIXED_PARAMETERS}
@@ -60,7 +73,23 @@ def show_explanation(report: Explanation, result: Run, diagram: bool) -> None:
         print("  no line names a leader\n")
     if report.failures and report.logs.evidence is not None:
         _show_failures(report.failures, report.logs.evidence.term)
-    verdict = result.verdicts[0]
+
+    _show_verdict(report, result.verdicts[0])
+    _show_remarks(report)
+
+    if report.breaches:
+        _show_breaches(report.breaches)
+    elif not report.logs.is_size_unknown:  # a model with too few nodes would give misleading reasons
+        _show_stuck(report)
+
+    if diagram:
+        from conclave.reports.sequence.text import diagram_text
+
+        names = (f"{node_name(report.trace.model, node)} is {name}" for name, node in report.names.nodes.items())
+        print(f"\n{', '.join(names)}\n\n{diagram_text(report.trace, terminal_width() or 100)}")
+
+
+def _show_verdict(report: Explanation, verdict: Verdict) -> None:
     if report.breaches:
         rules = join_with_and(dict.fromkeys(breach.rule for breach in report.breaches))
         print(f"  {mark(verdict.outcome)} the logs break the protocol: {rules}")
@@ -77,6 +106,9 @@ def show_explanation(report: Explanation, result: Run, diagram: bool) -> None:
     else:
         print(f"  {mark(verdict.outcome)} no run of the model does what the logs say")
         print(f"    (the longest that was found: {verdict.scope})")
+
+
+def _show_remarks(report: Explanation) -> None:
     if report.logs.total:
         verb = "is" if report.logs.relevant == 1 else "are"
         print(f"    {report.logs.relevant} of {plural(report.logs.total, 'line')} {verb} about elections")
@@ -84,26 +116,21 @@ def show_explanation(report: Explanation, result: Run, diagram: bool) -> None:
         print(wrap_text(_late_start_text(report.logs), "    ", 4))
     for note in _notes(report.logs):
         print(wrap_text(note, "    ", 6))
-    if report.breaches:
-        _show_breaches(report.breaches)
-    elif not report.logs.is_size_unknown:  # a model with too few nodes would give misleading reasons
-        _show_stuck(report)
-    if diagram:
-        from conclave.reports.sequence.text import diagram_text
-
-        names = (f"{node_name(report.trace.model, node)} is {name}" for name, node in report.names.nodes.items())
-        print(f"\n{', '.join(names)}\n\n{diagram_text(report.trace, terminal_width() or 100)}")
 
 
 def _notes(logs: Logs) -> list[str]:
+    if not logs.down:
+        return list(logs.notes)
     down = f"there is no log of {join_with_and(logs.down)}, and no message from there has arrived: taken to be down"
-    return [*logs.notes, down] if logs.down else list(logs.notes)
+    return [*logs.notes, down]
 
 
 def _late_start_text(logs: Logs) -> str:
     """Describe the point from which logs that begin mid-run are explained."""
     latest = max(logs.already_running.values(), key=lambda line: line.time)
-    since = f"{latest.clock[:12]} ({latest.location})" if latest.clock else latest.location
+    since = latest.location
+    if latest.clock:
+        since = f"{latest.clock[:_CLOCK_LENGTH]} ({latest.location})"
     logs_text = "its log" if len(logs.already_running) == 1 else "their logs"
     return f"{join_with_and(logs.already_running)} already ran when {logs_text} began: explained from {since} on"
 
@@ -111,20 +138,24 @@ def _late_start_text(logs: Logs) -> str:
 def _lead_rows(leads: Sequence[LeaderPeriod], term: str) -> list[tuple[str, ...]]:
     rows: list[tuple[str, ...]] = [("leader", term, "from", "for", "nobody led for", "why the election began")]
     for lead in leads:
-        if not lead.line.time:
-            until = ""
-        elif lead.seconds is None:
-            until = "to the end"
-        else:
-            until = _duration(lead.seconds)
-        gap = "" if lead.gap is None or not lead.line.time else _duration(lead.gap)
-        since = f"before {_time_or_place(lead.line)}" if lead.is_implied else _time_or_place(lead.line)
-        if lead.end is not None:
-            until = f"until {_time_or_place(lead.end)}"
-        elif lead.is_implied:
-            until = ""
-        rows.append((str(lead.leader), str(lead.term or ""), since, until, gap, lead.why))
+        since = _time_or_place(lead.line)
+        if lead.is_implied:
+            since = f"before {since}"
+        gap = ""
+        if lead.gap is not None and lead.line.time:
+            gap = _duration(lead.gap)
+        rows.append((str(lead.leader), str(lead.term or ""), since, _length_text(lead), gap, lead.why))
     return rows
+
+
+def _length_text(lead: LeaderPeriod) -> str:
+    if lead.end is not None:
+        return f"until {_time_or_place(lead.end)}"
+    if lead.is_implied or not lead.line.time:  # its start is not known
+        return ""
+    if lead.seconds is None:
+        return "to the end"
+    return _duration(lead.seconds)
 
 
 def _show_failures(failures: Sequence[FailedElection], term: str) -> None:
@@ -132,15 +163,29 @@ def _show_failures(failures: Sequence[FailedElection], term: str) -> None:
     for f in failures:
         times = {0: "never", 1: "once"}.get(f.times, f"{f.times} times")
         terms = " to ".join(map(str, dict.fromkeys(f.terms)))
-        quorum = f", needs {f.needed}" if f.needed > f.voters // 2 + 1 or (f.needed and f.voters < 2) else ""
-        votes = "" if f.votes is None else f"{f.votes}{f' of {f.voters}' if f.voters > 1 else ''}{quorum}"
+        votes = _votes_text(f)
         last = "" if f.last is f.first else _time_or_place(f.last)
         rows.append((f.candidate, times, terms, _time_or_place(f.first), last, votes, printable(f.why)))
     _print_table(rows)
 
 
+def _votes_text(failure: FailedElection) -> str:
+    if failure.votes is None:
+        return ""
+
+    text = str(failure.votes)
+    if failure.voters > 1:
+        text += f" of {failure.voters}"
+
+    # The quorum goes without saying if it is a simple majority of the voters that are shown.
+    majority = failure.voters // 2 + 1
+    if failure.needed > majority or (failure.needed and failure.voters < 2):
+        text += f", needs {failure.needed}"
+    return text
+
+
 def _time_or_place(line: Line) -> str:
-    return line.clock[:12] or line.location
+    return line.clock[:_CLOCK_LENGTH] or line.location
 
 
 def _print_table(rows: Sequence[tuple[str, ...]]) -> None:
@@ -149,6 +194,7 @@ def _print_table(rows: Sequence[tuple[str, ...]]) -> None:
         half = MAX_ROWS // 2
         gap = (f"… {len(rows) - 1 - 2 * half} more", *[""] * (len(rows[0]) - 1))
         rows = [*rows[: half + 1], gap, *rows[-half:]]
+
     kept = [k for k in range(len(rows[0])) if any(row[k] for row in rows[1:])]
     widths = {k: max(len(row[k]) for row in rows) for k in kept}
     for row in rows:
@@ -160,20 +206,21 @@ def _duration(seconds: float) -> str:
     if seconds < 120:
         return f"{seconds:.1f} s"
     minutes = int(seconds // 60)
-    return f"{minutes} min" if minutes < 120 else f"{minutes // 60} h {minutes % 60} min"
+    if minutes < 120:
+        return f"{minutes} min"
+    return f"{minutes // 60} h {minutes % 60} min"
 
 
 def _show_stuck(report: Explanation) -> None:
     blocked = [stuck for stuck in report.stuck if not stuck.obstacle.awaits_message]
-    for stuck in blocked:
-        _show_obstacle(stuck)
     waiting = [stuck for stuck in report.stuck if stuck.obstacle.awaits_message]
+    for stuck in blocked or waiting:
+        _show_obstacle(stuck)
+
     if waiting and blocked:
         print("\nwaiting for a message that nobody sent, which may be a consequence:")
         for stuck in waiting:
             print(f"  {_event_location(stuck.event)}")
-    for stuck in [] if blocked else waiting:
-        _show_obstacle(stuck)
 
 
 def _show_obstacle(stuck: StuckEvent) -> None:
@@ -198,8 +245,13 @@ def _quoted(line: Line) -> str:
     """Return the message of a log line, followed by its structured fields."""
     hashicorp_fields = {key: value for key, value in line.fields.items() if "@module" in line.fields and key[0] != "@"}
     fields = line.fields.get("attr") or hashicorp_fields
-    text = printable(f"{line.message or line.text} {json.dumps(fields) if fields else ''}".strip())
-    return text if len(text) <= MAX_LINE_LENGTH else f"{text[: MAX_LINE_LENGTH // 2]} … {text[-MAX_LINE_LENGTH // 2 :]}"
+    suffix = json.dumps(fields) if fields else ""
+    text = printable(f"{line.message or line.text} {suffix}".strip())
+
+    if len(text) <= MAX_LINE_LENGTH:
+        return text
+    half = MAX_LINE_LENGTH // 2
+    return f"{text[:half]} … {text[-half:]}"
 
 
 def _event_location(event: Event) -> str:
@@ -219,33 +271,8 @@ def explanation_as_dict(report: Explanation, result: Run) -> dict[str, Any]:
         "doubts": list(report.doubts),
         "begins": {str(node): line.location for node, line in report.logs.already_running.items()},
         "lines": {"about elections": report.logs.relevant, "all": report.logs.total},
-        "leaders": [
-            {
-                "leader": str(lead.leader),
-                "term": lead.term,
-                "line": lead.line.location,
-                "time": lead.line.clock,
-                "seconds": lead.seconds,
-                "nobody before": lead.gap,
-                "why": lead.why,
-            }
-            for lead in report.leads
-        ],
-        "failed elections": [
-            {
-                "candidate": failure.candidate,
-                "times": failure.times,
-                "terms": list(failure.terms),
-                "line": failure.first.location,
-                "time": failure.first.clock,
-                "votes": failure.votes,
-                "voters": failure.voters or None,
-                "needed": failure.needed or None,
-                "others": dict(failure.refusals),
-                "why": failure.why,
-            }
-            for failure in report.failures
-        ],
+        "leaders": [_lead_as_dict(lead) for lead in report.leads],
+        "failed elections": [_failure_as_dict(failure) for failure in report.failures],
         "broken rules": [
             {"rule": b.rule, "reason": b.text, "lines": _lines_as_dicts(b.lines)} for b in report.breaches
         ],
@@ -256,17 +283,51 @@ def explanation_as_dict(report: Explanation, result: Run) -> dict[str, Any]:
             {"step": name, "lines": [] if event is None else [line.location for line in event.lines]}
             for name, event in zip(report.trace.names, report.events, strict=True)
         ],
-        "unexplained": [
+        "unexplained": _unexplained_as_dicts(report),
+    }
+
+
+def _lead_as_dict(lead: LeaderPeriod) -> dict[str, Any]:
+    return {
+        "leader": str(lead.leader),
+        "term": lead.term,
+        "line": lead.line.location,
+        "time": lead.line.clock,
+        "seconds": lead.seconds,
+        "nobody before": lead.gap,
+        "why": lead.why,
+    }
+
+
+def _failure_as_dict(failure: FailedElection) -> dict[str, Any]:
+    return {
+        "candidate": failure.candidate,
+        "times": failure.times,
+        "terms": list(failure.terms),
+        "line": failure.first.location,
+        "time": failure.first.clock,
+        "votes": failure.votes,
+        "voters": failure.voters or None,
+        "needed": failure.needed or None,
+        "others": dict(failure.refusals),
+        "why": failure.why,
+    }
+
+
+def _unexplained_as_dicts(report: Explanation) -> list[dict[str, Any]]:
+    """Return the breaches of the protocol or, if there are none, the events that no step explains."""
+    if report.breaches:
+        return [
             {"lines": _lines_as_dicts(breach.lines[-1:]), "waits": False, "reason": breach.text, "possible": []}
             for breach in report.breaches
         ]
-        or [
-            {
-                "lines": _lines_as_dicts(stuck.event.lines),
-                "waits": stuck.obstacle.awaits_message,
-                "reason": stuck.obstacle.reason,
-                "possible": stuck.possible,
-            }
-            for stuck in report.stuck
-        ],
-    }
+
+    return [
+        {
+            "lines": _lines_as_dicts(stuck.event.lines),
+            "waits": stuck.obstacle.awaits_message,
+            "reason": stuck.obstacle.reason,
+            "possible": stuck.possible,
+        }
+        for stuck in report.stuck
+    ]

@@ -36,16 +36,27 @@ class SuiteTable:
         if config.suite != self._suite:
             self._suite = config.suite
             print(f"\n{config.suite.stem}")
-        sign = colorize("ok  ", Outcome.HOLDS) if checked.as_expected else colorize("FAIL", Outcome.VIOLATED)
+
         is_new = not checked.as_expected and not self._fails(checked)
-        sign = colorize("new ", Outcome.UNKNOWN) if is_new else sign
+        if checked.as_expected:
+            sign = colorize("ok  ", Outcome.HOLDS)
+        elif is_new:
+            sign = colorize("new ", Outcome.UNKNOWN)
+        else:
+            sign = colorize("FAIL", Outcome.VIOLATED)
         print(f"  {sign} {config.name:<{self._width}}  {_result_text(checked)}", flush=True)
-        for difference in () if is_new else checked.differences:  # recorded changes are listed at the end
-            print(f"       {colorize('differs', Outcome.VIOLATED)}: {difference}")
+
+        if not is_new:  # recorded changes are listed at the end
+            for difference in checked.differences:
+                print(f"       {colorize('differs', Outcome.VIOLATED)}: {difference}")
+
         for warning in checked.warnings:
-            repeat = ModelWarning(warning.kind, "as above", "", warning.position)
-            print(warning_text(repeat if warning.position and warning in self._warned else warning, 7))
+            shown = warning
+            if warning.position and warning in self._warned:
+                shown = ModelWarning(warning.kind, "as above", "", warning.position)
+            print(warning_text(shown, indent=7))
             self._warned.add(warning)
+
         if checked.mistake:
             print(indent(checked.mistake, " " * 7))
         _show_cross_checks(checked)
@@ -64,38 +75,54 @@ class SuiteTable:
         _show_comparisons(comparisons)
         _show_engine_totals(results)
         failed = list(filter(self._fails, results))
-        states = sum(r.run.figures.states for r in results if r.run is not None and r.run.figures)
-        verdicts = [verdict for r in results if r.run is not None for verdict in r.run.verdicts]
-        refuted = sum(verdict.outcome is Outcome.VIOLATED for verdict in verdicts)
-        cached = sum(r.is_cached for r in results)
-        suffix = f" ({cached} as before)" if cached else ""
-        print(
-            f"\n{plural(len(results), 'configuration')}{suffix}, "
-            f"{plural(len(verdicts), 'verdict')} ({plural(refuted, 'refutation')}), "
-            f"{plural(states, 'state')}, {seconds:.1f} s"
-        )
+        _show_totals(results, seconds)
         if skipped:
             print(f"large configurations skipped: {skipped}; add --large to check them")
+        self._print_warnings(results)
+
+        if failed:
+            self._print_failures(failed)
+        elif all(r.as_expected for r in results):
+            print(colorize("all as expected", Outcome.HOLDS))
+
+    def _print_warnings(self, results: Sequence[SuiteResult]) -> None:
         warnings = sorted_warnings(warning for r in results for warning in r.warnings)
         if warnings:
             print(colorize(plural(len(warnings), "warning"), Outcome.UNKNOWN))
-            for warning in warnings:
-                if warning not in self._warned:  # --watch leaves out the rows that have not changed
-                    print(warning_text(warning))
-        if failed:
-            print(colorize(f"{len(failed)} not as expected", Outcome.VIOLATED))
-            for result in failed:
-                print(f"  {result.configuration.suite.stem}: {result.configuration.name}")
-                if result.run is not None:
-                    print(f"      conclave run {result.run.title}")
-            complete = {r.configuration.suite for r in failed if _can_be_recorded(r)}
-            paths = [shlex.quote(str(suite)) for suite in sorted(complete - {*suite_files()})]
-            for correction in dict.fromkeys(fix for r in failed for fix in r.corrections):
-                print(fill(f"note: {correction}", 120, subsequent_indent="  "))
-            if paths and not self._is_recording:
-                print(f"If the new results are right, record them: conclave check {' '.join(paths)} --record")
-        elif all(r.as_expected for r in results):
-            print(colorize("all as expected", Outcome.HOLDS))
+        for warning in warnings:
+            if warning not in self._warned:  # --watch leaves out the rows that have not changed
+                print(warning_text(warning))
+
+    def _print_failures(self, failed: Sequence[SuiteResult]) -> None:
+        print(colorize(f"{len(failed)} not as expected", Outcome.VIOLATED))
+        for result in failed:
+            print(f"  {result.configuration.suite.stem}: {result.configuration.name}")
+            if result.run is not None:
+                print(f"      conclave run {result.run.title}")
+
+        for correction in dict.fromkeys(fix for r in failed for fix in r.corrections):
+            print(fill(f"note: {correction}", 120, subsequent_indent="  "))
+
+        # Recording is suggested only for the user's own suites, not for the shipped ones.
+        recordable = {r.configuration.suite for r in failed if _can_be_recorded(r)}
+        paths = [shlex.quote(str(suite)) for suite in sorted(recordable - {*suite_files()})]
+        if paths and not self._is_recording:
+            print(f"If the new results are right, record them: conclave check {' '.join(paths)} --record")
+
+
+def _show_totals(results: Sequence[SuiteResult], seconds: float) -> None:
+    runs = [r.run for r in results if r.run is not None]
+    states = sum(run.figures.states for run in runs if run.figures)
+    verdicts = [verdict for run in runs for verdict in run.verdicts]
+    refuted = sum(verdict.outcome is Outcome.VIOLATED for verdict in verdicts)
+    cached = sum(r.is_cached for r in results)
+
+    suffix = f" ({cached} as before)" if cached else ""
+    print(
+        f"\n{plural(len(results), 'configuration')}{suffix}, "
+        f"{plural(len(verdicts), 'verdict')} ({plural(refuted, 'refutation')}), "
+        f"{plural(states, 'state')}, {seconds:.1f} s"
+    )
 
 
 def _can_be_recorded(checked: SuiteResult) -> bool:
@@ -110,7 +137,7 @@ def _result_text(checked: SuiteResult) -> str:
         return "not checked"
     size = ""
     if result.figures is not None:
-        noun = "state " if result.figures.states == 1 else "states"
+        noun = "state " if result.figures.states == 1 else "states"  # padded, to keep the columns aligned
         took = "as before" if checked.is_cached else f"{result.figures.total:.2f} s"
         size = f"{format_count(result.figures.states):>11} {noun} {took:>9}  "
     return size + _verdict_summary(checked, result)
@@ -121,19 +148,30 @@ def _verdict_summary(checked: SuiteResult, result: Run) -> str:
     holding = [verdict for verdict in result.verdicts if verdict.outcome is Outcome.HOLDS]
     failing = [verdict for verdict in result.verdicts if verdict.outcome is not Outcome.HOLDS]
     expected = [v for v in failing if checked.configuration.expected(v.property) is v.outcome]
-    parts = [f"{colorize(Outcome.HOLDS.sign, Outcome.HOLDS)} {len(holding)}"] if holding else []
+
+    parts = []
+    if holding:
+        parts.append(f"{colorize(Outcome.HOLDS.sign, Outcome.HOLDS)} {len(holding)}")
     if expected:
-        names = ", ".join(f"{v.property}{'' if v.trace is None else f' {len(v.trace)}'}" for v in expected)
+        names = ", ".join(map(_name_and_length, expected))
         parts.append(f"{colorize(expected[0].outcome.sign, expected[0].outcome)} as expected: {names}")
+
     for v in failing:
         if v not in expected:
             parts.append(colorize(f"{v.outcome.sign} {v.property} {v.outcome.value}", v.outcome))
     return "  ".join(parts)
 
 
+def _name_and_length(verdict: Verdict) -> str:
+    if verdict.trace is None:
+        return verdict.property
+    return f"{verdict.property} {len(verdict.trace)}"
+
+
 def _show_comparisons(results: Sequence[ComparisonResult]) -> None:
     if not results:
         return
+
     print("\ncomparisons")
     width = max(len(result.comparison.name) for result in results)
     for result in results:
@@ -172,6 +210,7 @@ def _show_cross_checks(checked: SuiteResult) -> None:
     by_property: dict[str, list[Verdict]] = {verdict.property: [] for verdict in checked.run.verdicts}
     for check in checked.cross_checks:
         by_property[check.property].append(check)
+
     stats = checked.run.figures
     depth = None if stats is None else stats.depth
     width = max(map(len, by_property))
@@ -184,8 +223,10 @@ def _show_cross_checks(checked: SuiteResult) -> None:
 def _format_verdict(verdict: Verdict, with_time: bool = True) -> str:
     if verdict.trace is not None:
         extent = f" in {len(verdict.trace)}"
+    elif verdict.depth is not None:
+        extent = f" to depth {verdict.depth}"
     else:
-        extent = "" if verdict.depth is None else f" to depth {verdict.depth}"
+        extent = ""
     time = f" {verdict.seconds:.1f} s" if with_time else ""
     return f"{mark(verdict.outcome)} {verdict.engine}{extent}{time}"
 
@@ -198,12 +239,13 @@ def _show_engine_totals(results: Sequence[SuiteResult]) -> None:
     by_engine = {EXPLORER: [verdict for run in runs for verdict in run.verdicts]}
     for verdict in (verdict for r in results for verdict in r.cross_checks):
         by_engine.setdefault(verdict.engine, []).append(verdict)
+
     print(f"\n{'engine':<10}  {'asked':>6}  {'proved':>6}  {'refuted':>7}  {'unknown':>7}  {'seconds':>8}")
     for name, verdicts in by_engine.items():
         outcomes = Counter(verdict.outcome for verdict in verdicts)
         refuted = outcomes[Outcome.VIOLATED] + outcomes[Outcome.MODEL_ERROR]
         seconds = sum(verdict.seconds for verdict in verdicts)
-        if name == EXPLORER:
+        if name == EXPLORER:  # one search decides all properties, so the time is that of the run
             seconds = sum(run.figures.total for run in runs if run.figures)
         print(
             f"{name:<10}  {len(verdicts):>6}  {outcomes[Outcome.HOLDS]:>6}  {refuted:>7}  "
@@ -219,14 +261,18 @@ def _cross_check_as_dict(verdict: Verdict) -> dict[str, Any]:
 def result_as_dict(checked: SuiteResult) -> dict[str, Any]:
     from conclave.checking.verdicts.simplification import simplify_traces
 
-    return {
+    data: dict[str, Any] = {
         "suite": checked.configuration.suite.stem,
         "configuration": checked.configuration.name,
         "as_expected": checked.as_expected,
         "as_before": checked.is_cached,
         "differences": [str(difference) for difference in checked.differences],
         "expect": {name: outcome.value for name, outcome in checked.configuration.expect.items()},
-        **({"mistake": checked.mistake} if checked.mistake else {}),
-        **({"opinions": [_cross_check_as_dict(v) for v in checked.cross_checks]} if checked.cross_checks else {}),
-        **(run_as_dict(simplify_traces(checked.run)) if checked.run is not None else {}),
     }
+    if checked.mistake:
+        data["mistake"] = checked.mistake
+    if checked.cross_checks:
+        data["opinions"] = [_cross_check_as_dict(verdict) for verdict in checked.cross_checks]
+    if checked.run is not None:
+        data |= run_as_dict(simplify_traces(checked.run))
+    return data

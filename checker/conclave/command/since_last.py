@@ -19,11 +19,16 @@ Summaries = dict[str, dict[str, str]]
 
 
 def summarize(result: Run) -> dict[str, str]:
-    summary = {
-        verdict.property: verdict.outcome.value + (f" in {plural(len(verdict.trace), 'step')}" if verdict.trace else "")
-        for verdict in result.verdicts
-    }
-    return summary if result.figures is None else {**summary, STATES_KEY: format_count(result.figures.states)}
+    summary = {}
+    for verdict in result.verdicts:
+        text = verdict.outcome.value
+        if verdict.trace:
+            text += f" in {plural(len(verdict.trace), 'step')}"
+        summary[verdict.property] = text
+
+    if result.figures is not None:
+        summary[STATES_KEY] = format_count(result.figures.states)
+    return summary
 
 
 class PreviousCheck:
@@ -31,8 +36,9 @@ class PreviousCheck:
 
     def __init__(self, file: str | None) -> None:
         self._path = None if file is None else Path(file)
-        exists = self._path is not None and self._path.exists()
-        self._before: Summaries = json.loads(self._path.read_text("utf-8")) if self._path and exists else {}
+        self._before: Summaries = {}
+        if self._path is not None and self._path.exists():
+            self._before = json.loads(self._path.read_text("utf-8"))
 
     @property
     def exists(self) -> bool:
@@ -42,22 +48,29 @@ class PreviousCheck:
         """Print the changes, and save ``current`` for the next check."""
         if self._path is not None:
             self._path.write_text(json.dumps({**self._before, **current}), "utf-8")
+
         if self.exists and current:
             lines = [f"changed: {line}" for line in _changes(self._before, current)]
-            more = [f"and {len(lines) - _MAX_LINES} more"] if len(lines) > _MAX_LINES else []
-            print("\n".join(lines[:_MAX_LINES] + more) or "nothing has changed", flush=True)
+            if len(lines) > _MAX_LINES:
+                lines[_MAX_LINES:] = [f"and {len(lines) - _MAX_LINES} more"]
+            print("\n".join(lines) or "nothing has changed", flush=True)
 
 
 def _changes(before: Summaries, current: Summaries) -> Iterator[str]:
     for name, new in current.items():
         old = dict(before.get(name, {}))
-        sizes = old.pop(STATES_KEY, "none"), new.get(STATES_KEY, "none")
+        old_states = old.pop(STATES_KEY, "none")
+        new_states = new.get(STATES_KEY, "none")
+
         by_outcome: dict[str, list[str]] = {}
         for key in dict.fromkeys([*old, *new]):
             if key != STATES_KEY and old.get(key) != new.get(key):
                 outcome, _, length = new.get(key, "not asked").partition(" in ")
                 by_outcome.setdefault(outcome, []).append(f"{key} ({length})" if length else key)
+
         parts = [f"{outcome} now: {', '.join(names)}" for outcome, names in by_outcome.items()]
-        parts += [f"{STATES_KEY}: {' → '.join(sizes)}"] if sizes[0] != sizes[1] else []
+        if old_states != new_states:
+            parts.append(f"{STATES_KEY}: {old_states} → {new_states}")
         if parts:
-            yield "; ".join(parts) if len(current) == 1 else f"{name}: {'; '.join(parts)}"
+            prefix = "" if len(current) == 1 else f"{name}: "
+            yield prefix + "; ".join(parts)

@@ -10,6 +10,10 @@ import os
 import sys
 from typing import Any, TextIO
 
+_STDIN = 0
+_STDOUT = 1
+_STDERR = 2
+
 _ASCII = {
     **dict(zip("✓✗×★·–─╌│┃┊├┤┼╭╰◀▶↺", "+xx*.---||:+++++<>@", strict=True)),
     "→": "->",
@@ -23,19 +27,21 @@ _ASCII = {
 def prepare_streams() -> None:
     """Replace ``sys.stdout`` and ``sys.stderr`` by streams that raise only for errors such as a full disk."""
     codecs.register_error("conclave", _replace_with_ascii)
-    for descriptor in range(3):
+
+    for descriptor in (_STDIN, _STDOUT, _STDERR):
         try:
             os.fstat(descriptor)
         except OSError:
             os.open(os.devnull, os.O_RDWR)  # occupy the descriptor, or the next opened file would get it
-    sys.stdout = _stream(sys.stdout, 1)
-    sys.stderr = _stream(sys.stderr, 2)
+
+    sys.stdout = _stream(sys.stdout, _STDOUT)
+    sys.stderr = _stream(sys.stderr, _STDERR)
 
 
 def _stream(original: TextIO | None, descriptor: int) -> TextIO:
     raw = _TolerantOutput(descriptor, "w", closefd=False)
     encoding = "utf-8" if original is None else original.encoding
-    by_line = descriptor == 2 or raw.isatty()
+    by_line = descriptor == _STDERR or raw.isatty()
     return io.TextIOWrapper(io.BufferedWriter(raw), encoding, "conclave", line_buffering=by_line)
 
 
@@ -46,8 +52,10 @@ class _TolerantOutput(io.FileIO):
         try:
             return super().write(data)
         except OSError as problem:
-            if self.fileno() == 1 and problem.errno not in (errno.EPIPE, errno.EIO):
+            # A result that cannot be written is an error, unless nobody reads it. Lost diagnostics never are.
+            if self.fileno() == _STDOUT and problem.errno not in (errno.EPIPE, errno.EIO):
                 raise
+
             null = os.open(os.devnull, os.O_WRONLY)
             os.dup2(null, self.fileno())
             os.close(null)

@@ -29,5 +29,6 @@ def run(args: argparse.Namespace) -> int:
 
     origin, result = check_certificate(Path(args.file), args.model, args.seconds)
     print(" ".join([args.model or origin.model, *origin.parameters]) + f": {origin.property}")
-    print(f"  {'✓ accepted' if result.accepted else '✗ refused'}: {result.reason}")
+    status = "✓ accepted" if result.accepted else "✗ refused"
+    print(f"  {status}: {result.reason}")
     return EXIT_OK if result.accepted else EXIT_FAILED

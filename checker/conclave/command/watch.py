@@ -35,8 +35,10 @@ def watch(args: argparse.Namespace, argv: Sequence[str]) -> int:
     for option in _INCOMPATIBLE:
         if getattr(args, option, None):
             raise UsageError(f"--{option} and --watch do not go together: leave one of them out")
+
     if hasattr(signal, "SIGHUP"):
         signal.signal(signal.SIGHUP, signal.default_int_handler)  # stop when the terminal closes
+
     suites = _suites(args)
     status = 0
     with tempfile.TemporaryDirectory() as folder:
@@ -45,7 +47,9 @@ def watch(args: argparse.Namespace, argv: Sequence[str]) -> int:
         try:
             while True:
                 roots = list(_roots(args, suites))
+                # The snapshot comes first, so that a file that is saved during the check starts another one.
                 before = _snapshot(roots)
+                # In a session of its own, the child can be killed together with its workers.
                 child = subprocess.Popen(command, stdin=subprocess.DEVNULL, start_new_session=True)
                 try:
                     saved = _wait_for_change(roots, before, child)
@@ -65,6 +69,7 @@ def _wait_for_change(roots: Sequence[Path], before: _Snapshot, child: subprocess
         changed = [path for path in {**before, **now} if before.get(path) != now.get(path)]
         if changed:
             return changed[0].name
+
         if not is_announced and child.poll() is not None:
             is_announced = True
             cause = "it was killed, by the system if memory was short; " if child.returncode < 0 else ""
@@ -115,19 +120,27 @@ def _model_file(model: str) -> Path:
     from conclave import models
 
     path = Path(model if model.endswith(".py") else model.rpartition(":")[0])
-    return path if path.suffix == ".py" else Path(next(iter(models.__path__))) / "__init__.py"
+    if path.suffix == ".py":
+        return path
+    return Path(next(iter(models.__path__))) / "__init__.py"
 
 
 def _related_files(file: Path) -> Iterator[Path]:
     """Yield ``file`` and the nearby suites and modules that it may name or import."""
     from conclave.checking.loading.sibling_modules import package_of
 
-    folders = {file.parent} if _is_shipped(file) else {file.parent, package_of(file.resolve())[1]}
+    is_shipped = _is_shipped(file)
+    folders = {file.parent}
+    if not is_shipped:
+        _, home = package_of(file.resolve())
+        folders.add(home)
+
     for folder in folders:
         yield from folder.glob("*.toml")
         yield from folder.glob("*.py")
-        for package in [] if _is_shipped(file) else folder.glob("*/__init__.py"):
-            yield from package.parent.rglob("*.py")
+        if not is_shipped:
+            for package in folder.glob("*/__init__.py"):
+                yield from package.parent.rglob("*.py")
 
 
 def _is_shipped(file: Path) -> bool:

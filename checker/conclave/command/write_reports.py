@@ -21,9 +21,11 @@ if TYPE_CHECKING:
 def add_outputs(command: argparse.ArgumentParser, kind: str) -> None:
     """Add an option for each output format that supports ``kind``, which is ``"of_run"`` or ``"of_suites"``."""
     for output in output_formats():
-        if getattr(output, kind) is not None and output.metavar:
+        if getattr(output, kind) is None:
+            continue
+        if output.metavar:
             command.add_argument(f"--{output.name}", metavar=output.metavar, help=output.help)
-        elif getattr(output, kind) is not None:
+        else:
             command.add_argument(f"--{output.name}", action="store_true", help=output.help)
 
 
@@ -32,17 +34,24 @@ def check_targets(args: argparse.Namespace) -> None:
     for picture in (output.name for output in output_formats() if output.is_picture):
         if getattr(args, picture, None) is not None:
             check_picture(f"--{picture}", getattr(args, picture))
+
     options = [output.name for output in output_formats() if output.metavar] + ["certificate", "umb"]
     targets = {option: getattr(args, option) for option in options if getattr(args, option, None) is not None}
     for option, name in targets.items():
         path = Path(name)
-        if path.is_dir() or not path.parent.is_dir() or not os.access(path if path.exists() else path.parent, os.W_OK):
+        if not _is_writable(path):
             remedy = "name a file in a directory that exists, and that you can write to"
             raise UsageError(f"--{option} {name} cannot be written: {remedy}")
         if path.suffix in (".py", ".toml"):
             raise UsageError(f"--{option} {name} would take the place of a model or a suite: give it another ending")
         if list(map(str, targets.values())).count(str(name)) > 1:
             raise UsageError(f"--{option} {name}: another report goes there too: name a file for each")
+
+
+def _is_writable(path: Path) -> bool:
+    if path.is_dir() or not path.parent.is_dir():
+        return False
+    return os.access(path if path.exists() else path.parent, os.W_OK)
 
 
 def write_run(args: argparse.Namespace, result: Run) -> None:
@@ -60,7 +69,7 @@ def write_suites(args: argparse.Namespace, results: Sequence[SuiteResult]) -> No
 
 def _write(output: OutputFormat, args: argparse.Namespace, text: str | None) -> None:
     if not output.metavar:
-        print(text, file=sys.stderr if args.json else sys.stdout)
+        print(text, file=sys.stderr if args.json else sys.stdout)  # standard output must stay valid JSON
     elif text is None:
         print(f"conclave: no counterexample to write into {getattr(args, output.name)}", file=sys.stderr)
     elif output.is_picture:
@@ -75,18 +84,23 @@ def row_of(checked: SuiteResult) -> SuiteRow:
 
     configuration = checked.configuration
     result = checked.run
-    nodes = [f"n={result.parameters['n']}"] if result is not None and "n" in result.parameters else []
+    setting = ""
+    if result is not None:
+        setting = describe_faults(result.model)
+        if "n" in result.parameters:
+            setting = f"n={result.parameters['n']}, {setting}"
+
     return SuiteRow(
-        configuration.suite.stem,
-        configuration.name,
-        "" if result is None else ", ".join([*nodes, describe_faults(result.model)]),
-        configuration.expect,
-        result,
-        tuple(RowDifference(difference.subject, str(difference)) for difference in checked.differences),
-        checked.mistake,
-        configuration.because,
-        checked.position,
-        Position(str(configuration.suite), configuration.line, 1),
+        model=configuration.suite.stem,
+        name=configuration.name,
+        environment=setting,
+        expected=configuration.expect,
+        run=result,
+        differences=tuple(RowDifference(difference.subject, str(difference)) for difference in checked.differences),
+        mistake=checked.mistake,
+        because=configuration.because,
+        mistake_at=checked.position,
+        position=Position(str(configuration.suite), configuration.line, 1),
     )
 
 
@@ -104,7 +118,10 @@ def write_picture(name: str, svg: str) -> None:
     """Write ``svg`` as SVG or PNG, according to the suffix of ``name``."""
     from conclave.reports.png import svg_to_png
 
-    write_file(name, svg_to_png(svg, Path(name).parent) if Path(name).suffix == ".png" else svg)
+    if Path(name).suffix == ".png":
+        write_file(name, svg_to_png(svg, Path(name).parent))
+    else:
+        write_file(name, svg)
 
 
 def write_file(name: str, text: str | bytes) -> None:

@@ -70,13 +70,16 @@ class ChangedModels:
     def __iter__(self) -> Iterator[tuple[ModelVersion, ModelVersion] | NotCompared]:
         if not self._changed:
             return
+
         cwd = Path.cwd().resolve()
         for path in self._changed:
             if path.is_relative_to(cwd) and path.suffix == ".toml" and path.is_file() and is_suite(path):
                 read_suite(path)  # raises if the suite is invalid
+
         named = [_model_file(suite) for suite in self.suites if suite.path.is_relative_to(cwd)]
         candidates = [path for path in model_files(files_in(self.root, "*.py")) if _is_user_file_in(cwd, path)]
         files = [path for path in candidates if path in self._changed or not self._is_test(path)]
+
         removed = self._removed_models(cwd)
         for file in dict.fromkeys([*files, *filter(None, named)]):
             yield from self._versions_in_file(file, removed)
@@ -97,15 +100,21 @@ class ChangedModels:
         except ConclaveError as mistake:
             was_valid = isinstance(self._old_models(file), dict)
             is_left_out = not (was_valid or file in self._changed or self.has_suite(file))
-            yield NotCompared(SkipReason.LEFT_OUT if is_left_out else SkipReason.MISTAKE, relpath(file), str(mistake))
+            reason = SkipReason.LEFT_OUT if is_left_out else SkipReason.MISTAKE
+            yield NotCompared(reason, relpath(file), str(mistake))
             return
+
         has_new_suite = any(suite.path in self._changed and _model_file(suite) == file for suite in self.suites)
-        for model in models if has_new_suite else filter(self._may_have_changed, models):
+        for model in models:
+            if not has_new_suite and not self._may_have_changed(model):
+                continue
+
             name = model.__name__
             old = self._old_models(file)
             if isinstance(old, str):
                 yield NotCompared(SkipReason.UNKNOWN, f"{relpath(file)}:{name}", old)
                 continue
+
             # A new model that matches exactly one removed model was moved or renamed.
             matches = [key for key in removed if key[1] == name] or [key for key in removed if key[0] == file]
             if name in old:
@@ -117,6 +126,7 @@ class ChangedModels:
             else:
                 yield NotCompared(SkipReason.NEW, f"{relpath(file)}:{name}")
                 continue
+
             old_name = f"{self._revision}:{relpath(place[0])}:{place[1]}"
             yield ModelVersion(old_name, before, self._tree), ModelVersion(f"{relpath(file)}:{name}", model)
 
@@ -132,6 +142,7 @@ class ChangedModels:
         changed = [path for path in sorted(self._changed) if path.suffix == ".py" and _is_user_file_in(cwd, path)]
         if not changed:
             return {}
+
         old_files = {*model_files(path for path in self._tree.folder.rglob("*.py") if path.is_file())}
         removed: dict[tuple[Path, str], type[Model]] = {}
         for file in (file for file in changed if self._tree.old_path(file) in old_files):

@@ -74,18 +74,21 @@ class _ExploredVersion:
             if exploration.search.error_state >= 0:
                 raise ModelFault(f"{request.name} has a model error: fix it first")
             raise GaveUp(f"{request.name} has too many states for the time and memory given")
+
         self.runs = RunGraph(exploration)
         graph = self.runs.graph
         self._columns = list(columns_of(self.runs, observed, table, shared))
         self._names = table
         if subject_of(request.model).has_compiled_steps:
             audit_search(exploration)
+
         self.behavior = ObservedGraph(
             np.asarray(graph.offsets, np.int64),
             np.asarray(graph.targets, np.int64),
             np.asarray(graph.initial, np.int64),
             observation_ids(graph.states, self._columns, table),
         )
+
         columns = [column for column in self._columns if column[0] not in (TERMINAL, QUIESCENT)]
         self._without_ending = observation_ids(graph.states, columns, table)
         """The observation of each state, ignoring whether a run may end there."""
@@ -96,6 +99,7 @@ class _ExploredVersion:
         """Replay the path through ``states``, if any, and describe how it departs from ``counterpart``."""
         if states is None:
             return None
+
         graph = self.runs.graph
         steps = []
         for state, target in pairwise(states):
@@ -104,19 +108,27 @@ class _ExploredVersion:
             edge = start + int(np.flatnonzero(graph.targets[start:end] == target)[0])
             steps.append((int(graph.labels[edge]), int(target)))
         trace = replay(self.runs.exploration.model, *self.runs.decode_path(int(states[0]), tuple(steps)))
-        before = self.observe(states[-2]) if steps else counterpart.observe(int(counterpart.behavior.initial[0]))
+
+        if steps:
+            before = self.observe(states[-2])
+        else:  # the versions differ from the start
+            before = counterpart.observe(int(counterpart.behavior.initial[0]))
         after = self.observe(states[-1])
         text = describe_change(before, after, self._names)
         if not after.get(TERMINAL) and not after.get(QUIESCENT) and self._may_end_in(states, counterpart):
-            text += f"{text and '; '}the run goes on, where it may end in the other version"
+            if text:
+                text += "; "
+            text += "the run goes on, where it may end in the other version"
         return DistinguishingRun(trace, text)
 
     def _may_end_in(self, states: Sequence[int], counterpart: _ExploredVersion) -> bool:
         """Return whether ``counterpart`` has a run with the same observations, which differs in that it may end."""
+        # Steps that change no observation do not count, so repetitions are merged.
         wanted = [key for key, _ in groupby(self._without_ending[states].tolist())]
         behavior = counterpart.behavior
         observations = counterpart._without_ending
         sources = np.repeat(np.arange(len(observations)), np.diff(behavior.offsets))
+
         reached = np.zeros(len(observations), np.bool_)
         reached[behavior.initial] = True
         for k, observation in enumerate(wanted):
@@ -156,11 +168,13 @@ def behavior_difference(
                 before = _ExploredVersion(old, shared, observed, table)
             with in_new():
                 after = _ExploredVersion(new, shared, observed, table)
+
             old_classes, new_classes = bisimulation_classes(before.behavior, after.behavior)
             only_old = find_unmatched_run(before.behavior, after.behavior, old_classes, new_classes)
             only_new = find_unmatched_run(after.behavior, before.behavior, new_classes, old_classes)
     except (GaveUp, MemoryError, ModelFault) as problem:
         return BehaviorDifference(unknown=str(problem))
+
     with in_old():
         old_run = before.distinguishing_run(only_old, after)
     with in_new():
@@ -190,7 +204,8 @@ class VersionChange:
 
     def verdicts(self) -> Iterator[tuple[str, Verdict | None, Verdict | None]]:
         """Yield (name, old, new) for each property whose outcome, vacuity or counterexample length has changed."""
-        old, new = ({verdict.property: verdict for verdict in result.verdicts} for result in (self.old, self.new))
+        old = {verdict.property: verdict for verdict in self.old.verdicts}
+        new = {verdict.property: verdict for verdict in self.new.verdicts}
         for name in dict.fromkeys([*old, *new]):
             before = old.get(name)
             after = new.get(name)
@@ -210,7 +225,9 @@ class VersionChange:
 
 
 def _comparison_key(verdict: Verdict) -> tuple[Outcome, int | None, bool]:
-    length = None if verdict.trace is None or verdict.trace.loop_start is not None else len(verdict.trace)
+    length = None
+    if verdict.trace is not None and verdict.trace.loop_start is None:
+        length = len(verdict.trace)
     return verdict.outcome, length, verdict.vacuous is not None
 
 
@@ -220,9 +237,12 @@ def compare_versions(
     """Check both versions and compare their ``visible`` behavior. Raises the errors of ``behavior_difference``."""
     before = _check_in_tree(old, in_old)
     after = _check_in_tree(new, in_new)
+
+    # The comparison needs the sizes that the checks have found.
     old = replace(old, model=before.model)
-    new = replace(new, model=after.model)  # with the sizes that were found
-    return VersionChange(title, before, after, behavior_difference(old, new, visible, in_old, in_new), in_old, in_new)
+    new = replace(new, model=after.model)
+    difference = behavior_difference(old, new, visible, in_old=in_old, in_new=in_new)
+    return VersionChange(title, old=before, new=after, difference=difference, in_old=in_old, in_new=in_new)
 
 
 def _check_in_tree(request: Request, in_tree: EnterTree) -> Run:

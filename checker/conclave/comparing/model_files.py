@@ -30,6 +30,9 @@ def model_files(files: Iterable[Path]) -> list[Path]:
     texts = {path: path.read_bytes() for path in files}
     outlines: dict[Path, _Outline] = {}
     unreadable: list[Path] = []
+
+    # First follow the imports backwards, from Conclave to the files that reach it. A search for the name
+    # spares parsing most files.
     reached = {"conclave"}
     while reached:
         mention = re.compile(b"|".join(rb"\b%s\b" % re.escape(name.encode()) for name in sorted(reached)))
@@ -45,10 +48,13 @@ def model_files(files: Iterable[Path]) -> list[Path]:
             else:
                 continue
             del texts[path]
+
+    # Then follow the definitions forwards, from Conclave's names to all that are built from them.
     model_names = {*import_module("conclave").__all__}.union(*(o.from_conclave for o in outlines.values()))
     derived = [pair for outline in outlines.values() for pair in outline.derived]
     while new := {name for name, parts in derived if name not in model_names and parts & model_names}:
         model_names |= new
+
     return sorted([*unreadable, *(path for path, outline in outlines.items() if outline.bases & model_names)])
 
 
@@ -57,6 +63,7 @@ def _outline(text: bytes) -> _Outline | None:
         tree = ast.parse(text)
     except (SyntaxError, ValueError):
         return None
+
     outline = _Outline(set(), set(), [], set())
     for node in ast.walk(tree):
         if isinstance(node, ast.Import | ast.ImportFrom):
@@ -69,6 +76,7 @@ def _outline(text: bytes) -> _Outline | None:
                 outline.imports.add("__init__")
         elif isinstance(node, ast.ClassDef):
             outline.derived.append((node.name, names_in(node.bases)))
+
     for node in _top_level(tree.body):
         if isinstance(node, ast.ClassDef):
             outline.bases.update(names_in(node.bases))

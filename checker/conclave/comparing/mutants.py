@@ -80,7 +80,9 @@ class Mutant:
         package, home = package_of(self.file)
         name = f"{package}.mutant_{self.start}_{abs(hash(self))}".lstrip(".")
         file = f"<{self.file.name} with a mistake in line {self.position.line}: {name}>"
+        # The compiler reads the source of methods, and this source is in no file.
         linecache.cache[file] = (len(self.source), None, self.source.splitlines(keepends=True), file)
+
         module = sys.modules[name] = ModuleType(name)
         module.__file__ = str(self.file)
         module.__package__ = package
@@ -98,19 +100,24 @@ def mutants_of(model: type[Model]) -> list[Mutant]:
     file = Path(getattr(sys.modules.get(model.__module__), "__file__", None) or "")
     if not file.is_file():
         raise UsageError(f"{model.__name__} is not defined in a file: mutants are changes in the source of a model")
+
     source = file.read_bytes()
     starts = list(accumulate(map(len, source.splitlines(keepends=True)), initial=0))
-    mutants = []
     functions = _functions(model, model.__module__, ast.parse(source))
     targets = _step_only_functions(model)
-    for function in (function for name, defs in functions.items() if name in targets for function in defs):
+    mutable = [function for name, definitions in functions.items() if name in targets for function in definitions]
+
+    mutants = []
+    for function in mutable:
         for node, kind, text in mutations_in(function):
             assert node.end_lineno is not None and node.end_col_offset is not None
             start = starts[node.lineno - 1] + node.col_offset
             end = starts[node.end_lineno - 1] + node.end_col_offset
-            if source[start - 1 : start] + source[end : end + 1] == b"()" and text.startswith("("):
+            is_parenthesized = source[start - 1 : start] + source[end : end + 1] == b"()"
+            if is_parenthesized and text.startswith("("):
                 text = text[1:-1]
-            mutants.append(Mutant(file, model.__name__, kind, start, end, text))
+            mutants.append(Mutant(file, class_name=model.__name__, kind=kind, start=start, end=end, text=text))
+
     return sorted(dict.fromkeys(mutants), key=lambda mutant: (mutant.start, mutant.end))
 
 
@@ -142,6 +149,7 @@ def _step_only_functions(model: type[Model]) -> set[str]:
             functions.setdefault(name, []).extend(definitions)
         for body in _class_bodies(model, module, tree):
             declared += [node for node in body if not isinstance(node, ast.FunctionDef)]
+
     observers = {*_OBSERVER_METHODS, *model.invariant_names, *model.temporal_names, *names_in(declared)}
     return _call_closure(functions, {*model.rule_names}) - _call_closure(functions, observers)
 
@@ -165,7 +173,9 @@ def mutations_in(function: ast.FunctionDef) -> Iterator[Mutation]:
         for node in (child for child in ast.iter_child_nodes(outer) if isinstance(child, ast.expr)):
             for kind, mutated in _mutate_expression(node):
                 text = ast.unparse(mutated)
-                yield node, kind, f"({text})" if _needs_parentheses(mutated, outer) else text
+                if _needs_parentheses(mutated, outer):
+                    text = f"({text})"
+                yield node, kind, text
 
 
 def _needs_parentheses(inner: ast.AST, outer: ast.AST) -> bool:
@@ -192,8 +202,10 @@ def _mutate_expression(node: ast.expr) -> Iterator[tuple[str, ast.expr]]:
             for kind, second in _COMPARISONS[type(operator)]:
                 yield kind, ast.Compare(left, [second], right)
         case ast.BoolOp(operator, values):
-            dual, description = (ast.Or(), "and is or") if isinstance(operator, ast.And) else (ast.And(), "or is and")
-            yield description, ast.BoolOp(dual, values)
+            if isinstance(operator, ast.And):
+                yield "and is or", ast.BoolOp(ast.Or(), values)
+            else:
+                yield "or is and", ast.BoolOp(ast.And(), values)
             for k in range(len(values)):
                 rest = [*values[:k], *values[k + 1 :]]
                 yield "a condition is dropped", ast.BoolOp(operator, rest) if len(rest) > 1 else rest[0]
@@ -206,4 +218,5 @@ def _mutate_expression(node: ast.expr) -> Iterator[tuple[str, ast.expr]]:
             yield f"{name} is {_OPPOSITES[name]}", ast.Call(ast.Name(_OPPOSITES[name]), arguments, keywords)
         case ast.Call(ast.Attribute(attr=name), [ast.Name() as a, ast.Name() as b, *others]) if a.id != b.id:
             swapped = ast.Call(node.func, [b, a, *others], node.keywords)
-            yield "the wrong peer" if name == "send" else "two arguments are mixed up", swapped
+            kind = "the wrong peer" if name == "send" else "two arguments are mixed up"
+            yield kind, swapped

@@ -4,7 +4,7 @@ import hashlib
 import time
 from collections.abc import Iterator, Mapping, Sequence
 from concurrent.futures import ProcessPoolExecutor
-from contextlib import contextmanager
+from contextlib import AbstractContextManager, contextmanager
 from dataclasses import dataclass, replace
 from enum import Enum
 from pathlib import Path
@@ -106,13 +106,17 @@ def run_mutants(
         and not any(all(map(setting.get, faults)) for setting in settings)
         and _accepts(name, {**parameters, **faults})
     ]
+
     with _worker_pool(cluster, seconds) as pool:  # compile nothing here: forking during compilation is unsafe
         with uninterrupted():
             listed = [pool.submit(baseline_from_suite, c) for c in configurations]
             listed = listed or [pool.submit(baseline_from_original, name, parameters, False)]
             extra = [pool.submit(baseline_from_original, name, {**parameters, **faults}, True) for faults in omitted]
+
         bases = [await_result(job) for job in listed]
-        bases += [base for job in extra if (base := await_result(job)).fingerprint]  # fully explored ones only
+        # An extra configuration is used only if the original was explored completely in it.
+        bases += [base for base in map(await_result, extra) if base.fingerprint]
+
         shuffled = Random(0).sample(mutants, len(mutants))
         futures = [pool.submit(run_mutant, mutant, name, bases, end_time) for mutant in shuffled]
         yield from map(await_result, futures)
@@ -131,7 +135,11 @@ def _accepts(name: str, parameters: Mapping[str, Any]) -> bool:
 @contextmanager
 def _worker_pool(cluster: str, seconds: float | None) -> Iterator[ProcessPoolExecutor | RayCluster]:
     try:
-        workers = open_cluster(cluster, files_read(), Deadline(seconds)) if cluster else process_pool(usable_cores())
+        workers: AbstractContextManager[ProcessPoolExecutor | RayCluster]
+        if cluster:
+            workers = open_cluster(cluster, files_read(), Deadline(seconds))
+        else:
+            workers = process_pool(usable_cores())
         with workers as pool:
             yield pool
     except NoProcessor as problem:
@@ -154,10 +162,23 @@ def baseline_from_original(name: str, parameters: Mapping[str, Any], is_new: boo
     """Return the baseline of a configuration outside the suite, taking the original's results as expected."""
     model = find_model(name)
     title = " ".join(f"{key}={value}" for key, value in parameters.items()) or "with its defaults"
-    blank = Configuration(Path(name), 0, name, title, dict(parameters), {}, {}, (), False, {}, {})
+    blank = Configuration(
+        suite=Path(name),
+        index=0,
+        model=name,
+        name=title,
+        parameters=dict(parameters),
+        expect={},
+        because={},
+        never=(),
+        large=False,
+        sizes={},
+        counterexamples={},
+    )
     result = run_engine(_request(model, blank))
     if not is_new and any(verdict.outcome is Outcome.MODEL_ERROR for verdict in result.verdicts):
         raise UsageError(f"{result.title} has a model error: fix this first")
+
     recorded = replace(
         blank,
         expect={verdict.property: verdict.outcome for verdict in result.verdicts},
@@ -172,13 +193,15 @@ def run_mutant(mutant: Mutant, name: str, baselines: Sequence[Baseline], end_tim
     deadline = Deadline(None if end_time is None else max(0.0, end_time - time.time()))
     if deadline.remaining == 0:
         return MutantResult(mutant, MutantStatus.LEFT_OUT)
+
     try:
         model = replace(mutant, file=local_path(mutant.file)).load()
     except Exception:  # a mutated file may raise anything on import
         return MutantResult(mutant, MutantStatus.INVALID)
+
     try:
         with time_limit(deadline):
-            return _classify(mutant, model, find_model(name), baselines, deadline)
+            return _classify(mutant, model, original=find_model(name), baselines=baselines, deadline=deadline)
     except GaveUp:
         return MutantResult(mutant, MutantStatus.LEFT_OUT)
     except (ModelMistake, UsageError):
@@ -191,22 +214,33 @@ def _classify(
     different = []
     noticed = False
     for base in baselines:
+        # The same state graph gives the same verdicts, so the properties need not be checked.
         if base.fingerprint and fingerprint(_request(model, base.configuration, deadline)) == base.fingerprint:
             continue
+
         different.append(base.configuration)
         result = run_engine(_request(model, base.configuration, deadline))
         deadline.check_time()
         differences = compare(base.configuration, result).differences
         decided = {verdict.property for verdict in result.verdicts if verdict.outcome is not Outcome.UNKNOWN}
-        if failure := next((str(mismatch) for mismatch in differences if mismatch.subject in decided), ""):
+        failure = next((str(mismatch) for mismatch in differences if mismatch.subject in decided), "")
+        if failure:
             if not base.is_new:
                 end = MutantStatus.CAUGHT
             elif noticed:
                 end = MutantStatus.NOTICED
             else:
                 end = MutantStatus.SURVIVED
-            return MutantResult(mutant, end, base.configuration.name, failure, base.is_new)
+            return MutantResult(
+                mutant,
+                status=end,
+                configuration=base.configuration.name,
+                evidence=failure,
+                is_outside_suite=base.is_new,
+            )
         noticed |= bool(differences) and not base.is_new
+
+    # No property fails. What remains is whether the mutant behaves differently at all.
     for config in different:
         diff = behavior_difference(_request(original, config, deadline), _request(model, config, deadline))
         deadline.check_time()
@@ -219,7 +253,9 @@ def _classify(
 def _describe(diff: BehaviorDifference) -> str:
     if diff.unknown:
         return diff.unknown
-    witness, side = (diff.only_new, "only in the mutant") if diff.only_new else (diff.only_old, "only in the original")
+
+    witness = diff.only_new or diff.only_old
+    side = "only in the mutant" if diff.only_new else "only in the original"
     assert witness is not None
     when = f"in step {len(witness.trace)}" if len(witness.trace) else "at first"
     return f"{side}, {when}: {witness.last}"
@@ -240,6 +276,7 @@ def fingerprint(request: Request) -> str:
         graph = RunGraph(exploration).graph
     except MemoryError:
         return ""
+
     places = exploration.native.layout.places
     digest = hashlib.sha256(repr((exploration.system.constants, [(k, places[k].fields) for k in places])).encode())
     for part in (packed_states(exploration), graph.offsets, graph.targets, graph.labels, graph.initial):

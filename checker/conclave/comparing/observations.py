@@ -37,6 +37,9 @@ _ENABLED = "{} is possible"
 ABSENT = False
 """The value of a false predicate or an empty link. It equals an observation that a version lacks."""
 
+_MAX_KEYS = 1 << 62
+"""Keys of groups stay below this, so that they fit into signed 64-bit integers."""
+
 
 @dataclass
 class ValueTable:
@@ -57,22 +60,29 @@ def observation_ids(states: int, columns: Sequence[Column], table: ValueTable) -
     """Return one number per state. States of either version get the same number if they agree in all columns."""
     first, group = _group_states(states, [values for _, values in columns])
     titles = [title for title, _ in columns]
-    rows = zip(*(values[first].tolist() for _, values in columns), strict=True) if columns else [()] * len(first)
+    if columns:
+        rows = list(zip(*(values[first].tolist() for _, values in columns), strict=True))
+    else:
+        rows = [()] * len(first)
+
+    # Absent values are left out of the key, so that a column that one version lacks makes no difference.
     numbers = [table.intern(tuple(pair for pair in zip(titles, row, strict=True) if pair[1])) for row in rows]
     return np.array(numbers, np.int64)[group]
 
 
 def _group_states(states: int, columns: Sequence[NDArray[np.int64]]) -> tuple[NDArray[np.int64], NDArray[np.int64]]:
     """Group the states that agree in all columns. Return the first state of each group and the group of each state."""
+    # A state's key has one digit for each column, in a mixed radix.
     keys = np.zeros(states, np.int64)
     size = 1
     for values in columns:
         distinct, group = np.unique(values, return_inverse=True)
-        if size * len(distinct) >= 1 << 62:
+        if size * len(distinct) >= _MAX_KEYS:  # renumber the keys densely to make room for the next digit
             used, keys = np.unique(keys, return_inverse=True)
             size = len(used)
         keys = keys * len(distinct) + group
         size = size * len(distinct)
+
     _, first, group = np.unique(keys, return_index=True, return_inverse=True)
     return first, group
 
@@ -98,6 +108,7 @@ def describe_change(before: Mapping[str, int], after: Mapping[str, int], table: 
         new = table.value(after.get(title, 0))
         if old == new or (title == QUIESCENT and after.get(TERMINAL)):
             continue
+
         if True in (old, new):
             pattern, begins, ends = next(row for row in _CHANGES if re.fullmatch(row[0], title))
             parts.append(re.sub(pattern, begins if new else ends, title, count=1))
@@ -135,22 +146,27 @@ def columns_of(runs: RunGraph, observed: Sequence[str], table: ValueTable, share
     exploration = runs.exploration
     model = exploration.model
     words = packed_states(exploration)
+
     unknown = set(observed) - {MESSAGES, PROPERTIES, *model.variables}
     if unknown:
         listed = ", ".join([MESSAGES, PROPERTIES, *(name for name in model.variables if name not in model.networks)])
         names = ", ".join(sorted(unknown))
         raise UsageError(f"{type(model).__name__} has no variable {names}; what may be seen: {listed}")
+
     if PROPERTIES in observed:
         yield from _property_columns(runs, table, shared)
         yield from _ending_columns(runs, table)
+
     for name, (value_type, cells) in exploration.system.places.items():
         if name in model.networks and MESSAGES in observed:
-            suffix = f" on network {list(model.networks).index(name) + 1}" if len(model.networks) > 1 else ""
+            suffix = ""
+            if len(model.networks) > 1:  # by position, since the versions may name their networks differently
+                suffix = f" on network {list(model.networks).index(name) + 1}"
             for title, link, link_cells in _links(value_type, cells):
                 table.links.add(f"{title}{suffix}")
-                yield f"{title}{suffix}", _value_ids(exploration, words, link, link_cells, table)
+                yield f"{title}{suffix}", _value_ids(exploration, words, value_type=link, cells=link_cells, table=table)
         elif name in observed:
-            yield name, _value_ids(exploration, words, value_type, cells, table)
+            yield name, _value_ids(exploration, words, value_type, cells, table=table)
 
 
 def _property_columns(runs: RunGraph, table: ValueTable, shared: set[str]) -> Iterator[Column]:
@@ -163,15 +179,18 @@ def _property_columns(runs: RunGraph, table: ValueTable, shared: set[str]) -> It
     temporal, steps = temporal_atoms(model)
     atoms = list(_election_atoms(model)) if isinstance(model, Election) else []
     atoms += [temporal[name] for name in temporal if name in shared]
+
     runs.evaluate([*atoms, *invariants])
     for atom in (*atoms, *invariants):
         values = runs.values(atom)
         if values.error_state >= 0:
             raise ModelFault(f"there is a state in which it cannot be told whether {atom.name}")
+
     for atom in atoms:
         yield atom.name, np.where(runs.values(atom).holds, table.intern(True), 0)
     for atom in invariants:
         yield f"{atom.name} is violated", np.where(runs.values(atom).holds, 0, table.intern(True))
+
     graph = runs.graph
     for name in sorted(name for name in steps if _ENABLED.format(name) in shared):
         sources = np.searchsorted(graph.offsets, np.flatnonzero(runs.step_mask(name)[graph.labels]), side="right") - 1
@@ -216,15 +235,21 @@ def _value_ids(
     fields = [place for cell in cells if cell in layout.places for place in layout.places[cell].fields]
     parts = [(words[:, f.word] >> np.uint64(f.shift) & np.uint64(f.mask)).astype(np.int64) for f in fields]
     first, group = _group_states(len(words), parts)
+    if parts:
+        rows = np.stack([part[first] for part in parts], axis=1).tolist()
+    else:  # all cells are constants
+        rows = [[]]
+
     numbers = []
-    for row in np.stack([part[first] for part in parts], axis=1).tolist() if parts else [[]]:
+    for row in rows:
         raw = iter(row)
-        leaves = [
-            layout.places[cell].decode([next(raw) for _ in layout.places[cell].fields])
-            if cell in layout.places
-            else constants[cell]
-            for cell in cells
-        ]
+        leaves = []
+        for cell in cells:
+            if cell in layout.places:
+                place = layout.places[cell]
+                leaves.append(place.decode([next(raw) for _ in place.fields]))
+            else:
+                leaves.append(constants[cell])
         value = value_type.join(leaves)
         numbers.append(table.intern(value_type.show(value) if value != () else ABSENT))
     return np.array(numbers, np.int64)[group]

@@ -45,7 +45,9 @@ class OldTree:
         real = Path(path).resolve()
         if not real.is_relative_to(self.root) or real.is_relative_to(self.folder):
             return None
-        return None if is_library(str(path)) or is_library(str(real)) else self.folder / real.relative_to(self.root)
+        if is_library(str(path)) or is_library(str(real)):
+            return None
+        return self.folder / real.relative_to(self.root)
 
     @contextmanager
     def entered(self) -> Iterator[None]:
@@ -53,14 +55,17 @@ class OldTree:
         current = self._unload(self.root)
         _install_modules(self._modules)
         self._retag_classes(self._suffix, "")
+
         path = sys.path[:]
         finder = _OldTreeFinder(self)
         cwd = self.old_path(Path()) or self.folder
         cwd.mkdir(parents=True, exist_ok=True)
+
         # Child processes inherit the path, and must import this Conclave even if the repository holds an older one.
         pinned = [entry for entry in path if self.old_path(entry) and Path(entry).resolve() == PACKAGE.resolve().parent]
         sys.path[:] = [*map(os.path.abspath, pinned), *(str(self.old_path(entry) or entry) for entry in path)]
         sys.meta_path.insert(0, finder)
+
         try:
             with chdir(cwd):
                 yield
@@ -71,10 +76,7 @@ class OldTree:
         finally:
             sys.meta_path.remove(finder)
             sys.path[:] = path
-            self._modules = self._unload(self.folder)
-            sys.modules.update({name + self._suffix: module for name, module in self._modules.items()})
-            sys.modules.update({name: module for name, module in self._modules.items() if _MODEL_MODULE.search(name)})
-            self._retag_classes("", self._suffix)
+            self._shelve_modules()
             _install_modules(current)
 
     def close(self) -> None:
@@ -82,6 +84,13 @@ class OldTree:
         self._unload(self.folder)
         for name in [name for name in sys.modules if name.endswith(self._suffix)]:
             del sys.modules[name]
+
+    def _shelve_modules(self) -> None:
+        """Move the old modules to names that cannot clash with current ones, under which ``inspect`` finds them."""
+        self._modules = self._unload(self.folder)
+        sys.modules.update({name + self._suffix: module for name, module in self._modules.items()})
+        sys.modules.update({name: module for name, module in self._modules.items() if _MODEL_MODULE.search(name)})
+        self._retag_classes("", self._suffix)
 
     @property
     def _suffix(self) -> str:
@@ -94,7 +103,9 @@ class OldTree:
         """Remove the modules under ``top`` (the repository or the old tree) from ``sys.modules`` and return them."""
 
         def is_under_top(place: str) -> bool:
-            return self.old_path(place) is not None if top == self.root else Path(place).is_relative_to(top)
+            if top == self.root:
+                return self.old_path(place) is not None
+            return Path(place).is_relative_to(top)
 
         modules = {
             name: module
@@ -102,8 +113,10 @@ class OldTree:
             if name != "__main__" and not is_checker_module(name) and not name.endswith(self._suffix)
             if any(not is_library(place) and is_under_top(place) for place in _module_paths(module))
         }
+
         for name, module in modules.items():
             del sys.modules[name]
+            # ``from parent import child`` would still find the module as an attribute of its package.
             parent, _, child = name.rpartition(".")
             if parent not in modules and getattr(sys.modules.get(parent), "__dict__", {}).get(child) is module:
                 delattr(sys.modules[parent], child)
@@ -138,6 +151,7 @@ class _OldTreeFinder:
     def find_spec(self, name: str, path: Sequence[str] | None, target: ModuleType | None = None) -> ModuleSpec | None:
         if is_checker_module(name):
             return None
+
         finders = (finder for finder in sys.meta_path if finder is not self and hasattr(finder, "find_spec"))
         spec = next(filter(None, (finder.find_spec(name, path, target) for finder in finders)), None)
         if spec is None or not spec.has_location:
@@ -145,6 +159,7 @@ class _OldTreeFinder:
                 folders = spec.submodule_search_locations
                 spec.submodule_search_locations = [str(self._tree.old_path(folder) or folder) for folder in folders]
             return spec
+
         old = self._tree.old_path(str(spec.origin))
         if old is None or old.suffix != ".py":  # build products are not committed
             return spec
@@ -205,12 +220,13 @@ def load_version(name: str) -> Iterator[ModelVersion]:
     if not colon or Path(revision).suffix == ".py" or not file.endswith(".py"):
         yield ModelVersion(name, find_model(name))
         return
+
     with old_tree(revision) as tree:
         old = tree.old_path(file)
         if old is None or not old.is_file():
             raise UsageError(f"there is no {file} in {revision}")
         with tree.entered():
-            model = find_model(f"{old}{f':{class_name}' if class_name else ''}")
+            model = find_model(f"{old}:{class_name}" if class_name else str(old))
         yield ModelVersion(name, model, tree)
 
 
@@ -238,6 +254,7 @@ def unpack(root: Path, revision: str, directory: Path) -> None:
         index = {"GIT_INDEX_FILE": str(Path(folder) / "index")}
         _git(root, "-c", "core.sparseCheckout=false", "read-tree", tree, environment=index)
         _git(root, "checkout-index", "--all", f"--prefix={directory}/", environment=index)
+
     for entry in _git_list(root, "ls-tree", "-r", tree):
         header, _, name = entry.partition("\t")
         if header.startswith(_SUBMODULE_MODE) and (root / name / ".git").exists():

@@ -41,6 +41,7 @@ class ObservedGraph:
 
 def bisimulation_classes(a: ObservedGraph, b: ObservedGraph) -> tuple[Ints, Ints]:
     """Return the class of each state of ``a`` and of ``b``. States are bisimilar if their classes are equal."""
+    # Both graphs are refined as one, so that their classes are comparable.
     states = len(a.observations)
     observations = np.concatenate((a.observations, b.observations))
     sources = np.repeat(np.arange(len(observations)), np.concatenate((np.diff(a.offsets), np.diff(b.offsets))))
@@ -58,10 +59,13 @@ def _refine(classes: Ints, sources: Ints, targets: Ints) -> Ints:
         weights = random.integers(0, 1 << 63, count, np.uint64, endpoint=True)
         signatures = np.zeros(len(classes), np.uint64)
         np.add.at(signatures, pairs // count, weights[pairs % count])
+
+        # Sorting makes equal states adjacent. Each change of class or signature then begins a new class.
         order = np.lexsort((signatures, classes))
         changes = (np.diff(classes[order]) != 0) | (np.diff(signatures[order]) != 0)
         refined = np.empty_like(classes)
         refined[order] = np.concatenate(([0], np.cumsum(changes)))
+
         new_count = int(refined.max(initial=-1)) + 1
         if new_count == count:
             _assert_stable(classes, pairs, count)
@@ -80,6 +84,8 @@ def _assert_stable(classes: Ints, pairs: Ints, count: int) -> None:
     """Assert that all states of a class have the same successor classes."""
     sources = pairs // count
     successors = pairs % count
+
+    # Each state is compared with the first state of its class.
     first = np.full(count, len(classes), np.int64)
     np.minimum.at(first, classes, np.arange(len(classes)))
     degree = np.bincount(sources, minlength=len(classes))
@@ -137,23 +143,28 @@ def find_unmatched_run(a: ObservedGraph, b: ObservedGraph, classes_a: Ints, clas
 
     def visit(pair: _Pair, parent: _Pair | None) -> bool:
         """Record a pair, and return whether no state of ``b`` matches."""
+        state, matches = pair
         if pair not in parents:
             parents[pair] = parent
-            if pair[0] not in pair[1]:  # a bisimilar state matches every continuation
+            if state not in matches:  # a bisimilar state matches every continuation
                 queue.append(pair)
-        return not pair[1]
+        return not matches
 
     for state in qa.initial:
         start = qb.closure(s for s in qb.initial if qb.observations[s] == qa.observations[state])
         if visit((state, start), None):
             return _lift_path(a, classes_a, [state])
+
     while queue:
         check_deadlines()
         pair = queue.popleft()
         state, matches = pair
         for target in qa.successors(state):
             observation = qa.observations[target]
-            next_matches = matches if observation == qa.observations[state] else advance(matches, observation)
+            if observation == qa.observations[state]:  # a step that cannot be observed needs no answer
+                next_matches = matches
+            else:
+                next_matches = advance(matches, observation)
             if visit((target, next_matches), pair):
                 path = [target]
                 ancestor: _Pair | None = pair

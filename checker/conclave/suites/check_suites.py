@@ -72,6 +72,7 @@ def check_one(configuration: Configuration, options: SuiteOptions) -> SuiteResul
             },
             has_company=True,
         )
+
         engine = configuration.engine
         result = run_engine(request if engine == EXPLORER else replace(request, options={}), engine)
         checked = compare(configuration, result, options.properties)
@@ -84,8 +85,12 @@ def check_one(configuration: Configuration, options: SuiteOptions) -> SuiteResul
 
 def require_properties(configurations: Sequence[Configuration], names: Sequence[str]) -> None:
     """Raise ``UsageError`` unless one of the models has the named properties."""
+    if not names:
+        return
+
     problem: UsageError | None = None
-    for config in {config.model: config for config in configurations}.values() if names else ():
+    one_per_model = {config.model: config for config in configurations}
+    for config in one_per_model.values():
         try:
             select_properties(bound_model(config), names)
             return
@@ -112,6 +117,7 @@ def bound_model(configuration: Configuration) -> Model:
             del parameters[refusal.parameter]
             place = Position(str(configuration.suite.resolve()), configuration.line, 1)
             ignored.append(ModelWarning("no effect", str(refusal), "the configuration is checked without it", place))
+
     for warning in ignored:
         warn(bound, warning)
     return bound
@@ -127,14 +133,16 @@ def check_all(
     if options.cluster:
         yield from _check_on_cluster(configurations, options)
         return
+
     count = min(processes or usable_cores(), len(configurations))
     if count <= 1:
-        for remaining, config in zip(range(len(configurations) - 1, -1, -1), configurations, strict=True):
+        for number, config in enumerate(configurations, 1):
             checked = check_one(config, options)
             yield checked
-            if remaining and checked.interrupted:
+            if number < len(configurations) and checked.interrupted:
                 raise KeyboardInterrupt
         return
+
     is_remote = [_can_delegate(c) for c in configurations]  # also loads each model once, before forking
     shared = replace(options, memory=options.memory // count)
     with process_pool(count) as pool:
@@ -143,9 +151,13 @@ def check_all(
                 pool.submit(_check_in_worker, config, shared) if remote else None
                 for config, remote in zip(configurations, is_remote, strict=True)
             ]
+
         for config, future in zip(configurations, futures, strict=True):
             try:
-                yield check_one(config, shared) if future is None else _received(config, future)
+                if future is None:
+                    yield check_one(config, shared)
+                else:
+                    yield _received(config, future)
             except BrokenProcessPool:
                 yield _check_alone(config, shared)
 
@@ -161,9 +173,13 @@ def _check_on_cluster(configurations: Sequence[Configuration], options: SuiteOpt
             number: cluster.submit(_check_in_worker, configurations[number], shared)
             for number in sorted(with_model, key=lambda number: -configurations[number].sizes.get("states", 0))
         }
+
         for number, config in enumerate(configurations):
             try:
-                yield _received(config, futures[number]) if number in futures else check_one(config, shared)
+                if number in futures:
+                    yield _received(config, futures[number])
+                else:
+                    yield check_one(config, shared)
             except BrokenProcessPool:
                 yield SuiteResult(config, None, (), _KILLED)
 

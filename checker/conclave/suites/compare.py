@@ -76,40 +76,57 @@ def compare(configuration: Configuration, result: Run, selected: Sequence[str] =
     """
     verdicts = {verdict.property: verdict for verdict in result.verdicts}
     differences = [] if selected else [*_dropped_properties(configuration, result)]
+
     vacuous = {*configuration.vacuous} - {*result.left_out}  # a skipped property counts as vacuous
     named = {*configuration.expect, *configuration.because, *configuration.counterexamples, *vacuous}
     if not selected:
-        _require_known(configuration, "property", named, verdicts, result.left_out)
-    _require_known(configuration, "rule", configuration.never, [rule.name for rule in result.rules], {})
+        _require_known(configuration, kind="property", named=named, existing=verdicts, left_out=result.left_out)
+    _require_known(
+        configuration,
+        kind="rule",
+        named=configuration.never,
+        existing=[rule.name for rule in result.rules],
+        left_out={},
+    )
+
     unclaimed = unclaimed_properties(type(result.model))
     for name, verdict in verdicts.items():
         if name in unclaimed and name not in configuration.expect:
             continue  # checked only because it was named
-        expected = configuration.expected(name)
-        if verdict.outcome is not expected:
-            actual = verdict.outcome.value + (f" ({verdict.reason})" if verdict.outcome is Outcome.UNKNOWN else "")
-            differences.append(Mismatch(name, expected.value, actual, verdict.outcome is Outcome.UNKNOWN))
-            continue
-        if expected is not Outcome.HOLDS and configuration.because.get(name) == "":
-            remedy = f'none: say why in because = {{ {name.replace(" ", "_")} = "..." }}'
-            differences.append(Mismatch(name, A_REASON, remedy))
-        length = configuration.counterexamples.get(name)
-        if length is not None and verdict.trace is not None and len(verdict.trace) != length:
-            differences.append(
-                Mismatch(
-                    f"counterexample to {name}", f"{plural(length, 'step')}", f"{plural(len(verdict.trace), 'step')}"
-                )
-            )
-        is_vacuity_expected = name in configuration.vacuous or _predates_vacuity_check(configuration, result, verdict)
-        if verdict.vacuous and not is_vacuity_expected:
-            remedy = f'if that is fine, write vacuous = ["{name}"]'
-            differences.append(Mismatch(name, "holds", f"that it holds only vacuously: {verdict.vacuous}; {remedy}"))
-        if not verdict.vacuous and name in configuration.vacuous and verdict.outcome is Outcome.HOLDS:
-            differences.append(Mismatch(name, "holds vacuously", "that it is not vacuous; remove it from vacuous"))
+        differences.extend(_verdict_mismatches(configuration, result, verdict))
+
     if result.figures is not None and result.figures.complete:
         differences.extend(_search_mismatches(configuration, result))
     differences.extend(_cost_mismatches(configuration, result))
     return SuiteResult(configuration, result, tuple(differences))
+
+
+def _verdict_mismatches(configuration: Configuration, result: Run, verdict: Verdict) -> Iterator[Mismatch]:
+    """Compare the outcome of one property and, if that is as expected, its details."""
+    name = verdict.property
+    expected = configuration.expected(name)
+    if verdict.outcome is not expected:
+        if verdict.outcome is Outcome.UNKNOWN:
+            yield Mismatch(name, expected.value, f"{verdict.outcome.value} ({verdict.reason})", is_permanent=True)
+        else:
+            yield Mismatch(name, expected.value, verdict.outcome.value)
+        return
+
+    # Recording leaves an empty reason for the user to fill in.
+    if expected is not Outcome.HOLDS and configuration.because.get(name) == "":
+        remedy = f'none: say why in because = {{ {name.replace(" ", "_")} = "..." }}'
+        yield Mismatch(name, A_REASON, remedy)
+
+    length = configuration.counterexamples.get(name)
+    if length is not None and verdict.trace is not None and len(verdict.trace) != length:
+        yield Mismatch(f"counterexample to {name}", plural(length, "step"), plural(len(verdict.trace), "step"))
+
+    is_vacuity_expected = name in configuration.vacuous or _predates_vacuity_check(configuration, result, verdict)
+    if verdict.vacuous and not is_vacuity_expected:
+        remedy = f'if that is fine, write vacuous = ["{name}"]'
+        yield Mismatch(name, "holds", f"that it holds only vacuously: {verdict.vacuous}; {remedy}")
+    if not verdict.vacuous and name in configuration.vacuous and verdict.outcome is Outcome.HOLDS:
+        yield Mismatch(name, "holds vacuously", "that it is not vacuous; remove it from vacuous")
 
 
 def checked_properties(result: Run) -> list[str]:
@@ -166,6 +183,7 @@ def _search_mismatches(configuration: Configuration, result: Run) -> Iterator[Mi
     for size, actual in sizes_entry(result).items():
         if configuration.sizes.get(size, actual) != actual:
             yield Mismatch(size, str(configuration.sizes[size]), str(actual))
+
     dead = set(dead_rules(result))
     expected = set(configuration.never)
     yield from (Mismatch(f"rule {name}", "to be enabled", "never enabled") for name in sorted(dead - expected))
@@ -181,7 +199,8 @@ def _cost_mismatches(configuration: Configuration, result: Run) -> Iterator[Mism
     chances = chances_entry(configuration, result)
     for key, ends in (configuration.bounds or {}).items():
         if bounds.get(key) != ends:
-            yield Mismatch(key, _range(ends), _range(bounds[key]) if key in bounds else "nothing counted")
+            actual = _range(bounds[key]) if key in bounds else "nothing counted"
+            yield Mismatch(key, _range(ends), actual)
     for key, recorded in (configuration.chances or {}).items():
         if chances.get(key) != recorded:
             yield Mismatch(key, recorded, chances.get(key, "nothing found"))
@@ -190,7 +209,9 @@ def _cost_mismatches(configuration: Configuration, result: Run) -> Iterator[Mism
 def chances_entry(configuration: Configuration, result: Run) -> dict[str, str]:
     """Return the table ``chances`` to record: the goal, its probability and the expected costs."""
     goal = {key: value for key, value in (configuration.chances or {}).items() if key == UNTIL}
-    return goal | (result.chances.summary if result.chances is not None else {})
+    if result.chances is None:
+        return goal
+    return goal | result.chances.summary
 
 
 def _range(ends: Sequence[int | str]) -> str:
@@ -207,7 +228,9 @@ def _end(bound: Bound) -> int | str:
 
 
 def sizes_entry(result: Run) -> dict[str, int]:
-    return {} if result.figures is None else {size: getattr(result.figures, size) for size in SIZES}
+    if result.figures is None:
+        return {}
+    return {size: getattr(result.figures, size) for size in SIZES}
 
 
 def counterexample_lengths(result: Run) -> dict[str, int]:

@@ -99,24 +99,38 @@ def _parse_comparison(path: Path, place: str, entry: dict[str, Any]) -> Comparis
     missing = _KEYS - entry.keys()
     unknown = entry.keys() - _KEYS
     if missing or unknown:
-        problems = [f"it lacks {', '.join(sorted(missing))}"] if missing else []
-        problems += [f"{', '.join(sorted(unknown))} means nothing here"] if unknown else []
+        problems = []
+        if missing:
+            problems.append(f"it lacks {', '.join(sorted(missing))}")
+        if unknown:
+            problems.append(f"{', '.join(sorted(unknown))} means nothing here")
         raise UsageError(f"{place}: {'; '.join(problems)}")
+
     for key, allowed in (("what", COST_KINDS), ("of", EXTREMES), ("expect", RELATIONS)):
         if entry[key] not in allowed:
             raise UsageError(f"{place}: {key} = {entry[key]!r}; it is one of {', '.join(allowed)}")
+
     left = _parse_side(entry["left"], place)
     right = _parse_side(entry["right"], place)
     name = str(entry["name"])
     because = str(entry["because"])
-    return Comparison(path, name, left, right, entry["what"], entry["of"], entry["expect"], because)
+    return Comparison(
+        path=path,
+        name=name,
+        left=left,
+        right=right,
+        what=entry["what"],
+        of=entry["of"],
+        expect=entry["expect"],
+        because=because,
+    )
 
 
 def _parse_side(entry: Any, place: str) -> ComparisonSide:
     if not isinstance(entry, dict) or entry.keys() != {"suite", "configuration"}:
         raise UsageError(f'{place}: a side is {{ suite = "ring", configuration = "4 nodes" }}')
     side = ComparisonSide(str(entry["suite"]), str(entry["configuration"]))
-    _configuration(side)
+    _configuration(side)  # raises if there is none
     return side
 
 
@@ -153,6 +167,11 @@ def _value(
 ) -> int | str | None:
     configuration = _configuration(side)
     checked = results.get(_key(configuration))
-    result = None if checked is None else checked.run
-    bounds = configuration.bounds or {} if result is None else bounds_entry(result)
-    return bounds[comparison.what][EXTREMES.index(comparison.of)] if comparison.what in bounds else None
+    if checked is not None and checked.run is not None:
+        bounds = bounds_entry(checked.run)
+    else:
+        bounds = configuration.bounds or {}
+
+    if comparison.what not in bounds:
+        return None
+    return bounds[comparison.what][EXTREMES.index(comparison.of)]

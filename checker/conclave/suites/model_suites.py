@@ -20,9 +20,12 @@ def suites_for(model: type[Model], extra: Sequence[Suite] = ()) -> list[Suite]:
     matching = [suite for suite in (*adjacent, *elsewhere) if _refers_to(suite, file, model)]
     if matching:
         return matching
+
     shipped = [suite for suite in map(read_suite, suite_files()) if suite.model == name_of(model)]
     named = {name for suite in shipped for config in suite.configurations for name in config.parameters}
-    return shipped if named <= model.declared_parameters.keys() else []
+    if named <= model.declared_parameters.keys():
+        return shipped
+    return []
 
 
 def _refers_to(suite: Suite, file: Path, model: type[Model]) -> bool:

@@ -36,13 +36,21 @@ def set_value(table: Any, path: KeyPath, value: Any) -> None:
     first, *rest = path
     spellings = (key for key in table if normalize_property_name(key) == normalize_property_name(first))
     key = next(spellings, first.replace(" ", "_"))
+
+    # A new key is appended, and must not land below the comments that introduce the next table.
     trailer = _detach_trailer(table)
     if rest:
         inner = table.get(key, {})
         is_inline = not isinstance(inner, tomlkit.items.Table)
         changed = dict(inner) if is_inline else inner
         set_value(changed, tuple(rest), value)
-        value = _inline(changed) if is_inline and changed else changed or None
+        if not changed:
+            value = None  # an empty table is removed
+        elif is_inline:
+            value = _inline(changed)
+        else:
+            value = changed
+
     if value is None:
         table.pop(key, None)
     else:
@@ -57,9 +65,11 @@ def set_names(table: Any, key: str, names: Collection[str]) -> None:
     if not names or not array:
         set_value(table, (key,), [*names] or None)
         return
+
     wanted = {*map(normalize_property_name, names)}
     for name in [name for name in array if normalize_property_name(name) not in wanted]:
         array.remove(name)
+
     present = {*map(normalize_property_name, array)}
     for name in names:
         if normalize_property_name(name) not in present:
@@ -77,6 +87,7 @@ def _detach_trailer(table: Any) -> list[Any]:
     """Remove and return the comments and blank lines at the end of a table. They belong to the next table."""
     if not isinstance(table, tomlkit.items.Table):
         return []
+
     body = table.value.body
     first = len(body)
     while first and body[first - 1][0] is None:
@@ -99,7 +110,9 @@ class _Change(NamedTuple):
     def _format(self, value: Any) -> str:
         if value is None:
             return Outcome.HOLDS.value if self.path[0] == "expect" else "nothing"
-        return ", ".join(value) if self.path == ("properties",) else str(value)
+        if self.path == ("properties",):
+            return ", ".join(value)
+        return str(value)
 
 
 def _title(checked: SuiteResult) -> str:
@@ -153,11 +166,14 @@ def _record_in(path: Path, checked: Sequence[SuiteResult]) -> list[str]:
                 for r in checked
                 if _inputs(r.configuration) == _inputs(latest.get(r.configuration.name))
             ]
+
+            # The document is edited with plain newlines, and gets the file's own line ends back.
             text = before.decode("utf-8-sig")
             line_end = next((end for end in ("\r\n", "\n", "\r") if end in text), "\n")
             document = tomlkit.parse(re.sub("\r\n?", "\n", text))
             _update_document(document, current, latest.values())
             after = tomlkit.dumps(document).replace("\n", line_end).encode()
+
             if path.read_bytes() != before:  # an editor, which ignores the lock, has saved the file
                 continue
             if any(True for r in current for _ in _changes(r)):
@@ -182,17 +198,29 @@ def _update_document(document: Any, checked: Sequence[SuiteResult], configuratio
                 set_names(entries[result.configuration.index], place[0], new or ())
             elif place != ("vacuous",):
                 set_value(entries[result.configuration.index], place, new)
+
+    _update_vacuous(document, checked, configurations)
+
+
+def _update_vacuous(document: Any, checked: Sequence[SuiteResult], configurations: Collection[Configuration]) -> None:
+    """Write the vacuous properties. The suite's own list applies to all entries, so a change may affect each."""
+    entries = document["configuration"]
     vacuous = {c.index: {*c.vacuous} for c in configurations}
     for result in checked:
-        if (complete := _complete_result(result)) is not None:
+        complete = _complete_result(result)
+        if complete is not None:
             vacuous[result.configuration.index] = {*_vacuous(result.configuration, complete)}
+
+    # A name stays in the suite's list only while it is vacuous in every configuration.
     everywhere = document.get("vacuous", [])
     shared = [name for name in everywhere if all(normalize_property_name(name) in names for names in vacuous.values())]
     if len(shared) < len(everywhere):
         set_names(document, "vacuous", shared)
+
     for index, names in vacuous.items():
         listed = {*map(normalize_property_name, entries[index].get("vacuous", []))}
-        wanted = names - {*map(normalize_property_name, shared)} | names & listed
+        # An entry need not repeat a shared name, but keeps one that it lists already.
+        wanted = (names - {*map(normalize_property_name, shared)}) | (names & listed)
         if wanted != listed:
             set_names(entries[index], "vacuous", sorted(wanted))
 
@@ -201,7 +229,11 @@ def _complete_result(checked: SuiteResult) -> Run | None:
     result = checked.run
     if result is None or checked.interrupted:
         return None
-    is_complete = result.figures.complete if result.figures is not None else checked.configuration.engine != EXPLORER
+
+    if result.figures is not None:
+        is_complete = result.figures.complete
+    else:  # only the explorer is expected to have figures
+        is_complete = checked.configuration.engine != EXPLORER
     return result if is_complete else None
 
 
@@ -217,6 +249,7 @@ def _changes(checked: SuiteResult) -> Iterator[_Change]:
 
 def _with_results(configuration: Configuration, result: Run) -> Configuration:
     """Return the configuration as it is after recording."""
+    # A verdict that is not final leaves the expectation as it is.
     outcomes = {v.property: v.outcome if v.is_final else configuration.expected(v.property) for v in result.verdicts}
     because = dict(configuration.because)
     for name, outcome in outcomes.items():
@@ -224,6 +257,7 @@ def _with_results(configuration: Configuration, result: Run) -> Configuration:
             because.pop(name, None)
         elif outcome is not Outcome.HOLDS and configuration.expected(name) is Outcome.HOLDS:
             because.setdefault(name, "")
+
     return replace(
         configuration,
         expect=outcomes,

@@ -29,6 +29,7 @@ from conclave.suites.compare import SuiteResult, add_cross_checks, compare
 from conclave.suites.suite import UNTIL, Configuration
 
 MAX_CACHE_BYTES = 64 << 20
+
 """Beyond this size, the least recently used entries are evicted."""
 _FLUSH_SECONDS = 1.0
 """Minimum interval between writes, each of which examines hundreds of source files."""
@@ -38,11 +39,13 @@ def check_changed(
     configurations: Sequence[Configuration], options: SuiteOptions, processes: int | None
 ) -> Iterator[SuiteResult]:
     """Like ``check_all``, but reuse cached results."""
+    # If the checker was edited after it was loaded, its files do not identify the code that runs.
     is_usable = all(map(is_as_loaded, checker_files()))
     paths = [_entry_path(c, options) if is_usable else None for c in configurations]
     cached = [_lookup(path, config, options) for path, config in zip(paths, configurations, strict=True)]
     misses = [config for config, hit in zip(configurations, cached, strict=True) if hit is None]
     fresh = check_all(misses, options, processes)
+
     unsaved = dict[Path, SuiteResult]()
     saved_at = -math.inf
     try:
@@ -57,6 +60,7 @@ def check_changed(
             yield checked
     finally:
         _store(unsaved)
+
     if misses:
         next(fresh, None)  # exhaust the generator to shut down its processes
         for directory in cache_locations(_directory()):
@@ -72,6 +76,7 @@ def _entry_path(configuration: Configuration, options: SuiteOptions) -> Path | N
     files = _model_files(configuration.model)
     if files is None or not all(map(is_as_loaded, files)):
         return None
+
     inputs = (
         configuration.model,
         sorted(configuration.parameters.items()),
@@ -120,15 +125,18 @@ def _lookup(path: Path | None, configuration: Configuration, options: SuiteOptio
     data = None if path is None else read_cached(path)
     if path is None or data is None:
         return None
+
     try:
         cached = from_bytes(data, lambda: bound_model(configuration))
         assert cached.run is not None
         checked = compare(configuration, cached.run, options.properties)
     except ConclaveError:  # such as an invalid expectation, which the real check reports
         return None
+
+    # Eviction goes by the time of modification, so a hit renews it.
     with contextlib.suppress(OSError):
         os.utime(path)
-    return replace(add_cross_checks(checked, cached.cross_checks, False), is_cached=True)
+    return replace(add_cross_checks(checked, cached.cross_checks, interrupted=False), is_cached=True)
 
 
 def _is_final(checked: SuiteResult) -> bool:
@@ -136,9 +144,13 @@ def _is_final(checked: SuiteResult) -> bool:
     result = checked.run
     if result is None or result.figures is None or not result.figures.complete or checked.interrupted:
         return False
-    cfg = checked.configuration
-    is_counted = (bool(result.costs) or cfg.bounds is None) and (result.chances is not None or cfg.chances is None)
-    return is_counted and all(v.is_final for v in (*result.verdicts, *checked.cross_checks))
+
+    config = checked.configuration
+    if config.bounds is not None and not result.costs:
+        return False
+    if config.chances is not None and result.chances is None:
+        return False
+    return all(verdict.is_final for verdict in (*result.verdicts, *checked.cross_checks))
 
 
 def _store(results: Mapping[Path, SuiteResult]) -> None:

@@ -114,10 +114,12 @@ def find_suite(name: str) -> Path:
         if not path.is_file():
             raise UsageError(f"there is no suite file {name}")
         return path
+
     if path.suffix == ".py":
         raise UsageError(f"{name} is a model, not a suite: conclave run {name} checks it")
     if path.is_dir():
         raise UsageError(f"{name} is a folder, not a suite; conclave check {name} checks the suites in it")
+
     by_name = {file.stem: file for file in suite_files()}
     if name not in by_name:
         remedy = f"shipped are {', '.join(by_name)}; a suite of your own is a .toml file"
@@ -142,15 +144,21 @@ def read_suite(path: Path) -> Suite:
     model = table.get("model")
     if not isinstance(model, str):
         raise UsageError(f'{path}: say which model it is about: model = "bully"')
+    # The path of a model is relative to the suite, so that the suite works from any directory.
     if re.search(r"\.py(:[^/]*)?$", model):
         model = str(path.parent / model)
+
     entries = table.get("configuration")
     unknown = set(table) - {"model", "configuration", "vacuous"}
     if unknown or not isinstance(entries, list) or not entries:
         extra = f"{', '.join(sorted(unknown))} means nothing here; " if unknown else ""
         raise UsageError(f"{path}: {extra}a suite has a model and one or more [[configuration]] tables")
+
     vacuous = get_names(table, "vacuous", str(path))
-    configurations = tuple(_parse_configuration(path, k, model, entry, vacuous) for k, entry in enumerate(entries))
+    configurations = tuple(
+        _parse_configuration(path, index=k, model=model, entry=entry, vacuous=vacuous)
+        for k, entry in enumerate(entries)
+    )
     for name, count in Counter(config.name for config in configurations).items():
         if count > 1:
             raise UsageError(f"{path}: two configurations are called {name!r}")
@@ -164,9 +172,40 @@ def _parse_configuration(path: Path, index: int, model: str, entry: Any, vacuous
     unknown = set(entry) - _KEYS
     if unknown:
         raise UsageError(f"{place}: unknown key {', '.join(sorted(unknown))}; known are {', '.join(sorted(_KEYS))}")
+
     name = as_text(entry.get("name", f"configuration {index + 1}"), "name", place)
     if not name.strip() or "\n" in name or printable(name) != name:
         raise UsageError(f"{place}: name = {name!r}; a name is one line of printable characters")
+
+    expect = _parse_expectations(entry, place)
+
+    def by_property(key: str, parse: Callable[[Any, str, str], Any]) -> dict[str, Any]:
+        return {normalize_property_name(k): parse(value, k, place) for k, value in get_table(entry, key, place).items()}
+
+    return Configuration(
+        suite=path,
+        index=index,
+        model=model,
+        name=name,
+        parameters=get_table(entry, "parameters", place),
+        expect=expect,
+        because=by_property("because", as_text),
+        never=get_names(entry, "never", place),
+        large=get_flag(entry, "large", place),
+        sizes={key: as_int(entry[key], key, place) for key in SIZES if key in entry},
+        counterexamples=by_property("counterexamples", as_int),
+        vacuous=(
+            *map(normalize_property_name, vacuous),
+            *map(normalize_property_name, get_names(entry, "vacuous", place)),
+        ),
+        bounds=_parse_bounds(entry, place),
+        chances=_parse_chances(entry, place),
+        properties=tuple(map(normalize_property_name, get_names(entry, "properties", place))),
+        engine=_parse_engine(entry, place),
+    )
+
+
+def _parse_expectations(entry: dict[str, Any], place: str) -> dict[str, Outcome]:
     expect = {}
     for key, value in get_table(entry, "expect", place).items():
         try:
@@ -174,34 +213,20 @@ def _parse_configuration(path: Path, index: int, model: str, entry: Any, vacuous
         except ValueError:
             allowed = ", ".join(f'"{outcome.value}"' for outcome in Outcome)
             raise UsageError(f"{place}: {key} = {value!r}; an expectation is one of {allowed}") from None
+    return expect
 
-    def by_property(key: str, parse: Callable[[Any, str, str], Any]) -> dict[str, Any]:
-        return {normalize_property_name(k): parse(value, k, place) for k, value in get_table(entry, key, place).items()}
 
-    return Configuration(
-        path,
-        index,
-        model,
-        name,
-        get_table(entry, "parameters", place),
-        expect,
-        by_property("because", as_text),
-        get_names(entry, "never", place),
-        get_flag(entry, "large", place),
-        {key: as_int(entry[key], key, place) for key in SIZES if key in entry},
-        by_property("counterexamples", as_int),
-        (*map(normalize_property_name, vacuous), *map(normalize_property_name, get_names(entry, "vacuous", place))),
-        _parse_bounds(entry, place),
-        {key: str(value) for key, value in get_table(entry, "chances", place).items()} if "chances" in entry else None,
-        tuple(map(normalize_property_name, get_names(entry, "properties", place))),
-        _parse_engine(entry, place),
-    )
+def _parse_chances(entry: dict[str, Any], place: str) -> dict[str, str] | None:
+    if "chances" not in entry:
+        return None
+    return {key: str(value) for key, value in get_table(entry, "chances", place).items()}
 
 
 def _parse_engine(entry: dict[str, Any], place: str) -> str:
     engine = as_text(entry.get("engine", "explorer"), "engine", place)
     if engine not in ("explorer", "bdd"):
         raise UsageError(f'{place}: engine = {engine!r}; a suite takes "explorer" or "bdd"')
+
     counted = sorted(entry.keys() & {*SIZES, "never", "bounds", "chances"})
     if engine != "explorer" and counted:
         raise UsageError(f"{place}: only the explorer finds {', '.join(counted)}; remove that, or engine = {engine!r}")
@@ -209,8 +234,10 @@ def _parse_engine(entry: dict[str, Any], place: str) -> str:
 
 
 def _parse_bounds(entry: dict[str, Any], place: str) -> dict[str, list[int | str]] | None:
+    # An absent table differs from an empty one, which asks for the bounds to be counted.
     if "bounds" not in entry:
         return None
+
     table = {normalize_property_name(key): pair for key, pair in get_table(entry, "bounds", place).items()}
     for key, pair in table.items():
         fits = isinstance(pair, list) and len(pair) == 2 and all(isinstance(end, int | str) for end in pair)

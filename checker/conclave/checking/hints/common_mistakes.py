@@ -45,6 +45,7 @@ def warn_if_trivial(exploration: Exploration) -> None:
     search = exploration.search
     if not exploration.is_complete or type(model).__module__.startswith("conclave."):
         return
+
     if search.states == 1:
         cause = "no step is enabled in it" if search.terminal_states else "no step changes it"
         remedy = "check the guards and the initial values; a variable starts with the first value of its type"
@@ -70,14 +71,18 @@ def _nobody_leads(exploration: Exploration) -> bool:
     interpreter = Interpreter(exploration.model)
     if not exploration.has_random_access or type(exploration.model).is_leader is Election.is_leader:  # type: ignore[attr-defined]
         return False
+
     last = (search.representatives or search.states) - 1
+    # A leader is most likely in the deepest states, so the sample starts there.
     try:
         sample = dict.fromkeys(last * k // _LEADER_SAMPLES for k in range(_LEADER_SAMPLES, -1, -1))
         if any(interpreter.evaluate(elected, exploration.state(number)) for number in sample):
             return False
     except ModelFault:
         return False
+
     leads = exploration.system.compile_predicate("elected", elected)
+    # Representatives speak for all states only if the predicate is symmetric, too.
     prover = getattr(search, "prover", None)
     if prover is not None and not all(prover.maps_to(leads, leads, perm) for perm in prover.proved):
         return False
@@ -91,9 +96,11 @@ def violation_hints(result: Run) -> Iterator[str]:
     violated = result.violated
     if not isinstance(model, Election) or type(model).__module__.startswith("conclave."):
         return
+
     uniqueness = violated.get("uniqueness")
     if uniqueness is not None and uniqueness.trace is not None and type(model).term_of is Election.term_of:
         yield from _suggest_term_of(with_absolute_counters(uniqueness.trace))
+
     traces = (violated[name].trace for name in _PROGRESS_PROPERTIES if name in violated)
     hints = (hint for trace in traces if trace is not None for hint in _bounds_as_guards(model, trace.states[-1]))
     if hint := next(hints, ""):
@@ -105,6 +112,7 @@ def _suggest_term_of(trace: Trace) -> Iterator[str]:
     model: Any = trace.model
     model.load(trace.states[-1])
     leaders = [i for i in model.Node if model.is_alive(i) and model.is_leader(i)]
+
     candidates = []
     for place, value_type, rows in _per_node_numbers(trace):
         values = [rows[-1][i] for i in leaders]
@@ -113,7 +121,10 @@ def _suggest_term_of(trace: Trace) -> Iterator[str]:
         grows = values != leaders and all(h == sorted(h) and h[0] < h[-1] for h in histories)
         if len(set(values)) == len(values) and (is_named or grows):
             candidates.append((not is_named, place, values))
-    for _, place, values in sorted(candidates, key=lambda entry: entry[0])[:1]:
+
+    if candidates:
+        # A number that is named like a term is a better guess than one that merely grows.
+        _, place, values = min(candidates, key=lambda entry: entry[0])
         yield (
             f"the leaders that violate uniqueness differ in {place} ({' and '.join(map(str, values))}). If "
             f"leaders of different terms may coexist, write def term_of(self, i): return self.{place}"
@@ -141,8 +152,14 @@ def _bounds_as_guards(model: Model, state: State) -> Iterator[str]:
     interpreter = Interpreter(model, keeps_frames=True)
     for step in interpreter.steps(state, [rule for rule in model.rules if rule.kind is not RuleKind.FAULT]):
         obstacle = interpreter.obstacle(state, step)
-        frame, line = _user_frame(obstacle.__traceback__) if type(obstacle) is Disabled else (None, 0)
-        if frame is not None and (bound := _only_false_bound(model, frame, line)):
+        if type(obstacle) is not Disabled:
+            continue
+        frame, line = _user_frame(obstacle.__traceback__)
+        if frame is None:
+            continue
+
+        bound = _only_false_bound(model, frame, line)
+        if bound:
             yield (
                 f"at the end of the counterexample, {step} is disabled only by {bound} (line {line}). If that is a "
                 f"bound of the model and not a part of the algorithm, move it out of when(...) into within({bound})"
@@ -152,8 +169,12 @@ def _bounds_as_guards(model: Model, state: State) -> Iterator[str]:
 def _user_frame(traceback: TracebackType | None) -> tuple[FrameType | None, int]:
     """Return the innermost frame outside the checker and its line, if that is the user's code."""
     for frame, line in reversed([*walk_tb(traceback)]):
-        if not is_checker_file(file := frame.f_code.co_filename):
-            return None if is_environment_file(file) or file.startswith(SHIPPED_DIRS) else frame, line
+        file = frame.f_code.co_filename
+        if is_checker_file(file):
+            continue
+        if is_environment_file(file) or file.startswith(SHIPPED_DIRS):
+            return None, line
+        return frame, line
     return None, 0
 
 
@@ -169,6 +190,7 @@ def _only_false_bound(model: Model, frame: FrameType, line: int) -> str:
         [failing] = [part for part in terms if not eval(ast.unparse(part), names)]
     except Exception:  # no source, several false conjuncts, or one that relies on short-circuit evaluation
         return ""
+
     match failing:
         case ast.Compare(number, [ast.Lt() | ast.LtE() | ast.NotEq()], [limit]) | ast.Compare(
             limit, [ast.Gt() | ast.GtE()], [number]
@@ -195,8 +217,13 @@ def out_of_range_hint(trace: Trace) -> str:
     if not trace.steps or not subject_of(trace.model).has_editable_rules:
         return ""
     error = trace.steps[-1].fault
-    if not isinstance(error, OutOfRange) or error.position is None or not (statement := assignment_at(error.position)):
+    if not isinstance(error, OutOfRange) or error.position is None:
         return ""
+    statement = assignment_at(error.position)
+    if not statement:
+        return ""
+    # The error does not name the number, so it is inferred from its type and from the assignment's target.
+
     target = statement.target if isinstance(statement, ast.AugAssign) else statement.targets[0]
     history = [_numbers_in(trace, step.before) for step in trace.steps]
     written = _attribute_names(target)
@@ -205,13 +232,13 @@ def out_of_range_hint(trace: Trace) -> str:
     numbers = [number for number in numbers if number.names[-1] in fields] or numbers
     if not numbers:
         return ""
+
     names = list(dict.fromkeys(".".join(number.names) for number in numbers))
     wider = f"Range({min(error.type.least, error.number)}, {max(error.type.most, error.number) + 1})"
     problem = f"{' or '.join(names)} cannot hold {error.number}"
-    series = ([held for state in history if (held := state[number]) is not None] for number in numbers)
-    changes = {after > before for values in series for before, after in pairwise(values) if after != before}
-    if changes != {True} or error.number < error.type.least or len(names) > 1:
+    if not _only_grow(numbers, history) or error.number < error.type.least or len(names) > 1:
         return f"{problem}. If that value is intended, declare it with at least {wider}"
+
     field = numbers[0].names[-1]
     value = statement.value
     if isinstance(statement, ast.AugAssign):
@@ -225,10 +252,25 @@ def out_of_range_hint(trace: Trace) -> str:
     )
 
 
+def _only_grow(numbers: list[_Number], history: list[dict[_Number, int | None]]) -> bool:
+    """Return whether one of the numbers increases during the run, and none decreases."""
+    has_increased = False
+    for number in numbers:
+        values = [held for state in history if (held := state[number]) is not None]
+        for before, after in pairwise(values):
+            if after < before:
+                return False
+            has_increased |= after > before
+    return has_increased
+
+
 def _attribute_names(target: ast.expr) -> set[str]:
     """Return the variable and the fields that a target names: ``peer`` and ``term`` for ``self.peer[i].term``."""
-    inner = _attribute_names(target.value) if isinstance(target, ast.Attribute | ast.Subscript) else set()
-    return inner | {target.attr} if isinstance(target, ast.Attribute) else inner
+    if isinstance(target, ast.Attribute):
+        return _attribute_names(target.value) | {target.attr}
+    if isinstance(target, ast.Subscript):
+        return _attribute_names(target.value)
+    return set()
 
 
 def _numbers_in(trace: Trace, state: tuple[Any, ...]) -> dict[_Number, int | None]:

@@ -31,6 +31,7 @@ _EDGE_SAMPLES = 12
 
 _SPREAD_SAMPLES = 200
 """Approximate number of evenly spaced states searched for steps of crashed nodes."""
+
 _MAX_VACUITY_STATES = 5000
 """The interpreter evaluates the premises, which is too slow for a mere hint on larger models."""
 
@@ -39,6 +40,7 @@ def lint_model(exploration: Exploration, rule_stats: Sequence[RuleStatistics]) -
     """Yield one sentence for each suspicious construct in the explored model."""
     rules = {rule.name: rule for rule in exploration.model.rules if not belongs_to_environment(rule)}
     states = exploration.search.states
+
     mostly_enabled = [stat.name for stat in rule_stats if stat.name in rules and 2 * stat.enabled > states]
     candidates = [rules[name] for name in mostly_enabled if not any(p.is_random for p in rules[name].parameters)]
     idle = _stuttering_rules(candidates, exploration) if exploration.is_complete else []
@@ -47,10 +49,15 @@ def lint_model(exploration: Exploration, rule_stats: Sequence[RuleStatistics]) -
             f"{' and '.join(idle)} can be taken forever without changing anything: write when(...) for what a step "
             "waits for, not if (see conclave help guards)"
         )
+
     for rule in rules.values():
         yield from (f"{rule.name} reads {place}" for place in _remote_alive_reads(rule, exploration.model))
-    disabled = [rules[s.name] for s in rule_stats if s.name in rules and s.enabled == 0 and exploration.is_complete]
-    yield from (f"{rule.name} is never enabled: {why}" for rule in disabled for why in _late_guard(rule))
+
+    if exploration.is_complete:
+        disabled = [rules[stat.name] for stat in rule_stats if stat.name in rules and stat.enabled == 0]
+        for rule in disabled:
+            yield from (f"{rule.name} is never enabled: {why}" for why in _late_guard(rule))
+
     yield from _faults_without_super(exploration.model)
     yield from vacuous_invariants(exploration)
     yield from _missing_followers(exploration)
@@ -64,11 +71,14 @@ def _stuttering_rules(rules: Sequence[Rule], exploration: Exploration) -> list[s
     fair = {rule.name for rule in user_rules if rule.kind is RuleKind.RULE and not rule.is_delivery_optional}
     if not fair or not exploration.has_random_access:
         return []
+
     search = exploration.search
     interpreter = Interpreter(exploration.model)
     last = search.representatives or search.states
     names: dict[str, None] = {}
-    for number in sorted({*range(min(_EDGE_SAMPLES, last)), *range(max(last - _EDGE_SAMPLES, 0), last)}):
+    first_states = range(min(_EDGE_SAMPLES, last))
+    last_states = range(max(last - _EDGE_SAMPLES, 0), last)
+    for number in sorted({*first_states, *last_states}):
         state = exploration.state(number)
         for outcome in interpreter.outcomes(state):
             if outcome.step.rule in fair and outcome.state == state and not outcome.sent:  # a message may get lost
@@ -82,6 +92,7 @@ def _remote_alive_reads(rule: Rule, model: Model) -> Iterator[str]:
         return
     if rule.function.__module__.startswith("conclave."):  # shipped models do so to have fewer states
         return
+
     source = source_of(rule.function)
     actor = source.parameters[1:2]
     for node in source.nodes:
@@ -98,6 +109,7 @@ def _late_guard(rule: Rule) -> Iterator[str]:
     """Describe the first guard that reads a variable which the rule has already assigned, if there is one."""
     if rule.function is None or rule.function.__module__.startswith("conclave."):
         return
+
     source = source_of(rule.function)
     changed: set[str] = set()
     for statement in source.body:
@@ -120,7 +132,10 @@ def _self_attributes(tree: ast.AST, self_name: str) -> set[str]:
 
 def _faults_without_super(model: Model) -> Iterator[str]:
     """Describe overrides of built-in faults that do not call ``super()`` and so lose the fault's effect."""
-    for rule in model.rules if isinstance(model, Crashes) else ():
+    if not isinstance(model, Crashes):
+        return
+
+    for rule in model.rules:
         function = rule.function
         if rule.kind is not RuleKind.FAULT or function is None or function.__module__.startswith("conclave."):
             continue
@@ -148,16 +163,21 @@ def _steps_of_crashed_nodes(rules: Sequence[Rule], exploration: Exploration) -> 
     search = exploration.search
     if not rules or not isinstance(model, Crashes) or model.crashes == 0 or not exploration.has_random_access:
         return
+
     interpreter = Interpreter(model)
     last = search.representatives or search.states
     maps = [(k, name, typ) for k, (name, typ) in enumerate(model.variables.items()) if isinstance(typ, MapType)]
     local = [(k, name) for k, name, typ in maps if typ.keys == tuple(model.Node) and name not in model.networks]
+
     reported = set()
     for number in range(0, last, max(last // _SPREAD_SAMPLES, 1)):
         state = exploration.state(number)
         model.load(state)
         down = [i for i in model.Node if not model.is_alive(i)]
-        for step in interpreter.steps(state, rules) if down else ():
+        if not down:
+            continue
+
+        for step in interpreter.steps(state, rules):
             outcome = interpreter.perform(state, step)
             if outcome is None or outcome.state is None or step.rule in reported:
                 continue
@@ -195,6 +215,7 @@ def _missing_followers(exploration: Exploration) -> Iterator[str]:
     is_asked = bool(checked & _FOLLOWER_PROPERTIES)
     if not (is_asked and isinstance(model, Election) and len(model.Node) > 1 and model.announces()):
         return
+
     source = source_of(type(model).leader_of)
     returned = [node.value for node in source.nodes if isinstance(node, ast.Return)]
     texts = {ast.unparse(value) for expr in returned for value in _alternatives(expr)}
@@ -219,17 +240,22 @@ def vacuous_invariants(exploration: Exploration) -> Iterator[str]:
     has_all_states = exploration.is_complete and exploration.has_random_access and not exploration.is_reduced
     if states > _MAX_VACUITY_STATES or not has_all_states:
         return
+
     checked = {prop.name for prop in exploration.request.selection.states}
     interpreter = Interpreter(model)
     for name in model.invariant_names:
         function = getattr(type(model), name)
         if name.replace("_", " ") not in checked or function.__module__.startswith("conclave."):
             continue
+
         source = source_of(function)
+        # A docstring does not count as a statement.
         body = [s for s in source.body if not (isinstance(s, ast.Expr) and isinstance(s.value, ast.Constant))]
         premise = _premise(body[0].value) if len(body) == 1 and isinstance(body[0], ast.Return) else None
+        # The premise is evaluated in the function's globals, where the variables of a closure are missing.
         if premise is None or function.__code__.co_freevars:
             continue
+
         holds = eval(f"lambda {', '.join(source.parameters)}: {ast.unparse(premise)}", source.function.__globals__)
         try:
             if any(interpreter.evaluate(holds, exploration.state(k)) for k in range(states)):
@@ -244,6 +270,7 @@ def _premise(formula: ast.expr | None) -> ast.expr | None:
     match formula:
         case ast.BoolOp(op=ast.Or(), values=values):
             premises = [v.operand for v in values if isinstance(v, ast.UnaryOp) and isinstance(v.op, ast.Not)]
+            # If all operands are negated, the last one is the conclusion.
             premises = premises[: max(len(values) - 1, 1)]
             if premises:
                 return premises[0] if len(premises) == 1 else ast.BoolOp(ast.And(), premises)
@@ -260,7 +287,8 @@ def _describe(condition: ast.expr) -> str:
     match condition:
         case ast.Call(args=[ast.GeneratorExp(elt=elt, generators=generators)]):
             parts = [test for generator in generators for test in generator.ifs]
-            parts += [] if isinstance(elt, ast.Constant) else [elt]
+            if not isinstance(elt, ast.Constant):
+                parts.append(elt)
             bindings = (f"{ast.unparse(g.target)} in {ast.unparse(g.iter)}" for g in generators)
             return f"{' and '.join(map(_describe, parts))} for some {', '.join(bindings)}"
     return ast.unparse(condition)
@@ -279,6 +307,7 @@ def _one_value_for_all_keys(model: Model) -> Iterator[str]:
         starts = model.initial_values[name].listed
         if len(starts) < 2 or any(len(set(start)) > 1 for start in starts):
             continue
+
         initial = evaluate(declaration.initial, model.parameters, model)
         if isinstance(initial, Among) and not all(isinstance(v, Mapping | list | tuple) for v in initial.values):
             yield (
@@ -293,6 +322,7 @@ def _accidental_fault_bounds(model: Model) -> Iterator[str]:
     for rule in model.rules:
         if rule.counter is None or not any(rule.bound in vars(base) for base in user_classes):
             continue
+
         uses = [use for function in functions_of(user_classes) for use in uses_in(function)]
         uses_counter = any(use.name == rule.counter for use in uses)
         if not uses_counter and any(use.name == rule.bound and not use.is_switch for use in uses):

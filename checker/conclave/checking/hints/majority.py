@@ -86,7 +86,14 @@ def _outcomes_with_majority(
                 return bool(2 * sum(self.is_alive(i) for i in self.Node) > self.n)
 
         given = {name: model.parameters[name] for name in model.__given__}
-        second = Request(WithMajority(**given), request.name, names, request.memory, Deadline(seconds), request.threads)
+        second = Request(
+            model=WithMajority(**given),
+            name=request.name,
+            properties=names,
+            memory=request.memory,
+            deadline=Deadline(seconds),
+            threads=request.threads,
+        )
         result = explore(replace(second, max_states=_MAX_STATES))
     except (GaveUp, ConclaveError):  # a hint must not cost the verdicts
         return {}

@@ -50,7 +50,10 @@ CORRECTIONS = (
         "Zookeeper", "2360ba6", "a server joins a majority of its round also if the followers name different epochs"
     ),
     Correction(
-        "RaftMembers", "8c74324", f"nothing is owed without a majority of the members, and {_NO_PROGRESS}", False
+        "RaftMembers",
+        "8c74324",
+        f"nothing is owed without a majority of the members, and {_NO_PROGRESS}",
+        changes_steps=False,
     ),
     Correction("Raft", "8c74324", _NO_PROGRESS, changes_steps=False),
     Correction("Lease", "8c74324", _NO_PROGRESS, changes_steps=False),

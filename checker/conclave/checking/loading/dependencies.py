@@ -64,11 +64,13 @@ def dependencies_of(model: type[Model]) -> Dependencies:
     start = sys.modules.get(model.__module__)
     if start is None or not _has_source(start):
         return Dependencies((), False)
+
     folder = Path(str(start.__file__)).parent
     visited = {start.__name__}
     stack = [start]
     files = []
     is_complete = True
+
     while stack:
         module = stack.pop()
         files.append(Path(str(module.__file__)))
@@ -77,14 +79,17 @@ def dependencies_of(model: type[Model]) -> Dependencies:
         except (OSError, SyntaxError):  # the file has changed since it was loaded
             is_complete = False
             continue
+
         is_complete &= not any(isinstance(node, ast.Name) and node.id in _IMPURE_BUILTINS for node in ast.walk(tree))
         for name, is_module in _imports(tree, module.__package__ or "", folder):
             if name in visited or is_checker_module(name):
                 continue
             imported = _loaded_module(folder, name)
+            # ``from a import b`` also yields ``a.b``, which may be a mere attribute.
             if imported is None:
                 is_complete &= not is_module or name.partition(".")[0] in _PURE_MODULES
                 continue
+
             visited.add(name)
             if not is_user_module(imported) and not name.startswith("conclave."):
                 is_complete &= name.partition(".")[0] in _PURE_MODULES
@@ -101,6 +106,7 @@ def source_fingerprint(model: type[Model]) -> SourceInfo:
     corrected = frozenset(fix.after for fix in corrections_of(model) if fix.changes_steps)
     if not dependencies.is_complete:
         return SourceInfo("", math.inf, corrected)
+
     digest = hashlib.sha256("\0".join(sorted(map(_normalized_code, dependencies.files))).encode()).hexdigest()
     edits = [path.stat().st_ctime for path in dependencies.files if not str(path).startswith(SHIPPED_DIRS)]
     return SourceInfo(digest, max(edits, default=0.0), corrected)
@@ -128,6 +134,7 @@ def _imports(tree: ast.AST, package: str, folder: Path) -> Iterator[tuple[str, b
             yield from ((f"{names[0]}.{part}", False) for part in parts)
         else:
             continue
+
         for name in names:
             yield from ((part, True) for part in accumulate(name.split("."), "{}.{}".format))
 

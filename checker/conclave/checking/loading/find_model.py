@@ -80,12 +80,16 @@ def find_model(name: str) -> type[Model]:
     """
     if name.endswith(".toml"):
         raise UsageError(f"{name} is a suite, not a model: conclave check {name} checks it")
+
     file, _, class_name = name.rpartition(":")
+    # Without a class name, the last colon belongs to the path, or there is none.
     if "/" in class_name or class_name.endswith(".py"):
         file = name
         class_name = ""
     if file:
         return _select_model(Path(file), class_name)
+
+    # Most models are in the file of their name. Trying that first avoids importing all the others.
     module = f"conclave.models.{name.replace('-', '_')}"
     is_module = "." not in name and importlib.util.find_spec(module) is not None
     models = _models_by_name(importlib.import_module(module)) if is_module else {}
@@ -93,11 +97,15 @@ def find_model(name: str) -> type[Model]:
         models = shipped_models()
     if name in models:
         return models[name]
+
     buggy = shipped_mistakes()
     if name in buggy:
         return buggy[name]
-    local = [f"./{name}.py"] if name and Path(f"{name}.py").is_file() else []
-    close = local or difflib.get_close_matches(name.lower(), [*models, *buggy], n=1)
+
+    if name and Path(f"{name}.py").is_file():
+        close = [f"./{name}.py"]
+    else:
+        close = difflib.get_close_matches(name.lower(), [*models, *buggy], n=1)
     hint = f"; did you mean {close[0]}?" if close else "."
     raise UsageError(
         f"there is no model {name or repr(name)}{hint} Shipped are {', '.join(models)}. "
@@ -162,9 +170,13 @@ def _select_model(path: Path, class_name: str) -> type[Model]:
             return chosen[0]
         names = ", ".join(model.__name__ for model in models) or "none with a rule"
         raise UsageError(f"{path} defines no model {class_name}; it defines {names}")
+
+    # A model that another one refines is only its specification, and not the one to check.
     refined = [spec.model for model in models for spec in abstractions_of(model).values()]
-    if len(concrete := [model for model in models if model not in refined]) == 1:
+    concrete = [model for model in models if model not in refined]
+    if len(concrete) == 1:
         return concrete[0]
+
     if not models:
         expected = "a subclass of conclave.Model with at least one @rule, or of conclave.Actor"
         raise UsageError(f"{path} defines no model: {expected}")
@@ -174,19 +186,24 @@ def _select_model(path: Path, class_name: str) -> type[Model]:
 
 def _load(path: Path) -> ModuleType:
     package, home = package_of(path)
+    # Files of the same name in different folders must become different modules.
     digest = hashlib.blake2b(bytes(path), digest_size=8).hexdigest()
     name = f"{package}.model_{digest}".lstrip(".")
     if name in sys.modules:
         return sys.modules[name]
+
     if path.suffix != ".py":
         raise UsageError(f"{path} is not a Python file: a model stands in a file whose name ends in .py")
     spec = importlib.util.spec_from_file_location(name, path, loader=NoBytecodeLoader(name, str(path)))
     assert spec is not None and spec.loader is not None
     module = importlib.util.module_from_spec(spec)
+
     known = set(sys.modules)
     sys.modules[name] = module
     texts = {path: _read_or_none(path)}
+
     try:
+        # What the file prints must not mix with the results, which may be JSON.
         with sibling_imports(path.parent, home), redirect_stdout(sys.stderr):
             spec.loader.exec_module(module)
             resolve_lazy_imports(known)
@@ -195,6 +212,7 @@ def _load(path: Path) -> ModuleType:
         if isinstance(problem, Exception | SystemExit):
             raise explain_load_error(path, problem) from None
         raise
+
     _sources[name] = texts | {file: _read_or_none(file) for file in sibling_files(path.parent)}
     return module
 
@@ -217,16 +235,23 @@ def _read_or_none(file: Path) -> bytes | None:
 
 def explain_load_error(path: Path, problem: BaseException) -> ConclaveError:
     """Convert an exception from importing a user's file into a ``ModelMistake`` with position and remedy."""
-    cause: Any = problem.__cause__ if isinstance(problem, RuntimeError) and problem.__cause__ else problem
+    # Python 3.11 wraps an exception from ``__set_name__`` in a RuntimeError.
+    cause: Any = problem
+    if isinstance(problem, RuntimeError) and problem.__cause__:
+        cause = problem.__cause__
+
     if isinstance(cause, SyntaxError):
         position = Position(cause.filename or str(path), cause.lineno or 1, cause.offset or 1)
         if "codec can't decode" in str(cause.msg):
             return ModelMistake("this is not text in UTF-8", "save the file as UTF-8", position)
         return ModelMistake(f"Python cannot read this: {cause.msg}", "fix the syntax", position)
+
+    # The innermost frame in the user's file is the place to show.
     place: Position | None = None
     for frame in [*traceback.extract_tb(problem.__traceback__), *traceback.extract_tb(cause.__traceback__)]:
         if Path(frame.filename) == path:
             place = Position(frame.filename, frame.lineno or 1, (frame.colno or 0) + 1)
+
     if isinstance(cause, ModelMistake):
         return ModelMistake(cause.problem, cause.remedy, cause.position or place)
     if isinstance(cause, ConclaveError):
@@ -240,6 +265,7 @@ def explain_load_error(path: Path, problem: BaseException) -> ConclaveError:
         return ModelMistake(str(cause), "the package is called conclave: from conclave import ...", place)
     if isinstance(cause, ImportError):
         return ModelMistake(str(cause), "install or correct what is imported", place)
+
     bare = re.match(r"(\w+)\(\) missing 1 required positional argument: 'function'", str(cause))
     remedy = f"write @{bare[1]} without parentheses" if bare else ""
     return ModelMistake(f"loading the model raised {type(cause).__name__}: {cause}", remedy, place)

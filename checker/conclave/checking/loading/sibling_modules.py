@@ -54,8 +54,9 @@ class _FreshBytecodeLoader(NoBytecodeLoader):
     """Uses cached bytecode unless it is stale. This is for the user's other modules, which may be many."""
 
     def get_code(self, fullname: str) -> CodeType:
-        code = None if has_stale_bytecode(Path(self.path)) else SourceFileLoader.get_code(self, fullname)
-        return code or super().get_code(fullname)
+        if has_stale_bytecode(Path(self.path)):
+            return super().get_code(fullname)
+        return SourceFileLoader.get_code(self, fullname) or super().get_code(fullname)
 
 
 def has_stale_bytecode(path: Path) -> bool:
@@ -65,7 +66,9 @@ def has_stale_bytecode(path: Path) -> bool:
         source = path.stat()
         with bytecode.open("rb") as file:
             is_older = os.fstat(file.fileno()).st_mtime_ns < source.st_mtime_ns
-            return is_older and int.from_bytes(file.read(12)[8:], "little") == int(source.st_mtime)
+            # Bytes 8 to 11 of the header hold the time of the source, in whole seconds.
+            recorded_time = int.from_bytes(file.read(12)[8:], "little")
+            return is_older and recorded_time == int(source.st_mtime)
     except OSError:
         return False
 
@@ -79,15 +82,21 @@ def _read_from_source(places: list[Path]) -> Iterator[None]:
 
     def finder(path: str) -> FileFinder:
         if not is_user_dir(path):
-            raise ImportError
-        loader = NoBytecodeLoader if any(Path(path).is_relative_to(place) for place in places) else _FreshBytecodeLoader
-        loaders = (ExtensionFileLoader, EXTENSION_SUFFIXES), (loader, SOURCE_SUFFIXES)
-        return FileFinder(path, *loaders, (SourcelessFileLoader, BYTECODE_SUFFIXES))
+            raise ImportError  # this is how a path hook leaves a path to the next hook
+
+        is_beside_model = any(Path(path).is_relative_to(place) for place in places)
+        return FileFinder(
+            path,
+            (ExtensionFileLoader, EXTENSION_SUFFIXES),
+            (NoBytecodeLoader if is_beside_model else _FreshBytecodeLoader, SOURCE_SUFFIXES),
+            (SourcelessFileLoader, BYTECODE_SUFFIXES),
+        )
 
     def clear_finders() -> None:
         for path in list(filter(is_user_dir, sys.path_importer_cache)):
             del sys.path_importer_cache[path]
 
+    # Python consults the hooks only for paths that have no cached finder.
     clear_finders()
     sys.path_hooks.insert(0, finder)
     try:
@@ -108,6 +117,7 @@ def sibling_imports(folder: Path, home: Path) -> Iterator[None]:
             for name in [name for name, module in modules.items() if sys.modules.get(name) is module]:
                 del sys.modules[name]
     sys.modules.update(_siblings.get(folder, {}))
+
     before = set(sys.modules)
     places = list(dict.fromkeys([folder, home]))
     sys.path[:0] = map(str, places)
@@ -118,6 +128,7 @@ def sibling_imports(folder: Path, home: Path) -> Iterator[None]:
         for place in places:
             with suppress(ValueError):  # a model may have changed the path itself
                 sys.path.remove(str(place))
+
         new = set(sys.modules) - before
         siblings = {name: sys.modules[name] for name in new if _folder(name.partition(".")[0]) in places}
         _siblings.setdefault(folder, {}).update(siblings)
@@ -129,6 +140,7 @@ def resolve_lazy_imports(known: Collection[str]) -> None:
     Siblings are importable only within ``sibling_imports``, and a result depends on their text.
     """
     done = set(known)
+    # Resolving an import may load more modules, which have lazy imports of their own.
     while names := sorted(sys.modules.keys() - done):
         done.update(names)
         for name in names:

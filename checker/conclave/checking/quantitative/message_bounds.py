@@ -36,7 +36,7 @@ def compute_costs(runs: RunGraph) -> tuple[Cost, ...]:
     costs = []
     for unit in ("messages", "steps"):
         weights = message_weights(runs) if unit == "messages" else _step_weights(runs)
-        # stuttering at the end of a run is free
+        # Stuttering at the end of a run is free.
         weights = np.insert(weights, runs.graph.offsets[runs.ltl_graph.idle + 1], 0)
         if goal is not None:
             costs.append(_cost_until_goal(runs, unit, goal, weights))
@@ -49,7 +49,8 @@ def _cost_until_goal(runs: RunGraph, unit: str, goal: Atom, weights: NDArray[Any
     graph = runs.ltl_graph.graph
     reached = runs.ltl_graph.extend_states(is_goal)
     bounds = engine.cost_bounds(graph, reached, edge_weights=weights, fairness=runs.ltl_graph.fairness)
-    # among maximal runs, prefer one that reaches the goal
+
+    # Among the runs that attain the maximum, prefer one that reaches the goal.
     reaches = bounds.most_to_goal.value is not None and bounds.most_to_goal.value == bounds.most.value
     most = bounds.most_to_goal if reaches else bounds.most
     fewest = _shorten(graph, reached, weights, bounds.fewest_to_goal)
@@ -61,15 +62,26 @@ def _total_cost(runs: RunGraph, unit: str, weights: NDArray[Any]) -> Cost:
     graph = runs.ltl_graph.graph
     nowhere = np.zeros(graph.states, np.bool_)
     bounds = engine.cost_bounds(graph, nowhere, edge_weights=weights, fairness=runs.ltl_graph.fairness)
+
+    # Among the runs that attain the maximum, prefer one that ends.
     ends = bounds.most_to_end.value is not None and bounds.most_to_end.value == bounds.most.value
     most = _confirm(runs, unit, None, bounds.most_to_end if ends else bounds.most)
     fewest = _confirm(runs, unit, None, _shorten(graph, graph.terminal, weights, bounds.fewest_to_end))
-    return Cost(f"all {unit}", "only optional steps are enabled", fewest, most, Bound(None), Bound(None))
+    return Cost(
+        what=f"all {unit}",
+        until="only optional steps are enabled",
+        fewest=fewest,
+        most=most,
+        fewest_in_vain=Bound(None),
+        most_in_vain=Bound(None),
+    )
 
 
 def _shorten(graph: Graph, goal: NDArray[np.bool_], weights: NDArray[Any], bound: engine.Extremum) -> engine.Extremum:
     """Return the same minimum with a run free of needless steps, unless the graph is large."""
-    return engine.cheapest_run(graph, goal, weights) if graph.transitions <= LARGE_GRAPH else bound
+    if graph.transitions > LARGE_GRAPH:
+        return bound
+    return engine.cheapest_run(graph, goal, weights)
 
 
 def election_goal(model: Model) -> Atom | None:
@@ -110,8 +122,10 @@ def _confirm(runs: RunGraph, unit: str, goal: Atom | None, bound: engine.Extremu
             raise ReplayError(f"the run that is to take {unit} without end takes none in its loop")
         _check_goal(trace, goal, trace.states)
         return Bound(None, trace, unbounded=True, fair=bound.fair)
+
     if bound.path is None:
         return Bound(bound.value)
+
     trace = replay(model, *runs.decode_path(bound.path.initial, bound.path.steps))
     if trace_cost(trace, unit) != bound.value:
         raise ReplayError(f"a run that is to take {bound.value} {unit} takes {trace_cost(trace, unit)}")
@@ -121,8 +135,10 @@ def _confirm(runs: RunGraph, unit: str, goal: Atom | None, bound: engine.Extremu
 
 def trace_cost(trace: Trace, unit: str, first: int = 0) -> int:
     """Count the messages or steps of a trace, skipping the ``first`` steps."""
-    steps: Sequence[Any] = trace.steps[first:]
-    return len(steps) if unit == "steps" else sum(len(step.sent) for step in steps)
+    steps = trace.steps[first:]
+    if unit == "steps":
+        return len(steps)
+    return sum(len(step.sent) for step in steps)
 
 
 def _check_goal(trace: Trace, goal: Atom | None, states: Sequence[State]) -> None:

@@ -37,6 +37,7 @@ from conclave.transitions.system import TransitionSystem
 
 _MAY_MISS = "under some fair scheduler, the goal may never be reached"
 _EXAMPLE = 'write counted = {"rounds": "draw(i=0)", "failures": ("crash", "lose")}'
+_PROGRESS_SECONDS = 0.2
 
 
 def compute_chances(runs: RunGraph, until: str = "", umb: Path | None = None) -> Chances:
@@ -55,11 +56,14 @@ def compute_chances(runs: RunGraph, until: str = "", umb: Path | None = None) ->
     query, event = _reachability_problem(runs, until, solver)
     if umb is not None:
         replace_file(umb, umb_archive(query.mdp, query.initial, query.goal, {c.name: c.weights for c in rewards}))
+
     current_cost = ""
     try:
         with interruptible(request.deadline):
             p_min, p_max = query.probability()
             partial_results += Chances(event, p_min, p_max).summary.items()
+
+            # If some scheduler may miss the goal, costs are taken over those that reach it almost surely.
             certain = query if p_min.low == 1 else query.almost_sure
             averages = []
             for reward in rewards:
@@ -69,10 +73,11 @@ def compute_chances(runs: RunGraph, until: str = "", umb: Path | None = None) ->
                 averages.append(_expected_cost(runs, certain, reward, is_certain=certain is query))
                 partial_results = [*Chances(event, p_min, p_max, tuple(averages)).summary.items()]
             current_cost = ""
+
             if p_min.low < 1:
                 return Chances(event, p_min, p_max, tuple(averages), trap=_replay_path(runs, query.path_into_trap()))
             distribution = query.distribution(averages[0], rewards[0].weights)
-            return Chances(event, p_min, p_max, tuple(averages), distribution)
+            return Chances(event, least=p_min, most=p_max, averages=tuple(averages), distribution=distribution)
     except (GaveUp, KeyboardInterrupt):
         if current_cost and solver.lower_bound:
             partial_results.append((current_cost, f"at least {format_rounded(solver.lower_bound, 6, ROUND_FLOOR)}"))
@@ -83,6 +88,7 @@ def _expected_cost(runs: RunGraph, query: ReachabilityQuery, reward: RewardStruc
     """Compute an expected cost. ``is_certain``: all fair schedulers reach the goal, not only those of ``query``."""
     if not is_certain:
         return replace(query.average(reward.name, reward.weights, has_maximum=False)[0], why_no_most=_MAY_MISS)
+
     delay = explain_unbounded_time(runs, query) if reward.is_time else ""
     average, path = query.average(reward.name, reward.weights, has_maximum=not delay)
     if delay:
@@ -100,9 +106,22 @@ def _progress_reporter(request: Request) -> Callable[[str], None]:
 
     def report(activity: str) -> None:
         nonlocal last
-        if request.on_progress is not None and request.deadline.elapsed > last + 0.2:
+        if request.on_progress is not None and request.deadline.elapsed > last + _PROGRESS_SECONDS:
             last = request.deadline.elapsed
-            request.on_progress(Progress(request.title, 0, 0, 0, 0, 0, request.memory, 0, last, activity=activity))
+            request.on_progress(
+                Progress(
+                    title=request.title,
+                    states=0,
+                    transitions=0,
+                    depth=0,
+                    frontier=0,
+                    memory=0,
+                    limit=request.memory,
+                    rate=0,
+                    seconds=last,
+                    activity=activity,
+                )
+            )
 
     return report
 
@@ -129,15 +148,25 @@ def _reachability_problem(
         raise UsageError(
             f"{type(model).__name__} is not an election: name the goal with --until NAME, a method of the model"
         )
+
     is_goal = goal_states(runs, goal)
-    query = ReachabilityQuery(build_mdp(runs), runs.fairness, runs.graph.initial, is_goal, runs.growth_cases(), solver)
+    query = ReachabilityQuery(
+        mdp=build_mdp(runs),
+        fairness=runs.fairness,
+        initial=runs.graph.initial,
+        goal=is_goal,
+        growing=runs.growth_cases(),
+        solver=solver,
+    )
     horizon = runs.exploration.system.horizon
     if horizon and query.may_take(runs.labels.horizon()[runs.graph.labels]):
         raise UsageError(
             f"a run may come to the horizon ({' and '.join(horizon)}), and probabilities beyond it are not known; "
             "choose larger bounds, or a model without"
         )
-    return query, goal.name if until else DEFAULT_GOAL
+
+    event = goal.name if until else DEFAULT_GOAL
+    return query, event
 
 
 def _goal_atom(model: Model, name: str) -> Atom:
@@ -181,11 +210,13 @@ def _parse_reward(runs: RunGraph, key: Any, steps: Any) -> RewardStructure:
     is_listed = isinstance(names, tuple | list | set | frozenset) and all(isinstance(name, str) for name in names)
     if not isinstance(key, str) or not is_listed or not names:
         raise ModelMistake(f"counted of {type(model).__name__} has {key!r}: {steps!r}, which names no steps", _EXAMPLE)
+
     text = OR.join(sorted(names))
     try:
         rule_names = {name.rule for name in parse_step_names(model, text)}
     except UsageError as problem:
         raise ModelMistake(f"counted of {type(model).__name__}, {key!r}: {problem}", _EXAMPLE) from None
+
     is_time = any(rule.name in rule_names and _is_tick(rule) for rule in model.rules)
     if is_time:  # real time also passes when some clocks miss the tick
         text = OR.join([text, *(rule.name for rule in model.rules if rule.function is Clocks.miss_tick)])
@@ -206,18 +237,28 @@ def explain_unbounded_time(runs: RunGraph, query: ReachabilityQuery) -> str:
     ticks = _enabled_states(runs, [rule for rule in rules if _is_tick(rule)])
     urgent = _enabled_states(runs, [rule for rule in rules if rule.timing is Timing.PROMPT])
     untimed = query.before_goal & ~ticks & ~urgent
+
     tick = OR.join(rule.name for rule in rules if _is_tick(rule))
     waiting = untimed | (query.costly_cycle_states(runs.step_mask(tick)[runs.graph.labels]) & ticks)
-    slow = [rule for rule in rules if rule.kind is not RuleKind.FAULT and not _is_tick(rule)]
-    names = [rule.name for rule in slow if (waiting & _enabled_states(runs, [rule])).any()] if waiting.any() else []
-    if not names:
-        return "time may pass while no timer runs" if untimed.any() else ""
-    return f"{' and '.join(names)} {'is' if len(names) == 1 else 'are'} not prompt, and may take any time"
+
+    names = []
+    if waiting.any():
+        slow = [rule for rule in rules if rule.kind is not RuleKind.FAULT and not _is_tick(rule)]
+        names = [rule.name for rule in slow if (waiting & _enabled_states(runs, [rule])).any()]
+
+    if names:
+        verb = "is" if len(names) == 1 else "are"
+        return f"{' and '.join(names)} {verb} not prompt, and may take any time"
+    if untimed.any():
+        return "time may pass while no timer runs"
+    return ""
 
 
 def _enabled_states(runs: RunGraph, rules: list[Rule]) -> BoolArray:
     graph = runs.graph
     if not rules:
         return np.zeros(graph.states, np.bool_)
+
+    # The edges of a state are adjacent, so differences of prefix sums count the matching edges of each state.
     prefix_sums = np.concatenate([[0], np.cumsum(runs.step_mask(OR.join(rule.name for rule in rules))[graph.labels])])
     return np.asarray(np.diff(prefix_sums[graph.offsets]) > 0)

@@ -36,6 +36,7 @@ _USE_COUNTER_FOR = (
     "Or, if the number is only compared, copied and increased, declare Term = Counter() and use it in place of"
 )
 _USE_COUNTER = f"{_USE_COUNTER_FOR} int"
+
 _MAX_SAMPLE = 80
 _MAX_SAMPLED_CELLS = 4_000
 """Limits on the sample of one level: in states, and in cells, which determine the time."""
@@ -47,6 +48,11 @@ _FORECAST_MARGIN = 16
 """Factor on the forecast number of states, which tends to be low."""
 _USUAL_N = 3
 """The fewest nodes to suggest, unless the model has no more. Two nodes show few bugs."""
+_SUGGESTED_CHANGES = 3
+"""How far a suggested bound lets a number move."""
+_MAX_LISTED_STEPS = 8
+_LAST_STEPS = 6
+"""Of a run that is too long to list, this many steps are named."""
 
 
 def describe_growth(pump: Pump, model: Model) -> str:
@@ -62,6 +68,7 @@ def describe_growth(pump: Pump, model: Model) -> str:
         field = place.rpartition("]")[2].lstrip(".")
         if place.startswith(ELEMENT_PREFIX) and holder in model.networks:
             place = f"{field or 'a number'} in the messages of {holder}"
+
     prefix = f"after {_format_steps(pump.prefix)}, " if pump.prefix else ""
     return f"{place} grows without bound: {prefix}{_format_steps(pump.loop)} can be repeated forever. {remedy}"
 
@@ -69,12 +76,14 @@ def describe_growth(pump: Pump, model: Model) -> str:
 def _link_remedy(network: str, rule: Rule) -> str:
     if rule.action is RuleAction.DUPLICATE or rule.function is None:
         return "Give duplicates= a number, or the network a capacity="
+
     source = source_of(rule.function)
     sends = [
         node
         for node in source.nodes
         if isinstance(node, ast.Call) and ast.unparse(node.func).endswith(f".{network}.send") and len(node.args) > 1
     ]
+
     send = f"each send of {rule.name}"
     ends = "source, target"
     if len(sends) == 1:
@@ -87,19 +96,25 @@ def _link_remedy(network: str, rule: Rule) -> str:
 def _variable_remedy(pump: Pump) -> str:
     place = pump.path
     rule = pump.rule
-    names = [*(rule.message_names if rule.network else ()), *(p.name for p in rule.parameters)]
+    names = [parameter.name for parameter in rule.parameters]
+    if rule.network:
+        names = [*rule.message_names, *names]
     node = "i" if rule.actor is None else names[rule.actor]
     var = _expression_for(place, node)
     advice = f"To bound the model, begin {rule.name} with"
+
     if pump.increases:
         first, *rest = pump.increases
         is_plain = not rest and not rule.network and (first.function, first.number) == (rule.name, var)
-        lines = " and ".join(
-            f"{_suggest_bound(inc)} before line {inc.line} (in {inc.function})" for inc in pump.increases
-        )
-        remedy = f"{advice} {_suggest_bound(first)}" if is_plain and _is_unconditional(first, rule) else ""
-        remedy = remedy or f"To bound the model, write {lines}"
-        return remedy if pump.size.name == NEGATIVE_INT_SIZE else f"{remedy}. {_USE_COUNTER}"
+        if is_plain and _is_unconditional(first, rule):
+            remedy = f"{advice} {_suggest_bound(first)}"
+        else:
+            lines = (f"{_suggest_bound(inc)} before line {inc.line} (in {inc.function})" for inc in pump.increases)
+            remedy = f"To bound the model, write {' and '.join(lines)}"
+        if pump.size.name == NEGATIVE_INT_SIZE:  # a counter cannot decrease
+            return remedy
+        return f"{remedy}. {_USE_COUNTER}"
+
     if place.startswith(ELEMENT_PREFIX):
         return f"To bound the model, write within(x < 3) in {rule.name}, where x is the number that it increases"
     if pump.size.keyword:
@@ -129,9 +144,12 @@ def _expression_for(path: str, node: str) -> str:
 
 def _suggest_bound(increase: Increase) -> str:
     """Return a ``within(...)`` that lets the number change a few times."""
+    room = _SUGGESTED_CHANGES
     if increase.is_falling:
-        return f"within({increase.number} > {-3 if increase.first > -3 else increase.first - 3})"
-    return f"within({increase.number} < {3 if increase.first < 3 else increase.first + 3})"
+        least = -room if increase.first > -room else increase.first - room
+        return f"within({increase.number} > {least})"
+    most = room if increase.first < room else increase.first + room
+    return f"within({increase.number} < {most})"
 
 
 def _is_unconditional(increase: Increase, rule: Rule) -> bool:
@@ -145,7 +163,9 @@ def _is_unconditional(increase: Increase, rule: Rule) -> bool:
 
 def _format_steps(steps: Iterable[object]) -> str:
     names = list(map(str, steps))
-    return ", ".join(names) if len(names) <= 8 else f"{len(names) - 6} steps and then {', '.join(names[-6:])}"
+    if len(names) <= _MAX_LISTED_STEPS:
+        return ", ".join(names)
+    return f"{len(names) - _LAST_STEPS} steps and then {', '.join(names[-_LAST_STEPS:])}"
 
 
 def advice_on(exploration: Exploration, more: str = "") -> str:
@@ -153,10 +173,13 @@ def advice_on(exploration: Exploration, more: str = "") -> str:
     model = exploration.model
     layout = exploration.native.layout
     system = exploration.system
-    more = more and f"{more}, or "
+    if more:
+        more = f"{more}, or "
+
     search = exploration.sample_search if subject_of(model).has_editable_rules else None
     if search is None or search.depth < 3:
         return more + SMALLER
+
     starts = [0, *accumulate(search.level_sizes)]
     size = max(10, min(_MAX_SAMPLE, _MAX_SAMPLED_CELLS // len(system.cells)))
 
@@ -165,9 +188,12 @@ def advice_on(exploration: Exploration, more: str = "") -> str:
         numbers = Random(0).sample(level, min(size, len(level)))
         return [system.decode(layout.unpack(search.state(number))) for number in numbers]
 
-    samples = {depth: sample(depth) for depth in (search.depth * third // 3 for third in (1, 2, 3))}
+    # A trend needs three levels: at one third of the depth, at two thirds, and the last.
+    depths = [search.depth * third // 3 for third in (1, 2, 3)]
+    samples = {depth: sample(depth) for depth in depths}
     if growth := _describe_growth(model, samples):
         return growth
+
     states = [state for level in samples.values() for state in level]
     counts = {name: len({state[k] for state in states}) for k, name in enumerate(model.variables)}
     largest = [f"{name} ({counts[name]})" for name in sorted(counts, key=lambda name: -counts[name])[:3]]
@@ -188,20 +214,31 @@ def _describe_growth(model: Model, samples: dict[int, list[State]]) -> str:
                     if abs(extent) > by_depth[k]:
                         by_depth[k] = abs(extent)
                         deepest[part] = (path, part_type, extent)
+
     # A growing variable is more likely the cause than its copies in messages, or than a growing collection.
     numbers = [part for part, (_, part_type, _) in deepest.items() if isinstance(part_type, IntType)]
     for part in sorted(deepest, key=lambda part: (part not in numbers, part.startswith(ELEMENT_PREFIX))):
-        (first, middle, last) = peaks[part]
-        (path, part_type, extent) = deepest[part]
-        if first < middle < last and last >= max(_MIN_GROWN, 2 * first) and _may_reach(part_type, _HEADROOM * extent):
-            if is_limited(model, part, extent < 0, [*samples.values()][-1]):
-                continue
+        first, middle, last = peaks[part]
+        path, part_type, extent = deepest[part]
+        is_falling = extent < 0
+        has_grown = first < middle < last and last >= max(_MIN_GROWN, 2 * first)
+        if not has_grown or not _may_reach(part_type, _HEADROOM * extent):
+            continue
+        if is_limited(model, part, is_falling, [*samples.values()][-1]):
+            continue
 
-            subject = part if part in numbers else f"the length of {'a link of ' * (part in model.networks)}{part}"
-            extremes = [-peak if extent < 0 else peak for peak in peaks[part]]
-            values = ", ".join(f"{peak} at depth {depth}" for peak, depth in zip(extremes, samples, strict=True))
-            trend = f"{subject} keeps {'falling' if extent < 0 else 'growing'} with the depth ({values})"
-            return f"{trend}, so a longer search is unlikely to end. {bound_for(model, path, part_type, extent < 0)}"
+        if part in numbers:
+            subject = part
+        elif part in model.networks:
+            subject = f"the length of a link of {part}"
+        else:
+            subject = f"the length of {part}"
+
+        extremes = [-peak if is_falling else peak for peak in peaks[part]]
+        values = ", ".join(f"{peak} at depth {depth}" for peak, depth in zip(extremes, samples, strict=True))
+        direction = "falling" if is_falling else "growing"
+        trend = f"{subject} keeps {direction} with the depth ({values})"
+        return f"{trend}, so a longer search is unlikely to end. {bound_for(model, path, part_type, is_falling)}"
     return ""
 
 
@@ -231,19 +268,37 @@ def _suggest_smaller(model: Model, totals: Sequence[int]) -> str:
     totals: the number of states up to each complete level.
     """
     n = model.parameters.get("n")
+
     forecast = Forecast()
     for level in range(2, len(totals)):
         for eighths in range(1, 9):  # the forecast needs more samples than a shallow search has levels
             low, middle, high = totals[level - 2 : level + 1]
             expanded, found = (int(a * (b / a) ** (eighths / 8)) for a, b in ((low, middle), (middle, high)))
-            forecast.record(Progress("", found, 0, level, found - expanded, 0, 0, 0, 0))
+            forecast.record(
+                Progress(
+                    title="",
+                    states=found,
+                    transitions=0,
+                    depth=level,
+                    frontier=found - expanded,
+                    memory=0,
+                    limit=0,
+                    rate=0,
+                    seconds=0,
+                )
+            )
+
     if not isinstance(n, int) or not forecast.states:
         return SMALLER
     ratio = math.log(totals[-1]) / math.log(_FORECAST_MARGIN * forecast.states)
-    fitting = int(n * ratio ** (1 / 1.5 if model.networks else 1))
+    exponent = 1.5 if model.networks else 1
+    fitting = int(n * ratio ** (1 / exponent))
+
     given = {name: model.parameters[name] for name in model.__given__}
     for smaller in range(min(max(fitting, _USUAL_N), n - 1), 1, -1):
         with suppress(UsageError, ModelMistake):
             instantiate(type(model), {**given, "n": smaller})
-            return f"try n={smaller}{', which is likely to end' * (smaller <= min(fitting, round(n * ratio)))}"
+            if smaller <= min(fitting, round(n * ratio)):
+                return f"try n={smaller}, which is likely to end"
+            return f"try n={smaller}"
     return SMALLER

@@ -87,9 +87,11 @@ def _extreme(value_type: Type, value: Any, fields: Sequence[str], is_falling: bo
     if type(value_type) is MapType:
         return tuple(_extreme(value_type.element_type, entry, fields, is_falling) for entry in value)
     if isinstance(value_type, RecordType) and not isinstance(value_type, UnionType):
-        return tuple(
-            _extreme(field_type, entry, fields[1:], is_falling) if [field] == fields[:1] else entry
-            for (field, field_type), entry in zip(value_type.fields, value, strict=True)
-        )
+        entries = []
+        for (field, field_type), entry in zip(value_type.fields, value, strict=True):
+            if [field] == fields[:1]:
+                entry = _extreme(field_type, entry, fields[1:], is_falling)
+            entries.append(entry)
+        return tuple(entries)
 
     return value

@@ -49,6 +49,8 @@ _PROBE_ROUNDS = 2
 """How often the sizes are enlarged for such a search."""
 _SIZING_STATES = 3_000_000
 """State limit of a search that only determines sizes."""
+_FIRST_POR_CAPACITY = 8
+"""The minimum capacity of a FIFO link with which partial-order reduction starts."""
 
 
 def check_with_sizing(request: Request, engine: str) -> Run:
@@ -57,6 +59,7 @@ def check_with_sizing(request: Request, engine: str) -> Run:
     chosen = request.selection
     if engine in (EXPLORER, AUTO, POR) or chosen.errors or not chosen.temporal or "certificate" in request.options:
         return _SizeSearch(request, engine).check()
+
     # A lasso search ignores failing steps, so overflows must be checked separately.
     result = _SizeSearch(replace(request, properties=(NO_MODEL_ERROR.name, *request.properties)), engine).check()
     kept = [v for v in result.verdicts if v.property != NO_MODEL_ERROR.name or v.outcome is Outcome.MODEL_ERROR]
@@ -74,7 +77,8 @@ def fit_sizes_with_caveat(model: Model) -> tuple[Model, str]:
         return model, ""
     result = _SizeSearch(_sizing_request(Request(model)), EXPLORER).check()
     verdict = result.verdict(NO_MODEL_ERROR.name)
-    return result.model, verdict.reason if verdict.outcome is Outcome.UNKNOWN else ""
+    caveat = verdict.reason if verdict.outcome is Outcome.UNKNOWN else ""
+    return result.model, caveat
 
 
 def suggest_sizes(request: Request, result: Run) -> Run:
@@ -82,11 +86,13 @@ def suggest_sizes(request: Request, result: Run) -> Run:
     failed = next((v for v in result.verdicts if v.overflow is not None and not v.overflow.size.is_open), None)
     if failed is None or failed.overflow is None:
         return result
+
     sizing = _SizeSearch(_sizing_request(replace(request, model=result.model)), EXPLORER, grows_given=True)
     try:
         remedy = sizing.describe_needed(failed)
     except (GaveUp, KeyboardInterrupt):
         return result
+
     reason = f"{failed.overflow.problem}; {remedy}"
     return replace(result, verdicts=tuple(replace(v, reason=reason) if v is failed else v for v in result.verdicts))
 
@@ -129,6 +135,7 @@ class _SizeSearch:
         return f"{', '.join(parts)} (or leave {given[0].keyword}= out)"
 
     def _smallest(self, model: Model, size: Size) -> int:
+        """Find the smallest sufficient value of ``size`` by bisection. Its value in ``model`` suffices."""
         low = self._minimum[size]
         high = _values(model)[size.name]
         while low < high:
@@ -136,19 +143,27 @@ class _SizeSearch:
             result = self._search(resized(model, {size.name: middle}))
             if not result.holds and self._overflowed(result) is None:
                 raise GaveUp("no answer")
-            low, high = (low, middle) if result.holds else (middle + 1, high)
+            if result.holds:
+                high = middle
+            else:
+                low = middle + 1
         return high
 
     def _first_search(self) -> Run:
         model = self._request.model
         if self._engine == POR:  # each round would repeat the proof, and longer links cost next to nothing
             links = fifo_networks(model)
-            model = resized(model, {name: max(size, 8) for name, size in _values(model).items() if name in links})
-        if directory := self._request.options.get("checkpoint"):
+            longer = {name: max(size, _FIRST_POR_CAPACITY) for name, size in _values(model).items() if name in links}
+            model = resized(model, longer)
+
+        # A search that resumes needs the sizes with which its states were written.
+        directory = self._request.options.get("checkpoint")
+        if directory:
             from conclave.search.persistence import checkpoint_sizes
 
             kept = {name: value for name, value in checkpoint_sizes(directory).items() if name in _values(model)}
-            model = resized(model, kept) if kept else model
+            if kept:
+                model = resized(model, kept)
         return self._search_or_equalize(model)
 
     def _enlarge_until_enough(self, result: Run) -> Run:
@@ -158,22 +173,30 @@ class _SizeSearch:
             assert overflow is not None and trace is not None
             if overflow.needed == INFINITE_SIZE:
                 return self._probe(result, overflow.problem)
+            # If the trace has a loop that can be repeated forever, no size suffices.
+
             with interruptible(self._request.deadline):
                 growth = find_pump(trace, overflow)
             if growth.pump is not None:
                 return self._probe(result, describe_growth(growth.pump, result.model))
+
             size = overflow.size
             key = next((s for s in self._minimum if s.name == size.name), size)
-            needed = self._minimum[key] = max(overflow.needed, growth.needed.get(size.name, 0))
+            needed = max(overflow.needed, growth.needed.get(size.name, 0))
+            self._minimum[key] = needed
+
             place = f" (line {overflow.position.line})" if overflow.position else ""
             too_big = f"{size.name.lstrip('-')} needs more room than Conclave can give it{place}"
-            if needed > (MAX_CAPACITY if size.keyword else MAX_VALUE):
+            limit = MAX_CAPACITY if size.keyword else MAX_VALUE
+            if needed > limit:
                 return self._probe(result, f"{too_big}; bound it with within(...)", size.name)
+
             try:
                 result = self._search_larger(result.model, {**growth.needed, size.name: needed}, size)
             except ModelMistake as mistake:
                 reason = f"{too_big}: {mistake.problem}; use a Range, or bound it with within(...)"
                 return self._unknown(result, Stop(Cause.UNBOUNDED, reason), size.name)
+
         if failed is not None:
             return self._unknown(result, stop_with_remedy(Cause.INTERRUPT, "interrupted while sizes were being found"))
         return self._with_violations(result)
@@ -184,12 +207,14 @@ class _SizeSearch:
         sizes = {size.name: size for size in (*open_sizes(model), overflowed)}
         exact = {name: n for name, n in needed.items() if name in sizes and n > current.get(name, 0)}
         spare = {name: _round_up(model, sizes[name], number) for name, number in exact.items()}
+
         # If one network needs more than a single message on a link, so will most.
         spare |= {
             name: INITIAL_SIZE
             for name in model.networks
             if current.get(name, INITIAL_SIZE) < INITIAL_SIZE and name not in spare
         }
+
         with suppress(ModelMistake):
             return self._search_or_equalize(resized(model, spare))
         return self._search_or_equalize(resized(model, exact))
@@ -201,7 +226,11 @@ class _SizeSearch:
         except ModelMistake as mistake:
             sizes = {size.name: value for size, value in open_sizes(model).items() if size.keyword}
             sizes = {name: value for name, value in sizes.items() if name not in model.networks}
-            for capacity in (max(sizes.values()), 4 * max(sizes.values())) if sizes else ():
+            if not sizes:
+                raise mistake from None
+
+            largest = max(sizes.values())
+            for capacity in (largest, 4 * largest):
                 if set(sizes.values()) != {capacity}:
                     with suppress(ModelMistake):
                         return self._search(resized(model, dict.fromkeys(sizes, capacity)))
@@ -216,6 +245,7 @@ class _SizeSearch:
 
     def _report(self, verdict: Verdict) -> None:
         assert self._request.on_verdict is not None
+        # Each search finds the earlier violations again, and an overflow is no verdict while sizes can grow.
         if verdict.property not in self._reported and not self._may_grow(verdict.overflow):
             self._reported.add(verdict.property)
             self._request.on_verdict(verdict)
@@ -232,6 +262,7 @@ class _SizeSearch:
         requested = {prop.name for prop in self._request.selection.states}
         explores = self._engine in (AUTO, EXPLORER)
         options = {} if explores else self._request.options
+
         for _ in range(_PROBE_ROUNDS):
             if self._grows_given or requested <= self._violated.keys() or self._overflowed(result) is None:
                 break
@@ -242,17 +273,18 @@ class _SizeSearch:
                 result = self._search(larger, EXPLORER if explores else "", options=options, max_states=_PROBE_STATES)
             except (ModelMistake, GaveUp):
                 break
+
         return self._unknown(result, Stop(Cause.UNBOUNDED, reason), exceeded)
 
     def _unknown(self, result: Run, stop: Stop, exceeded: str = "") -> Run:
         """Replace the verdicts that depend on sizes by "unknown"."""
         changes: dict[str, Any] = {"outcome": Outcome.UNKNOWN, "exceeded": exceeded, **stop._asdict()}
-        verdicts = (
-            replace(v, **changes, trace=None, position=None, overflow=None)
-            if v.outcome is Outcome.UNKNOWN or self._may_grow(v.overflow)
-            else v
-            for v in result.verdicts
-        )
+
+        verdicts = []
+        for verdict in result.verdicts:
+            if verdict.outcome is Outcome.UNKNOWN or self._may_grow(verdict.overflow):
+                verdict = replace(verdict, **changes, trace=None, position=None, overflow=None)
+            verdicts.append(verdict)
         return self._with_violations(replace(result, verdicts=tuple(verdicts)))
 
     def _with_violations(self, result: Run) -> Run:
@@ -270,6 +302,7 @@ class _SizeSearch:
         else:
             errors = (v.outcome for v in result.verdicts if v.property == NO_MODEL_ERROR.name)
             is_enough = Outcome.HOLDS in errors and self._engine != BDD  # BDDs may ignore capacities
+
         sizes = tuple(describe_sizes(result.model)) if is_enough and not self._growth_reason else ()
         return replace(result, verdicts=tuple(map(restore, result.verdicts)), sizes=sizes)
 
@@ -281,10 +314,12 @@ def _values(model: Model) -> dict[str, int]:
 def _round_up(model: Model, size: Size, needed: int) -> int:
     """Round ``needed`` up to the next size to try. Bags grow more slowly, since each slot compiles to its own code."""
     is_bag = size.keyword == "most" or (size.name in model.networks and model.networks[size.name].order is Order.ANY)
-    factor = 4 if size.name in (INT_SIZE, NEGATIVE_INT_SIZE) or (size.keyword and not is_bag) else 2
+    grows_fast = size.name in (INT_SIZE, NEGATIVE_INT_SIZE) or (size.keyword and not is_bag)
+
     value = INITIAL_SIZE
     while value < needed:
-        value *= factor if value < 16 or not size.keyword else 2
+        is_long_collection = size.keyword and value >= 16
+        value *= 4 if grows_fast and not is_long_collection else 2
     return value
 
 
@@ -297,7 +332,10 @@ def reject_open_iteration(model: Model) -> None:
         for name, value in vars(cls).items()
         if isinstance(value, Domain) and name not in model.variables and is_unbounded(value)
     }
-    for cls in classes if names else ():
+    if not names:
+        return
+
+    for cls in classes:
         body, file = body_of(cls)
         for node in (node for method in body if isinstance(method, ast.FunctionDef) for node in ast.walk(method)):
             for used in _iterated(node):

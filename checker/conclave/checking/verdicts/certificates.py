@@ -37,6 +37,7 @@ def write_certificate(
         return f"no certificate is written: {prop.name} is not proved"
     if result.invariant is None:
         return f"no certificate is written: the proof of {prop.name} is not an inductive invariant"
+
     settings = tuple(f"{parameter}={value}" for parameter, value in shown_parameters(model).items())
     settings += tuple(f"{SIZE_PREFIX}{size}={value}" for size, value in size_overrides(model).items())
     save_certificate(path, certificate(goal(), result.invariant, CertificateSubject(name, settings, prop.name)))
@@ -57,6 +58,7 @@ def write_every_n_certificate(
 
     if path is None:
         return []
+
     settings = (f"{name}={value}" for name, value in parameters_except_n(request.model).items())
     try:
         save_certificate(path, render(CertificateSubject(request.name, tuple(settings), subject)))

@@ -40,11 +40,15 @@ WALK_LENGTHS = (25,) * 12 + (100,) * 2
 
 def downgrade_without_progress(runs: RunGraph, formula: Formula, valuation: Valuation, verdict: Verdict) -> Verdict:
     """Return ``verdict``, or "unknown" with a trace to a candidate that cannot be cleared."""
-    for obligation in progress_obligations(formula) if runs.sink is not None else ():
+    if runs.sink is None:
+        return verdict
+
+    for obligation in progress_obligations(formula):
         candidates = NoProgressCandidates(runs, valuation, obligation, is_ctl(formula))
         state = _HorizonProbe(runs, candidates, obligation.goals, is_ctl(formula)).find_uncleared()
         if state is None:
             continue
+
         path = candidates.path(state)
         trace = replay(runs.exploration.model, *runs.decode_path(path.initial, path.steps))
         when = f"after {plural(len(trace), 'step')}" if len(trace) else "from the start"
@@ -54,6 +58,7 @@ def downgrade_without_progress(runs: RunGraph, formula: Formula, valuation: Valu
             f"{when}, no run reaches {goals} before the horizon, although there is room for "
             f"{cut_rules}; see this run, or widen the bounds if they are too narrow"
         )
+
         position = trace.steps[-1].position if trace.steps else None
         unknown = replace(verdict, outcome=Outcome.UNKNOWN, cause=Cause.HORIZON, reason=reason, vacuous=None)
         return replace(unknown, trace=trace, position=position)
@@ -68,7 +73,9 @@ def _describe_goals(goals: Sequence[Formula]) -> str:
 
 
 def _disjuncts(goal: Formula) -> list[Formula]:
-    return [*_disjuncts(goal.left), *_disjuncts(goal.right)] if isinstance(goal, Or) else [goal]
+    if isinstance(goal, Or):
+        return [*_disjuncts(goal.left), *_disjuncts(goal.right)]
+    return [goal]
 
 
 class _HorizonProbe:
@@ -88,19 +95,29 @@ class _HorizonProbe:
         candidates, tried, spacious = self._candidates.by_attempts()
         if not candidates.any():
             return None
+
         todo = (candidates if self._runs.widened_model.is_wider else tried).copy()
         depth = self._candidates.depth
         best = None
         weak = 0
         for k in range(MAX_CANDIDATES):
             # Prefer the strongest candidates. Once one stands, look only for a shallower one.
-            ranked = (todo & tried & spacious, todo & tried, todo & spacious, todo) if best is None else (todo,)
+            if best is None:
+                ranked = [todo & tried & spacious, todo & tried, todo & spacious, todo]
+            else:
+                ranked = [todo]
             states = next((np.flatnonzero(mask) for mask in ranked if mask.any()), None)
-            weak += not (todo & tried).any()
+            if not (todo & tried).any():
+                weak += 1
             if states is None or weak > MAX_WEAK_CANDIDATES:
                 break
+
             is_nearest = k % 2 == 0 or best is not None
-            state = int(states[np.argmin(depth[states]) if is_nearest else self._random.randrange(states.size)])
+            if is_nearest:
+                state = int(states[np.argmin(depth[states])])
+            else:
+                state = int(states[self._random.randrange(states.size)])
+
             cleared = self._try_to_clear(state)
             if cleared is not None:
                 todo &= ~cleared
@@ -117,9 +134,9 @@ class _HorizonProbe:
         ends = self._candidates.horizon_states_from(state)
         normal = [rule for rule in wide.model.rules if rule.kind is not RuleKind.FAULT]
         fair = [rule for rule in normal if rule.is_fair]
-        for steps, rules in zip(
-            WALK_LENGTHS, cycle((fair, normal, normal, wide.model.rules) if self._any_rule else (fair,))
-        ):
+        rule_sets = (fair, normal, normal, wide.model.rules) if self._any_rule else (fair,)
+
+        for steps, rules in zip(WALK_LENGTHS, cycle(rule_sets)):
             end = int(ends[self._random.randrange(ends.size)])
             if wide.walks_to(wide.embed(self._runs.exploration.state(end)), rules, self._is_goal, steps, self._random):
                 return self._candidates.ancestors(end)

@@ -42,9 +42,11 @@ def simplify_traces(result: Run, explain: Collection[str] | None = None, deadlin
     """
     if all(verdict.trace is None for verdict in result.verdicts):
         return result
+
     if others := result.in_other_instances:  # a formula about single nodes fits one number of nodes
         alone = (replace(result, model=others.get(v.property, result.model), verdicts=(v,)) for v in result.verdicts)
         return replace(result, verdicts=tuple(simplify_traces(run, explain, deadline).verdicts[0] for run in alone))
+
     chosen = select_properties(result.model, [verdict.property for verdict in result.verdicts])
     states = {prop.name: prop for prop in chosen.states if not prop.is_about_steps}
     temporal = {prop.name: (prop, resolve_atoms(result.model, formula)) for prop, formula in chosen.temporal}
@@ -60,13 +62,7 @@ def simplify_traces(result: Run, explain: Collection[str] | None = None, deadlin
 
     targets = states | {name: formula for name, (_, formula) in temporal.items()}
     targets = {name: target for name, target in targets.items() if explain is None or name in explain}
-    if result.interrupted:
-        remaining = 0.0
-    elif deadline is None:
-        remaining = None
-    else:
-        remaining = deadline.remaining
-    limit = Deadline(None if remaining is None else remaining + _GRACE_SECONDS)
+    limit = _time_limit(result, deadline)
 
     def in_time(change: Callable[[Verdict], Verdict], verdict: Verdict) -> Verdict:
         with ExitStack() as stack:
@@ -75,18 +71,31 @@ def simplify_traces(result: Run, explain: Collection[str] | None = None, deadlin
                 stack.enter_context(suppress(GaveUp))
                 stack.enter_context(interruptible(limit))
             return change(verdict)
-        return verdict
+        return verdict  # the time has ended
+
+    def explained(verdict: Verdict) -> Verdict:
+        return _add_explanation(verdict, targets.get(verdict.property), result.model, cache)
 
     cache: dict[State, list[StepOutcome]] = {}
     verdicts = [_denormalize(in_time(reorder, verdict)) for verdict in result.verdicts]
-    verdicts = [
-        in_time(lambda v: _add_explanation(v, targets.get(v.property), result.model, cache), v) for v in verdicts
-    ]
+    verdicts = [in_time(explained, verdict) for verdict in verdicts]
     return replace(result, verdicts=tuple(verdicts), interrupted=result.interrupted or limit.is_interrupted)
 
 
+def _time_limit(result: Run, deadline: Deadline | None) -> Deadline:
+    if result.interrupted:
+        return Deadline(_GRACE_SECONDS)
+
+    remaining = None if deadline is None else deadline.remaining
+    if remaining is None:
+        return Deadline(None)
+    return Deadline(remaining + _GRACE_SECONDS)
+
+
 def _denormalize(verdict: Verdict) -> Verdict:
-    return verdict if verdict.trace is None else replace(verdict, trace=with_absolute_counters(verdict.trace))
+    if verdict.trace is None:
+        return verdict
+    return replace(verdict, trace=with_absolute_counters(verdict.trace))
 
 
 def _add_explanation(
@@ -102,7 +111,9 @@ def _add_explanation(
 def _reorder_safety(verdict: Verdict, trace: Trace, prop: Property) -> Verdict:
     """Reorder the trace to a bad state. If it gets shorter, rewrite the reason."""
     simpler = reorder_trace(trace, partial(_violates, prop))
-    reason = verdict.reason if len(simpler) == len(trace) else why_refuted(prop, simpler, is_shortest=False)
+    reason = verdict.reason
+    if len(simpler) != len(trace):
+        reason = why_refuted(prop, simpler, is_shortest=False)
     return replace(verdict, trace=simpler, reason=reason)
 
 

@@ -20,6 +20,9 @@ from conclave.runs.verdict import Outcome, RuleStatistics, Run, Statistics, Stop
 from conclave.search.exploration import Exploration
 from conclave.transitions.system import TransitionSystem
 
+_HORIZON_RULES = slice(-len(HORIZONS), None)
+"""Where the tables of a search count the pseudo-rules that mark the horizon. Only a system with a horizon has them."""
+
 
 def inapplicable_properties(properties: Sequence[Property], system: TransitionSystem) -> dict[str, str]:
     """Return the properties that are skipped because no state could violate them, each with the reason."""
@@ -32,31 +35,40 @@ def inapplicable_properties(properties: Sequence[Property], system: TransitionSy
 
 def search_statistics(exploration: Exploration) -> Statistics:
     search = exploration.search
-    long = exploration.persistent
+    persistent = exploration.persistent
+
+    transitions = search.transitions
+    if exploration.system.horizon:
+        # The steps that mark the horizon are not steps of the model.
+        transitions -= int(search.taken[_HORIZON_RULES].sum())
+
     return Statistics(
-        search.states,
-        search.transitions - (int(search.taken[-2:].sum()) if exploration.system.horizon else 0),
-        search.depth,
-        search.terminal_states,
-        search.quiescent_states,
-        search.memory,
-        exploration.seconds,
-        exploration.request.deadline.elapsed,
-        exploration.is_complete,
-        exploration.native.layout.bits,
-        search.on_disk,
-        long.resumed if long is not None else None,
-        search.representatives,
-        len(exploration.native.initial),
+        states=search.states,
+        transitions=transitions,
+        depth=search.depth,
+        terminal=search.terminal_states,
+        quiescent=search.quiescent_states,
+        memory=search.memory,
+        seconds=exploration.seconds,
+        total=exploration.request.deadline.elapsed,
+        complete=exploration.is_complete,
+        bits=exploration.native.layout.bits,
+        on_disk=search.on_disk,
+        resumed=persistent.resumed if persistent is not None else None,
+        representatives=search.representatives,
+        initial=len(exploration.native.initial),
     )
 
 
 def exploration_result(exploration: Exploration) -> Run:
     """Return the verdicts, statistics and notes of a search."""
     rules = _rule_statistics(exploration)
-    never = [rule.name for rule in rules if exploration.is_complete and rule.enabled == 0]
-    notes = [f"rules that were never enabled, and so not checked: {', '.join(never)}"] if never else []
+    notes = []
+    never_enabled = [rule.name for rule in rules if rule.enabled == 0]
+    if never_enabled and exploration.is_complete:  # an incomplete search may have stopped short of them
+        notes.append(f"rules that were never enabled, and so not checked: {', '.join(never_enabled)}")
     notes += [*lint_model(exploration, rules), *reading_notes(exploration.model)]
+
     left_out = inapplicable_properties(exploration.properties, exploration.system)
     model = exploration.model
     name = exploration.request.name
@@ -64,11 +76,11 @@ def exploration_result(exploration: Exploration) -> Run:
     return Run(
         model,
         name,
-        shown_parameters(model),
-        verdicts,
-        search_statistics(exploration),
-        rules,
-        tuple(notes),
+        parameters=shown_parameters(model),
+        verdicts=verdicts,
+        figures=search_statistics(exploration),
+        rules=rules,
+        notes=tuple(notes),
         interrupted=exploration.interrupted,
         left_out=left_out,
     )
@@ -80,6 +92,7 @@ def verdict_builder_for(exploration: Exploration) -> VerdictBuilder:
     persistent = exploration.persistent
     if persistent is not None and persistent.resumed is not None:
         details.append(f"resumed at {plural(persistent.resumed, 'state')}")
+
     method = Method.EXHAUSTIVE if exploration.is_complete else Method.PARTIAL
     extent = Extent(method, exploration.search.states, details=tuple(details))
     return VerdictBuilder(EXPLORER, exploration.model, extent, horizon=_horizon(exploration))
@@ -88,8 +101,13 @@ def verdict_builder_for(exploration: Exploration) -> VerdictBuilder:
 def _horizon(exploration: Exploration) -> str:
     """Describe the bounds that cut off steps and in how many states they do so. Return "" if none does."""
     bounds = exploration.system.horizon
-    reached = int(exploration.search.enabled[-2:].sum())
-    return f"{' and '.join(bounds)}, reached in {plural(reached, 'state')}" if bounds and reached else ""
+    if not bounds:
+        return ""
+
+    reached = int(exploration.search.enabled[_HORIZON_RULES].sum())
+    if not reached:
+        return ""
+    return f"{' and '.join(bounds)}, reached in {plural(reached, 'state')}"
 
 
 def violation_verdict(exploration: Exploration, k: int) -> Verdict:
@@ -108,29 +126,36 @@ def stop_reason(exploration: Exploration) -> Stop | None:
         return STOPPED_AT_ERROR
     if search.status is SearchStatus.DECIDED:
         return Stop(Cause.NOT_NEEDED, f"no violation within {plural(search.depth, 'step')}; {SEARCH_ON}")
+
     extent = (
         f"after {plural(search.states, 'state')}, complete up to depth {max(search.depth - 1, 0)}, "
         f"with {plural(search.frontier, 'state')} in the frontier"
     )
-    long = exploration.persistent
+    persistent = exploration.persistent
     cause = Cause.TIME if exploration.is_out_of_time else Cause.INTERRUPT
     again = remedy_for(cause)
-    if long is not None and long.has_checkpoint:
-        again = f"the same command goes on from the checkpoint in {long.directory}"
-    if long is not None and long.disk_error:
+    if persistent is not None and persistent.has_checkpoint:
+        again = f"the same command goes on from the checkpoint in {persistent.directory}"
+
+    if persistent is not None and persistent.disk_error:
         advice = advice_on(exploration, f"free some space, then {again}")
-        return Stop(Cause.DISK, f"disk error {extent}: {long.disk_error}; {advice}")
+        return Stop(Cause.DISK, f"disk error {extent}: {persistent.disk_error}; {advice}")
+
     if search.is_out_of_numbers:
         return Stop(Cause.MEMORY, f"more states than can be numbered {extent}; {advice_on(exploration)}")
     if search.status is SearchStatus.OUT_OF_MEMORY:
         further = "add machines" if search.is_remote else "go on with --disk DIR"
         advice = advice_on(exploration, f"{remedy_for(Cause.MEMORY)}, {further}")
         return Stop(Cause.MEMORY, f"out of memory {extent}; {advice}")
-    if exploration.request.deadline.is_cancelled:  # by the default engine, which replaces all reasons but the next
-        if (report := exploration.request.budget.explorer) is None or report.will_fit:
+
+    if exploration.request.deadline.is_cancelled:
+        # The default engine has cancelled the search. It keeps only the reason that the states will not fit.
+        report = exploration.request.budget.explorer
+        if report is None or report.will_fit:
             return Stop(Cause.NOT_NEEDED, f"the search ended {extent}")
         advice = advice_on(exploration, f"{SEARCH_ON}, with --disk DIR if need be")
         return Stop(Cause.MEMORY, f"{WILL_NOT_FIT}; {advice}")
+
     if cause is Cause.TIME:
         return Stop(cause, f"out of time {extent}; {advice_on(exploration, again)}")
     return Stop(cause, f"interrupted {extent}; {again}, or {SMALLER}")
@@ -146,7 +171,7 @@ def _rule_statistics(exploration: Exploration) -> tuple[RuleStatistics, ...]:
         if rule in HORIZONS or (r not in instances and belongs_to_environment(rule)):
             continue  # a horizon marker, or a fault that this configuration disables
         enabled, taken, fresh = (int(table[r]) for table in (search.enabled, search.taken, search.fresh))
-        stats.append(RuleStatistics(rule.name, enabled, taken, fresh, rule.position, is_fault))
+        stats.append(RuleStatistics(rule.name, enabled, taken, fresh, position=rule.position, is_fault=is_fault))
     return tuple(stats)
 
 
@@ -154,6 +179,7 @@ def _verdicts(exploration: Exploration, left_out: Container[str]) -> list[Verdic
     builder = verdict_builder_for(exploration)
     stopped = stop_reason(exploration)
     first_violation = exploration.search.first_violation
+
     verdicts = [_model_error_verdict(exploration, builder, stopped)]
     for k, prop in enumerate(exploration.properties):
         if prop.name in left_out:
@@ -188,7 +214,11 @@ def _model_error_verdict(exploration: Exploration, builder: VerdictBuilder, stop
     from conclave.search.search import SearchStatus
 
     if exploration.search.status is not SearchStatus.MODEL_ERROR:
-        return builder.unknown(NO_MODEL_ERROR, stopped) if stopped else builder.build(NO_MODEL_ERROR, Outcome.HOLDS)
+        if stopped:
+            return builder.unknown(NO_MODEL_ERROR, stopped)
+        return builder.build(NO_MODEL_ERROR, Outcome.HOLDS)
+
+    # The search records the state but not the step, so the interpreter has to find the error again.
     number = exploration.search.error_state
     initial, steps = exploration.path(number)
     for outcome in Interpreter(exploration.model).outcomes(exploration.state(number)):

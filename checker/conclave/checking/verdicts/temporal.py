@@ -15,7 +15,7 @@ from conclave.counterexamples.confirm import (
     shrink_to_bad_prefix,
 )
 from conclave.counterexamples.why_temporal import describe_true, explain_bad_prefix, explain_dead_end, explain_lasso
-from conclave.language.formulas.formula import Formula, atoms_of, is_ctl, steps_of
+from conclave.language.formulas.formula import Atom, Formula, atoms_of, is_ctl, steps_of
 from conclave.language.model import position_of
 from conclave.language.properties import TemporalProperty
 from conclave.liveness.decide import TemporalResult
@@ -48,23 +48,36 @@ def _verdict(runs: RunGraph, prop: TemporalProperty, formula: Formula, builder: 
         error = _predicate_error(runs, prop, part, builder)
         if error is not None:
             return error
+
     verdict = builder.build(prop, Outcome.HOLDS)
     result = decide(runs, formula)
     if not result.holds:
-        return _replay_violation(runs, prop, formula, result, verdict)
-    vacuous = result.vacuous
-    if vacuous is None and witness is not None and not runs.holds_somewhere(witness, valuation_of(runs, witness)):
-        vacuous = prop.hints.lacking or f"no run has a moment with {witness}"
-    if vacuous is None and (met := initially_met_goal(runs.graph, formula, valuation_of(runs, formula))) is not None:
-        vacuous = f"{met} {TRUE_INITIALLY}"
-    if vacuous is None and not is_ctl(formula) and has_eventuality(formula) and runs.all_end_at_horizon:
-        vacuous = "every run gets to the horizon"
-    verdict = replace(verdict, vacuous=vacuous)
+        return _replay_violation(runs, prop, formula, result, verdict=verdict)
+
+    verdict = replace(verdict, vacuous=_vacuity_reason(runs, prop, formula, witness, result=result))
     if runs.sink is None:
         return verdict
+
     from conclave.checking.verdicts.horizon import downgrade_without_progress
 
     return downgrade_without_progress(runs, formula, valuation_of(runs, formula), verdict)
+
+
+def _vacuity_reason(
+    runs: RunGraph, prop: TemporalProperty, formula: Formula, witness: Formula | None, result: TemporalResult
+) -> str | None:
+    """Return why a formula that holds does so only vacuously, or None."""
+    if result.vacuous is not None:
+        return result.vacuous
+    if witness is not None and not runs.holds_somewhere(witness, valuation_of(runs, witness)):
+        return prop.hints.lacking or f"no run has a moment with {witness}"
+
+    met = initially_met_goal(runs.graph, formula, valuation_of(runs, formula))
+    if met is not None:
+        return f"{met} {TRUE_INITIALLY}"
+    if not is_ctl(formula) and has_eventuality(formula) and runs.all_end_at_horizon:
+        return "every run gets to the horizon"
+    return None
 
 
 def witness_of(runs: RunGraph, prop: TemporalProperty) -> Formula | None:
@@ -75,12 +88,14 @@ def witness_of(runs: RunGraph, prop: TemporalProperty) -> Formula | None:
 
 def evaluate_all(runs: RunGraph, properties: Sequence[tuple[TemporalProperty, Formula]]) -> None:
     """Evaluate the predicates of all properties in one pass over the states. May raise ``ModelMistake``."""
-    atoms = []
+    atoms: list[Atom] = []
     for prop, formula in properties:
         with formula_errors(prop):
             witness = witness_of(runs, prop)
             formula = resolve_atoms(runs.exploration.model, formula)
-        atoms += [*atoms_of(formula).values(), *(atoms_of(witness).values() if witness is not None else ())]
+        atoms += atoms_of(formula).values()
+        if witness is not None:
+            atoms += atoms_of(witness).values()
     runs.evaluate(atoms)
 
 
@@ -112,6 +127,7 @@ def _predicate_error(
         number = runs.values(atom).error_state
         if number < 0:
             continue
+
         trace = exploration.trace(number)
         try:
             Interpreter(exploration.model).evaluate(atom_function(atom), trace.states[-1])
@@ -123,7 +139,10 @@ def _predicate_error(
 
 def unreached_goal_note(runs: RunGraph, prop: TemporalProperty, formula: Formula) -> str:
     """Return a note if a goal that should stay reachable holds in no state before the horizon."""
-    goal = reachability_goal(resolve_atoms(runs.exploration.model, formula)) if runs.sink is not None else None
+    if runs.sink is None:
+        return ""
+
+    goal = reachability_goal(resolve_atoms(runs.exploration.model, formula))
     if goal is None or runs.holds_somewhere(goal, valuation_of(runs, goal)):
         return ""
     return f"{prop.name} holds only because runs get to the horizon: before it, {describe_true(goal)} in no state"
@@ -135,10 +154,10 @@ def _replay_violation(
     model = runs.exploration.model
     if result.lasso is not None:
         initial, steps, loop_start = runs.lasso(result.lasso)
-        is_cut = runs.is_cut_short(result.lasso)
-        trace = replay(model, initial, steps, None if is_cut else loop_start)
-        if is_cut:
-            trace = shortest_bad_prefix(trace, formula)
+        if runs.is_cut_short(result.lasso):  # the model has no such loop, so a finite prefix must refute the formula
+            trace = shortest_bad_prefix(replay(model, initial, steps, None), formula)
+        else:
+            trace = replay(model, initial, steps, loop_start)
     else:
         assert result.path is not None
         trace = replay(model, *runs.decode_path(result.path.initial, result.path.steps))
@@ -150,6 +169,7 @@ def confirm_violation(verdict: Verdict, trace: Trace, prop: TemporalProperty, fo
     if trace.loop_start is not None:
         confirm_lasso(trace, formula)
         trace = shrink_to_bad_prefix(trace, formula)
+
     position = trace.steps[-1].position if trace.steps else position_of(prop.function)
     reason = describe_violation(trace, prop, formula)
     return replace(verdict, outcome=Outcome.VIOLATED, trace=trace, reason=reason, position=position)

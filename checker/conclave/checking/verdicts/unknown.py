@@ -20,11 +20,16 @@ def remedy_for(cause: Cause) -> str:
     """Return how to go on after the time or the memory has ended, or after an interrupt."""
     if cause is Cause.MEMORY:
         return memory_remedy()
-    return "run it again to finish" if cause is Cause.INTERRUPT else "give more with --seconds"
+    if cause is Cause.INTERRUPT:
+        return "run it again to finish"
+    return "give more with --seconds"
 
 
 def stop_with_remedy(cause: Cause, problem: object, alternative: str = "") -> Stop:
-    return Stop(cause, f"{problem}; {remedy_for(cause)}{alternative and f', or {alternative}'}")
+    reason = f"{problem}; {remedy_for(cause)}"
+    if alternative:
+        reason += f", or {alternative}"
+    return Stop(cause, reason)
 
 
 def out_of_time(deadline: Deadline) -> Stop:
@@ -33,7 +38,9 @@ def out_of_time(deadline: Deadline) -> Stop:
 
 def stopped_by(problem: GaveUp, deadline: Deadline) -> Stop:
     """Return the stop for an exception. An interrupt after the deadline is the alarm of the time limit."""
-    return out_of_time(deadline) if deadline.remaining == 0 else Stop(problem.cause, str(problem))
+    if deadline.remaining == 0:
+        return out_of_time(deadline)
+    return Stop(problem.cause, str(problem))
 
 
 def all_unknown(request: Request, engine: str, stop: Stop, partial_results: Sequence[Run] = ()) -> Run:
@@ -44,6 +51,7 @@ def all_unknown(request: Request, engine: str, stop: Stop, partial_results: Sequ
     builder = VerdictBuilder(engine, model)
     interrupted = stop.cause is Cause.INTERRUPT
     verdicts = tuple(builder.unknown(prop, stop) for prop in props)
+
     if partial_results:
         known = partial_results[-1]
         covered = {verdict.property for verdict in known.verdicts} | known.left_out.keys()

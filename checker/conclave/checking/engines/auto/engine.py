@@ -44,6 +44,7 @@ SOLVER_SECONDS = 60.0
 """The default time limit of the solvers if the model has too many initial states for the explorer."""
 ALL_DECIDED = Stop(Cause.NOT_NEEDED, f"the search ended when all that was asked was decided; {SEARCH_ON}")
 TOO_MANY_STATES = Stop(Cause.MEMORY, f"{WILL_NOT_FIT}; {SEARCH_ON}, with --disk DIR if need be")
+
 GIVE_UP_SECONDS = 120.0
 """After this time, the other engines are not expected to decide an open temporal property."""
 _MIN_EXPECTED_FACTOR = 1.5
@@ -90,7 +91,17 @@ class Portfolio:
     def __init__(self, request: Request) -> None:
         self._request = request
         self._deadline = Deadline(request.deadline.seconds, request.deadline.started)
-        self._progress = Progress(request.title, 0, 0, 0, 0, 0, request.memory, 0, 0)
+        self._progress = Progress(
+            title=request.title,
+            states=0,
+            transitions=0,
+            depth=0,
+            frontier=0,
+            memory=0,
+            limit=request.memory,
+            rate=0,
+            seconds=0,
+        )
         self._statuses = {
             name: EngineStatus(engine.role, can_finish=engine.can_finish(request))
             for name, engine in engines().items()
@@ -109,8 +120,10 @@ class Portfolio:
         partial_results: list[Run] = []
         if has_low_thresholds():
             self._give_head_start()
+
         ticker = threading.Thread(target=self._tick_until, args=(is_over,), daemon=True)
         ticker.start()
+
         try:
             callbacks: dict[str, Any] = {"on_progress": self._on_progress, "on_partial_result": partial_results.append}
             result = explorer.check(replace(request, deadline=self._deadline, **callbacks))
@@ -127,6 +140,7 @@ class Portfolio:
             ticker.join()
             for worker in self._workers.values():
                 worker.stop()
+
         return self._merge(result)
 
     def _give_head_start(self) -> None:
@@ -149,28 +163,36 @@ class Portfolio:
         last = time.perf_counter()
         last_work = time.process_time()
         budget = self._request.budget
-        work = wall = 0.0
+        work = 0.0
+        wall = 0.0
+
         while not is_over.wait(_TICK_SECONDS):
             interval = time.perf_counter() - last
             last = time.perf_counter()
             if not self._schedule.explorer_waits:
-                work = work + min(interval, time.process_time() - last_work)
-                wall = wall + interval
+                work += min(interval, time.process_time() - last_work)
+                wall += interval
             last_work = time.process_time()
             pace = max(_MIN_PACE, work / wall)
-            for name, worker in self._workers.items():
-                status = advanced(self._statuses[name], name in self._schedule.running, pace * interval)
-                is_promising = worker.progress is not None and worker.progress.is_promising
-                self._statuses[name] = replace(status, is_finished=worker.is_finished, is_promising=is_promising)
+
+            self._advance_statuses(pace * interval)
+
             seconds = max(0.0, self._deadline.elapsed - self._search_started)
             expected = max(self._progress.expected_seconds - self._search_started, _MIN_EXPECTED_FACTOR * seconds)
             explorer = replace(self._progress, seconds=pace * seconds, expected_seconds=pace * expected)
             if expected > (self._deadline.seconds or math.inf):  # then a part of the verdicts is worth having
                 self._statuses = {name: replace(status, can_finish=True) for name, status in self._statuses.items()}
+
             old = replace(self._schedule, delay=pace * budget.spent)  # the explorer pays from it too
             self._apply(schedule(explorer, self._statuses, old, pace * interval))
             budget.spent += (self._schedule.delay - old.delay) / pace
             self._stop_if_decided()
+
+    def _advance_statuses(self, seconds: float) -> None:
+        for name, worker in self._workers.items():
+            status = advanced(self._statuses[name], name in self._schedule.running, seconds)
+            is_promising = worker.progress is not None and worker.progress.is_promising
+            self._statuses[name] = replace(status, is_finished=worker.is_finished, is_promising=is_promising)
 
     def _apply(self, new: Schedule) -> None:
         old = self._schedule
@@ -179,7 +201,9 @@ class Portfolio:
             role = self._statuses[name].role
             request = replace(self._request, options=role.options)
             memory = int(role.memory_share * request.memory)
+            # The dictionary is replaced, not changed, since the explorer's thread may be iterating over it.
             self._workers = {**self._workers, name: PortfolioWorker(request, name, memory, self._received.append)}
+
         for name in old.running ^ new.running:
             self._workers[name].set_paused(name not in new.running)
         for name in (new.stopped - old.stopped) & self._workers.keys():
@@ -191,12 +215,14 @@ class Portfolio:
             if self._request.on_progress is not None:
                 self._request.on_progress(progress)
             return
+
         known = self._progress
         self._search_started = min(self._search_started, progress.seconds)
         if progress.has_all_states:  # the graph is being built; these reports have no forecast and no violations
             progress = replace(progress, expected_seconds=known.expected_seconds, violated=known.violated)
         self._progress = progress
         self._forward_progress(progress)
+
         while self._schedule.explorer_waits and self._deadline.remaining != 0:
             time.sleep(_TICK_SECONDS)
             try:
@@ -217,17 +243,25 @@ class Portfolio:
         """Stop the explorer once it can decide nothing more in the available memory."""
         chosen = self._request.selection
         progress = self._progress
-        received = list(self._received)
+        received = list(self._received)  # a snapshot, since other threads append to it
+
         temporal = {prop.name for prop, _ in chosen.temporal}
-        requested = temporal | {prop.name for prop in (*chosen.states, *([NO_MODEL_ERROR] if chosen.errors else ()))}
+        requested = temporal | {prop.name for prop in chosen.states}
+        if chosen.errors:
+            requested.add(NO_MODEL_ERROR.name)
         if requested <= {*progress.violated}:
             return  # the explorer stops by itself once it has the clearest counterexample
+
         left_out = (name for worker in self._workers.values() if worker.progress for name in worker.progress.left_out)
         todo = requested - {*progress.violated, *left_out, *(message.property for message in received)}
-        todo &= temporal if progress.has_all_states else requested
-        is_exhausted = self._deadline.elapsed > GIVE_UP_SECONDS and not self._schedule.explorer_waits
-        needs_all_states = {NO_MODEL_ERROR.name, *(temporal if is_exhausted else ())}
+        if progress.has_all_states:  # then the explorer has decided the state properties
+            todo &= temporal
+
+        needs_all_states = {NO_MODEL_ERROR.name}
+        if self._deadline.elapsed > GIVE_UP_SECONDS and not self._schedule.explorer_waits:
+            needs_all_states |= temporal
         is_hopeless = not progress.will_fit and todo <= needs_all_states and bool(received or todo & temporal)
+
         has_error = any(message.outcome is Outcome.MODEL_ERROR for message in received)
         if has_error or (received and not todo) or is_hopeless:
             self._stop = TOO_MANY_STATES if todo and not has_error else ALL_DECIDED
@@ -247,21 +281,17 @@ class Portfolio:
 
     def _merge(self, result: Run) -> Run:
         """Fill the explorer's open verdicts from the workers'. Raise ``ConclaveError`` if engines disagree."""
-        from conclave.checking.cross_check import contradictions
-
         others = list(map(_reassign_model_error, self._worker_verdicts()))
         if any(v.overflow is not None for v in (*result.verdicts, *others)):  # some proofs ignore a full link
             others = [v for v in others if v.engine not in _PROVERS or v.outcome is not Outcome.HOLDS]
-        for clash in contradictions(result, others):
-            raise ConclaveError(
-                f"{clash.first.engine} and {clash.second.engine} contradict each other about {clash.property}"
-            )
-        for missed in filter(partial(_explorer_missed, result), others):
-            raise ConclaveError(f"{EXPLORER} and {missed.engine} contradict each other about {missed.property}")
+        _require_agreement(result, others)
+        # Later entries win, so each property gets its shortest counterexample.
+
         best = {v.property: v for v in sorted(others, key=lambda v: -len(v.trace or ()))}
         decided = [v.property for v in result.verdicts if not v.is_final and v.property in best]
         if not decided and self._stop is ALL_DECIDED:
             return result
+
         has_error = NO_MODEL_ERROR.name in decided and best[NO_MODEL_ERROR.name].trace is not None
         stop = STOPPED_AT_ERROR if has_error else self._stop
 
@@ -270,10 +300,12 @@ class Portfolio:
             return verdict if is_kept else replace(verdict, **stop._asdict())
 
         verdicts = [v if v.is_final else best.get(v.property, stopped(v)) for v in result.verdicts]
+
         requested = [v for v in verdicts if v.property != NO_MODEL_ERROR.name]
         is_proved = all(v.outcome is Outcome.HOLDS for v in requested) and any(v.engine in _PROVERS for v in requested)
         if is_proved and not self._request.selection.errors:  # then an unknown about model errors is no failure
             verdicts = [v for v in verdicts if v.outcome is not Outcome.UNKNOWN]
+
         by_engine: dict[str, list[str]] = {}
         for name in decided:
             by_engine.setdefault(_credit(best[name]), []).append(name)
@@ -281,11 +313,24 @@ class Portfolio:
         return replace(result, verdicts=tuple(verdicts), notes=(*result.notes, *notes))
 
 
+def _require_agreement(result: Run, others: list[Verdict]) -> None:
+    """Raise ``ConclaveError`` if the explorer's result and the other engines' verdicts cannot all be right."""
+    from conclave.checking.cross_check import contradictions
+
+    for clash in contradictions(result, others):
+        raise ConclaveError(
+            f"{clash.first.engine} and {clash.second.engine} contradict each other about {clash.property}"
+        )
+    for missed in filter(partial(_explorer_missed, result), others):
+        raise ConclaveError(f"{EXPLORER} and {missed.engine} contradict each other about {missed.property}")
+
+
 def _credit(verdict: Verdict) -> str:
     """Describe which engine decided a property and, for a proof, its scope."""
     credit = f"decided by {verdict.engine}, which searched beside the explorer"
-    scope = ", ".join(verdict.extent.details)
-    return f"{credit}: {scope}" if verdict.engine in _PROVERS and verdict.outcome is Outcome.HOLDS else credit
+    if verdict.engine in _PROVERS and verdict.outcome is Outcome.HOLDS:
+        return f"{credit}: {', '.join(verdict.extent.details)}"
+    return credit
 
 
 def _reassign_model_error(verdict: Verdict) -> Verdict:

@@ -50,23 +50,31 @@ class Schedule:
 
 def schedule(explorer: Progress, engines: Mapping[str, EngineStatus], last: Schedule, interval: float) -> Schedule:
     """Return the schedule for the next moment, given the ``last`` one, which was in force for ``interval`` seconds."""
-    delay = last.delay + interval * (1.0 if last.explorer_waits else SLOWDOWN * len(last.running))
+    # Waiting costs the explorer the whole interval; an engine that works beside it only slows it down.
+    cost = 1.0 if last.explorer_waits else SLOWDOWN * len(last.running)
+    delay = last.delay + interval * cost
     credit = speculation_credit(explorer, delay)
+
     live = {name: status for name, status in engines.items() if not status.is_finished and name not in last.stopped}
     crowded = {name for name, status in live.items() if _is_in_the_way(explorer, status.role)}
     promising = frozenset(name for name, status in live.items() if status.is_promising)
     stopped = last.stopped | (crowded - promising)
     trying = {name for name, status in live.items() if _may_try(explorer, status, credit)}
+
     if promising and (credit > 0 or promising & crowded):
         on_trial = {name for name in trying if live[name].idle_seconds < live[name].role.trial_seconds}
         kept = {name for name in on_trial if live[name].role.keeps_trial}
-        return Schedule(promising | (kept - stopped), stopped, True, delay)
-    return Schedule((promising | trying) - stopped, stopped, False, delay)
+        return Schedule(promising | (kept - stopped), stopped, explorer_waits=True, delay=delay)
+    return Schedule((promising | trying) - stopped, stopped, explorer_waits=False, delay=delay)
 
 
 def advanced(status: EngineStatus, is_running: bool, interval: float) -> EngineStatus:
     """Return the status of an engine after ``interval`` seconds in which it worked or paused."""
-    idle_seconds = 0.0 if status.is_promising else status.idle_seconds + interval * is_running
+    idle_seconds = status.idle_seconds
+    if status.is_promising:
+        idle_seconds = 0.0
+    elif is_running:
+        idle_seconds += interval
     return replace(status, is_running=is_running, idle_seconds=idle_seconds)
 
 
@@ -86,6 +94,7 @@ def _may_try(explorer: Progress, status: EngineStatus, credit: float) -> bool:
         return True
     if not status.can_finish:
         return False
+
     is_worth_starting = status.is_running or explorer.expected_seconds - explorer.seconds > MIN_REMAINING_SECONDS
     allowance = role.trial_seconds + LATER_SHARE * explorer.seconds - status.idle_seconds
     return is_worth_starting and min(allowance, credit / SLOWDOWN) > slice_seconds

@@ -56,13 +56,19 @@ class PortfolioWorker:
         self.progress: Progress | None = None
         self._process: SubprocessWorker | None = None
         job = make_job(request, engine, memory)
-        with suppress(OSError):  # no process can be started
-            self._process = None if job is None else SubprocessWorker(WorkerProcess, memory, shares_session=True)
+        if job is not None:
+            with suppress(OSError):  # no process can be started
+                self._process = SubprocessWorker(WorkerProcess, memory, shares_session=True)
+
+        # Without a process, the thread ends at once, and the worker counts as finished.
         self._thread = threading.Thread(target=self._listen, args=(job, on_verdict), daemon=True)
         self._thread.start()
 
     def _listen(self, job: WorkerJob | None, on_verdict: Callable[[WorkerVerdict], None]) -> None:
-        for message in () if self._process is None else self._process.stream("answer", job):
+        if self._process is None:
+            return
+
+        for message in self._process.stream("answer", job):
             if isinstance(message, WorkerVerdict):
                 on_verdict(message)
             else:
@@ -120,9 +126,19 @@ def make_job(request: Request, engine: str, memory: int) -> WorkerJob | None:
         model = pickle.dumps((name, request.model.parameters, dict(request.options)))
     except (pickle.PicklingError, AttributeError, ImportError):  # a local class
         return None
+
     properties = tuple(request.properties)
     seconds = request.deadline.remaining
-    return WorkerJob(model, sys.path, loaded_from(model_class), engine, request.name, properties, memory, seconds)
+    return WorkerJob(
+        model=model,
+        sys_path=sys.path,
+        sources=loaded_from(model_class),
+        engine=engine,
+        name=request.name,
+        properties=properties,
+        memory=memory,
+        seconds=seconds,
+    )
 
 
 def _class_named(module: str, qualified_name: str) -> type[Model]:
@@ -142,6 +158,7 @@ class WorkerProcess:
         sys.path[:] = job.sys_path  # the model's module may be in the working directory
         if job.sources:
             models_in_file(next(iter(job.sources)))
+
         name, parameters, options = pickle.loads(job.model)
         model_class = _class_named(*name)
         if loaded_from(model_class) != job.sources:  # the source was edited in the meantime
@@ -157,7 +174,13 @@ class WorkerProcess:
             if progress.activity:
                 send(progress)
 
-        request = Request(model_class(**parameters), job.name, job.properties, job.memory, Deadline(job.seconds))
+        request = Request(
+            model=model_class(**parameters),
+            name=job.name,
+            properties=job.properties,
+            memory=job.memory,
+            deadline=Deadline(job.seconds),
+        )
         run_engine(
             replace(request, options=options, on_verdict=on_verdict, on_progress=on_progress, finds_sizes=False),
             job.engine,

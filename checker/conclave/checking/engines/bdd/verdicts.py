@@ -43,6 +43,7 @@ from conclave.smt.smtlib import NotSmtLib
 
 CONFIRM_SECONDS = 90.0
 """Z3's time limit for confirming a proof, unless ``--seconds`` is given."""
+
 _REPORT_SECONDS = 3.0
 """Time before the deadline at which Z3 is stopped, so that the verdict is in time even from a worker process."""
 _PROGRESS_SECONDS = 0.2
@@ -54,6 +55,7 @@ class BddCheck:
     def __init__(self, request: Request, certificate: Path | None) -> None:
         self._request = request
         self._certificate = certificate
+
         chosen = request.selection
         self._errors = [NO_MODEL_ERROR] if chosen.errors else []
         props: list[Property | TemporalProperty] = [*self._errors, *chosen.states, *(p for p, _ in chosen.temporal)]
@@ -61,6 +63,7 @@ class BddCheck:
         if certificate is not None and len(props) != 1:
             names = ", ".join(self._properties)
             raise UsageError(f"--certificate is about one property: name it with --property, one of: {names}")
+
         self._builder = VerdictBuilder(BDD, request.model, Extent(Method.SYMBOLIC))
         self._model = request.model
         self._verdicts: dict[str, Verdict] = {}
@@ -77,6 +80,7 @@ class BddCheck:
                 subjects = list(self._subjects())
         except GaveUp as problem:
             return compilation_stopped(request, BDD, problem)
+
         system = subjects[-1].system
         chosen = request.selection
         self._model = system.model
@@ -84,43 +88,62 @@ class BddCheck:
         self._left_out = frozenset(left_out)
         names = [name for name, p in self._properties.items() if name not in left_out and getattr(p, "is_plain", True)]
         self._audit = RandomRunAudit(system, chosen.states)
+
         prover = BddProver(subjects, names, request.memory, self._on_search)
         try:
             with interruptible(request.deadline):
                 for item in prover.findings():
-                    found = self._proof_verdicts(item, prover) if isinstance(item, Proved) else [self._violation(item)]
+                    if isinstance(item, Proved):
+                        found = self._proof_verdicts(item, prover)
+                    else:
+                        found = [self._violation(item)]
                     for verdict in found:
                         self._accept(verdict, prover)
                 if prover.open:  # if a compiler bug made a proof fail, the audit locates it
                     self._audit.confirm((), request.deadline.elapsed)
         except GaveUp as problem:
             stopped = problem
+
         is_interrupted = isinstance(stopped, Interrupted) and request.deadline.remaining != 0
-        for name in prover.open:
-            stop = Stop(Cause.INCONCLUSIVE, prover.reasons.get(name, ""))
-            if stopped is not None and name not in prover.given_up():
-                stop = stopped_by(stopped, request.deadline)
-            elif any(verdict.outcome is Outcome.MODEL_ERROR for verdict in self._verdicts.values()):
-                stop = stop._replace(cause=Cause.MODEL_ERROR)
-            self._verdicts[name] = self._builder.unknown(self._properties[name], stop)
+        self._mark_open_as_unknown(prover, stopped)
+
         order = dict.fromkeys([NO_MODEL_ERROR.name, *self._properties])
         verdicts = (self._verdicts[name] for name in order if name in self._verdicts)
         return timed_run(request, self._model, verdicts, self._notes, interrupted=is_interrupted, left_out=left_out)
+
+    def _mark_open_as_unknown(self, prover: BddProver, stopped: GaveUp | None) -> None:
+        for name in prover.open:
+            stop = Stop(Cause.INCONCLUSIVE, prover.reasons.get(name, ""))
+            # More time would not help a property that the prover had given up, so that keeps its own reason.
+            if stopped is not None and name not in prover.given_up():
+                stop = stopped_by(stopped, self._request.deadline)
+            elif any(verdict.outcome is Outcome.MODEL_ERROR for verdict in self._verdicts.values()):
+                stop = stop._replace(cause=Cause.MODEL_ERROR)
+            self._verdicts[name] = self._builder.unknown(self._properties[name], stop)
 
     def _subjects(self) -> Iterator[ProofSubject]:
         """Yield the model once per encoding of links. The last encoding is exact, as in the explorer."""
         model = self._request.model
         chosen = self._request.selection
         capacity = counter_limit_for(model) if model.counting else None
-        encodings = [(True, capacity)] if any(links.order is Order.FIFO for links in model.networks.values()) else []
-        for has_sets, limit in [*encodings, *([(False, capacity)] if capacity else [])]:
+
+        encodings: list[tuple[bool, int | None]] = []
+        if any(links.order is Order.FIFO for links in model.networks.values()):
+            encodings.append((True, capacity))
+        if capacity:
+            encodings.append((False, capacity))
+
+        for has_sets, limit in encodings:
             try:
-                yield proof_subject(model, chosen.states, _formulas(model, chosen), has_sets, limit)
+                yield proof_subject(
+                    model, chosen.states, runs=_formulas(model, chosen), has_sets=has_sets, counter_limit=limit
+                )
             except Unsupported as problem:
                 self._notes.append(f"links are not taken for sets: {problem}")
             except ModelMistake:  # the encoding may not fit; an invalid model raises again below
                 continue
-        yield proof_subject(model, chosen.states, _formulas(model, chosen), False, None)
+
+        yield proof_subject(model, chosen.states, runs=_formulas(model, chosen), has_sets=False, counter_limit=None)
 
     def _accept(self, verdict: Verdict, prover: BddProver) -> None:
         self._verdicts[verdict.property] = replace(verdict, seconds=self._request.deadline.elapsed)
@@ -131,7 +154,8 @@ class BddCheck:
             self._request.on_verdict(verdict)
 
     def _on_search(self, has_sets: bool, is_compact: bool, nodes: int) -> None:
-        self._report_progress(f"decision diagrams, {'links as sets' if has_sets else 'exact'}", is_compact, nodes)
+        encoding = "links as sets" if has_sets else "exact"
+        self._report_progress(f"decision diagrams, {encoding}", is_compact, nodes)
 
     def _report_progress(self, phase: str, is_promising: bool, nodes: int) -> None:
         request = self._request
@@ -140,7 +164,18 @@ class BddCheck:
             self._phase = phase
             self._reported_at = seconds
             memory = nodes * BYTES_PER_NODE
-            progress = Progress(request.title, 0, 0, 0, 0, memory, request.memory, 0, seconds, activity=phase)
+            progress = Progress(
+                title=request.title,
+                states=0,
+                transitions=0,
+                depth=0,
+                frontier=0,
+                memory=memory,
+                limit=request.memory,
+                rate=0,
+                seconds=seconds,
+                activity=phase,
+            )
             request.on_progress(replace(progress, left_out=self._left_out, is_promising=is_promising))
 
     def _violation(self, refutation: Refuted) -> Verdict:
@@ -148,6 +183,7 @@ class BddCheck:
         builder = replace(self._builder, extent=Extent(Method.SYMBOLIC, details=("by decision diagrams",)))
         if trace.fault is not None:
             return builder.model_error(NO_MODEL_ERROR, trace.fault, trace)
+
         prop = self._properties.get(refutation.name)
         if not isinstance(prop, Property) or prop is NO_MODEL_ERROR:
             raise ReplayError(f"{BDD} reports a model error; the interpreter does not")
@@ -157,9 +193,11 @@ class BddCheck:
         subject = proved.subject
         names = [p.name for p in self._errors if p.name in prover.open and not subject.may_overflow]
         names += proved.proof.arguments
-        self._report_progress("Z3 confirms a proof", True, 0)
+
+        self._report_progress("Z3 confirms a proof", is_promising=True, nodes=0)
         self._audit.confirm((), self._request.deadline.elapsed)  # its random runs come first: Z3 may use up the time
         limits = self._confirmation_limits(prover, names)
+        # A certificate needs the script even if Z3's time ends, so it is then built outside that limit.
         script = None if self._certificate is None else ConfirmationScript(subject, proved.proof)
         try:
             with deadline_scope(limits):
@@ -167,10 +205,12 @@ class BddCheck:
                 check = script.confirm(limits, self._request.threads)
         except GaveUp as problem:
             check = Confirmation(0, 0, stopped=problem)
+
         if check.refuted:
             reason = f"a proof was found, but it fails when it is checked: {check.refuted}"
             prover.reasons |= dict.fromkeys(names, reason)
             return []
+
         self._audit.confirm(names, self._request.deadline.elapsed)
         horizon = " and ".join(subject.system.horizon) if proved.meets_horizon else ""
         method = _describe_method(subject, check)
@@ -181,13 +221,18 @@ class BddCheck:
             # The time may end before the obligations are built.
             total = plural(check.count, "obligation") if check.count else "the obligations"
             self._notes.append(f"Z3 has confirmed {check.proved} of {total}: {check.stopped}")
+
         if self._certificate is not None and script is not None:
-            settings = tuple(f"{name}={value}" for name, value in shown_parameters(self._request.model).items())
-            origin = CertificateSubject(self._request.name, settings, names[0])
-            save_certificate(self._certificate, script.certificate(origin))
-            self._notes.append(f"the certificate is in {self._certificate}")
+            self._save_certificate(self._certificate, script, names[0])
+
         holds = partial(builder.build, outcome=Outcome.HOLDS, certificate=self._certificate)
         return [holds(self._properties[name], vacuous=self._vacuity_reason(proved, name)) for name in names]
+
+    def _save_certificate(self, path: Path, script: ConfirmationScript, name: str) -> None:
+        settings = tuple(f"{key}={value}" for key, value in shown_parameters(self._request.model).items())
+        origin = CertificateSubject(self._request.name, settings, name)
+        save_certificate(path, script.certificate(origin))
+        self._notes.append(f"the certificate is in {path}")
 
     def _confirmation_limits(self, prover: BddProver, names: list[str]) -> Limits:
         """Return Z3's limits, which leave time to report the proof of ``names`` and to find the other proofs."""
@@ -195,7 +240,10 @@ class BddCheck:
         seconds = CONFIRM_SECONDS
         if remaining is not None:
             is_last = set(prover.open) <= {*names, *prover.given_up()}
-            seconds = max(remaining / 2, min(0.9 * remaining, remaining - _REPORT_SECONDS) if is_last else 0)
+            seconds = remaining / 2
+            if is_last:
+                seconds = max(seconds, min(0.9 * remaining, remaining - _REPORT_SECONDS))
+
         # A worker process is killed when it exceeds its memory, which would lose the proof.
         megabytes = (self._request.memory - prover.nodes * BYTES_PER_NODE) * 3 // 4 >> 20
         return Limits(seconds, memory=max(1, megabytes))
@@ -205,14 +253,19 @@ class BddCheck:
         if not isinstance(prop, Property) or prop is NO_MODEL_ERROR:
             return None
         if name in proved.vacuous and prop.scope is not Scope.ALWAYS:
-            return f"no {'quiescent' if prop.scope is Scope.QUIESCENT else 'terminal'} state is reachable"
+            kind = "quiescent" if prop.scope is Scope.QUIESCENT else "terminal"
+            return f"no {kind} state is reachable"
+
         is_trivial = next(p for p in proved.subject.system.predicates if p.name == name).is_always_true
-        return prop.lacking.missing if is_trivial and prop.lacking is not None else None
+        if is_trivial and prop.lacking is not None:
+            return prop.lacking.missing
+        return None
 
 
 def _describe_method(subject: ProofSubject, check: Confirmation) -> str:
     sets = " with links as sets, which have no capacity" if subject.has_sets else ""
-    return f"by decision diagrams{sets}, {'confirmed' if check.stopped is None else 'not wholly confirmed'} by Z3"
+    status = "confirmed" if check.stopped is None else "not wholly confirmed"
+    return f"by decision diagrams{sets}, {status} by Z3"
 
 
 def _formulas(model: Model, chosen: PropertySelection) -> dict[str, Formula]:
@@ -231,13 +284,21 @@ def check_bdd_certificate(text: str, model: Model, origin: CertificateSubject, l
         chosen = select_properties(model, [origin.property])
         if chosen.left_out or not all(prop.is_plain for prop in chosen.states):
             return CertificateCheck(False, f"{origin.property} is not proved so of this configuration")
+
         try:
-            subject = proof_subject(model, chosen.states, _formulas(model, chosen), bool(proof.alphabets), capacity)
+            subject = proof_subject(
+                model,
+                chosen.states,
+                runs=_formulas(model, chosen),
+                has_sets=bool(proof.alphabets),
+                counter_limit=capacity,
+            )
         except ModelMistake:  # the model is invalid (then this raises again), or an unbounded count does not fit
-            proof_subject(model, chosen.states, _formulas(model, chosen), False, capacity)
+            proof_subject(model, chosen.states, runs=_formulas(model, chosen), has_sets=False, counter_limit=capacity)
             raise Unsupported(COUNTING_UNSUPPORTED) from None
     except (NotSmtLib, Unsupported) as problem:
         return CertificateCheck(False, f"the certificate cannot be read: {problem}")
+
     if subject.refused or (chosen.errors and subject.may_overflow):
         return CertificateCheck(False, f"such a proof does not show {origin.property}")
     with interruptible(limits):

@@ -28,6 +28,7 @@ from conclave.runs.scope_text import Extent, Method
 from conclave.runs.verdict import Outcome, Run, Verdict, VerdictBuilder
 
 if TYPE_CHECKING:
+    from conclave.every_n.invariants.proof import ProofGap
     from conclave.every_n.prover import InvariantProver
 
 BUG_NOTICE = "This is a bug in Conclave: please report it"
@@ -51,23 +52,26 @@ class EveryNEngine(Engine):
         invariants = [prop for prop in states if prop.scope is Scope.ALWAYS]
         liveness: list[Property | TemporalProperty] = [prop for prop in states if prop not in invariants]
         liveness += [prop for prop, formula in request.selection.temporal if not is_ctl(formula)]
+
         if request.option(CERTIFICATE) is not None and len([*invariants, *liveness]) != 1:
             raise UsageError("--certificate is about one property: name it with --property, such as uniqueness")
         names = [prop.name for prop in state_properties(request.model)]
         names += [prop.name for prop in temporal_properties(request.model)]
         check_lemma_targets(request.model, names)
+
         builder = VerdictBuilder(self.name, request.model, proof_extent(request.model))
         verdicts: list[Verdict] = []
         notes: list[str] = []
         interrupted = False
         try:
             with interruptible(request.deadline), session():
-                prover = InvariantProver(request.model) if invariants else None
-                for invariant in invariants:
-                    assert prover is not None
-                    verdict, proof_notes = _prove_invariant(prover, invariant, builder, request)
-                    verdicts.append(verdict)
-                    notes += proof_notes
+                if invariants:
+                    prover = InvariantProver(request.model)
+                    for invariant in invariants:
+                        verdict, proof_notes = _prove_invariant(prover, invariant, builder, request)
+                        verdicts.append(verdict)
+                        notes += proof_notes
+
                 termination = TerminationVerdicts(request, builder, BUG_NOTICE)
                 for prop in liveness:
                     verdict, proof_notes = termination.decide(prop)
@@ -80,13 +84,16 @@ class EveryNEngine(Engine):
         except GaveUp as problem:
             stop = stopped_by(problem, request.deadline)
             interrupted = stop.cause is Cause.INTERRUPT
+            # The verdicts come in the order of the properties, so those at the end are missing.
             undecided = [*invariants, *liveness][len(verdicts) :]
             verdicts += [builder.unknown(prop, stop) for prop in undecided]
+
         if any(verdict.cause is Cause.INCONCLUSIVE for verdict in verdicts):
             _check_predicates(request)
         if not interrupted:
             verdicts = _refute_unproved(request, verdicts)
         verdicts = _test_proofs(request, verdicts)
+
         given = request.model.parameters.get("n")
         if given != getattr(request.model.declared_parameters.get("n"), "default", given):
             notes.append(f"n={given} is ignored: the proof is for every n")
@@ -121,7 +128,10 @@ def _check_predicates(request: Request) -> None:
     model = request.model
     try:
         with interruptible(request.deadline):
-            small = type(model)(**{**model.parameters, "n": 3}) if model.parameters.get("n", 0) > 3 else model
+            # Three nodes compile quickly, and the error does not depend on their number.
+            small = model
+            if model.parameters.get("n", 0) > 3:
+                small = type(model)(**{**model.parameters, "n": 3})
             compile_model(small, [prop for prop in request.selection.states if prop.is_plain])
     except (GaveUp, ConclaveError) as problem:  # any other error may be due to this number of nodes
         if isinstance(problem, NoTruthValue):
@@ -134,7 +144,8 @@ def _test_proofs(request: Request, verdicts: list[Verdict]) -> list[Verdict]:
 
     proved = [v.property for v in verdicts if v.outcome is Outcome.HOLDS]
     violated = small_violations(request.model, proved) if proved else {}
-    if unrefuted := [name for name in proved if name not in violated]:
+    unrefuted = [name for name in proved if name not in violated]
+    if unrefuted:
         states = [prop for prop in request.selection.states if prop.name in unrefuted]
         RandomRunAudit(request.model, states).confirm(unrefuted, request.deadline.elapsed)
 
@@ -158,6 +169,19 @@ def _counterexamples(request: Request, names: list[str]) -> dict[str, Verdict]:
     return {name: replace(verdict, engine=EVERY_N) for name, verdict in found.items()}
 
 
+def _describe_gap(prover: InvariantProver, prop: Property, gap: ProofGap) -> str:
+    subject = prop.name
+    if gap.lemma.description:
+        subject = f'the lemma "{gap.lemma.description}"'
+
+    reason = f"no proof found: step {gap.step.name} may violate {subject}, and no lemma rules this out"
+    if state := prover.describe_cti(prop.function, gap):
+        reason += f". Before the step: {state}; all else as it begins. If no run gets there, say why in a @lemma"
+    if position := prover.inexact_position(gap):
+        reason += f". {position} depends on a count, of which a proof knows only if it is 0, 1 or a majority"
+    return reason
+
+
 def _prove_invariant(
     prover: InvariantProver, prop: Property, builder: VerdictBuilder, request: Request
 ) -> tuple[Verdict, list[str]]:
@@ -168,6 +192,7 @@ def _prove_invariant(
 
     started = time.perf_counter()
     path = request.option(CERTIFICATE)
+
     try:
         proof = prover.prove(prop.function)
     except LemmasNeeded:
@@ -175,14 +200,10 @@ def _prove_invariant(
             return refuted[prop.name], []
         raise
     evidence: dict[str, Any] = {"seconds": time.perf_counter() - started}
+
     if isinstance(proof, ProofGap):
-        subject = f'the lemma "{proof.lemma.description}"' if proof.lemma.description else prop.name
-        reason = f"no proof found: step {proof.step.name} may violate {subject}, and no lemma rules this out"
-        if state := prover.describe_cti(prop.function, proof):
-            reason += f". Before the step: {state}; all else as it begins. If no run gets there, say why in a @lemma"
-        if position := prover.inexact_position(proof):
-            reason += f". {position} depends on a count, of which a proof knows only if it is 0, 1 or a majority"
-        return builder.build(prop, Outcome.UNKNOWN, reason, **evidence), []
+        return builder.build(prop, Outcome.UNKNOWN, _describe_gap(prover, prop, proof), **evidence), []
+
     try:
         validated = prover.validate(prop.function, proof)
     except NotCovered as problem:
@@ -191,6 +212,7 @@ def _prove_invariant(
     except TranslationMismatch as problem:
         reason = f"the proof failed its test: {problem}. {BUG_NOTICE}"
         return builder.build(prop, Outcome.UNKNOWN, reason, position=problem.position, **evidence), []
+
     notes = [f"the proof of {prop.name} uses the lemma: {lemma}" for lemma in prover.describe_lemmas(proof)]
     notes.append(f"for {prop.name}, {validated}")
     notes += write_every_n_certificate(path, request, prop.name, partial(prover.certificate, proof))

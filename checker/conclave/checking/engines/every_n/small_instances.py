@@ -47,11 +47,22 @@ def small_counterexamples(request: Request, names: Sequence[str]) -> dict[str, V
 
 def _search(request: Request, small: Model, names: Sequence[str]) -> list[Verdict]:
     """Return the explorer's verdicts, skipping properties that it cannot check, such as lemmas with ``ever``."""
-    search = Request(small, request.name, names, request.memory, request.deadline, threads=1, max_states=MAX_STATES)
+    search = Request(
+        model=small,
+        name=request.name,
+        properties=names,
+        memory=request.memory,
+        deadline=request.deadline,
+        threads=1,
+        max_states=MAX_STATES,
+    )
     try:
         return [verdict for verdict in dispatch(search, EXPLORER).verdicts if verdict.property in names]
     except ModelMistake:
-        return [verdict for name in names for verdict in _search(request, small, [name])] if len(names) > 1 else []
+        if len(names) <= 1:
+            return []
+        # One such property spoils the whole search, so each gets its own.
+        return [verdict for name in names for verdict in _search(request, small, [name])]
 
 
 def small_violations(model: Model, names: Sequence[str]) -> dict[str, int]:
@@ -82,4 +93,6 @@ def _violated(model: Model, names: Sequence[str]) -> Sequence[str]:
     except GaveUp:
         return []
     except ModelMistake:
-        return [violated for name in names for violated in _violated(model, [name])] if len(names) > 1 else []
+        if len(names) <= 1:
+            return []
+        return [violated for name in names for violated in _violated(model, [name])]

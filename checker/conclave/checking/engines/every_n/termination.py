@@ -57,6 +57,7 @@ class TerminationVerdicts:
             return unknown(NO_MEASURE)
         if forgets_nothing(model):
             return unknown("a message that was sent may arrive any number of times: use --engine explorer")
+
         from conclave.every_n.termination.prover import NotProved
         from conclave.every_n.validation.errors import NotCovered, TranslationMismatch
 
@@ -65,6 +66,7 @@ class TerminationVerdicts:
             endings = termination.conditions_for(prop)
         except ModelMistake as problem:
             return unknown(problem.problem, problem.position)
+
         try:
             proof = termination.prove(prop.name, endings)
             validated = termination.validate(proof)
@@ -74,6 +76,7 @@ class TerminationVerdicts:
             return unknown(f"the proof is not validated: {problem}", problem.position)
         except TranslationMismatch as problem:
             return unknown(f"the proof failed its test: {problem}. {self._bug_notice}", problem.position)
+
         seconds = time.perf_counter() - started
         notes = [f"the proof of {prop.name} uses the {part}" for part in termination.describe(proof)]
         notes.append(f"for {prop.name}, {validated}")

@@ -33,7 +33,13 @@ BOUNDS = Option(
 CHANCES = Option(
     "chances", False, "for models with random choices: compute how likely and how soon a leader is agreed on"
 )
-UNTIL = Option("until", "", "with --chances: a method of the model to use as the goal instead", "NAME", str)
+UNTIL = Option(
+    name="until",
+    default="",
+    help="with --chances: a method of the model to use as the goal instead",
+    metavar="NAME",
+    parse=str,
+)
 UMB = Option[Path | None](
     "umb", None, "with --chances: write the states and their probabilities for Storm and others", "FILE.umb", Path
 )
@@ -55,7 +61,13 @@ CHECKPOINT_EVERY = Option[float | None](
     float,
     least=0,
 )
-CLUSTER = Option("cluster", "", "search on all machines of a Ray cluster: auto, local, or its address", "ADDRESS", str)
+CLUSTER = Option(
+    name="cluster",
+    default="",
+    help="search on all machines of a Ray cluster: auto, local, or its address",
+    metavar="ADDRESS",
+    parse=str,
+)
 
 
 class ExplorerEngine(Engine):
@@ -66,58 +78,34 @@ class ExplorerEngine(Engine):
     options = (EXHAUSTIVE, NO_SYMMETRY, BOUNDS, CHANCES, UNTIL, UMB, DISK, CHECKPOINT, CHECKPOINT_EVERY, CLUSTER)
 
     def check(self, request: Request) -> Run:
-        from conclave.checking.hints.common_mistakes import violation_hints, warn_if_trivial
-        from conclave.checking.verdicts.states import violation_verdict
+        from conclave.checking.hints.common_mistakes import violation_hints
         from conclave.frontend.class_body import unchecked_predicates
-        from conclave.search.exploration import explore
 
-        chosen = request.selection
-        bounds = request.option(BOUNDS)
-        chances = request.option(CHANCES)
-        if not chances and (request.option(UNTIL) or request.option(UMB)):
+        if not request.option(CHANCES) and (request.option(UNTIL) or request.option(UMB)):
             raise UsageError("--until NAME and --umb FILE go with --chances")
-        needs_all = bool(request.option(EXHAUSTIVE) or bounds or chances or chosen.errors or chosen.temporal)
+        chosen = request.selection
         if not request.option(CLUSTER):
             request = replace(request, memory=fit_address_space(request.memory, SEARCH_FACTOR))
-        on_verdict = request.on_verdict
-        is_compiled = subject_of(request.model).has_compiled_steps
+
         try:
-            exploration = explore(
-                request,
-                chosen.states,
-                not needs_all,
-                _persistence(request),
-                None if on_verdict is None else lambda search, k: on_verdict(violation_verdict(search, k)),
-                may_reduce=is_compiled and not (request.option(NO_SYMMETRY) or bounds or chances),
-                for_graph=bool(chosen.temporal or bounds or chances),
-            )
+            exploration = _explore(request)
         except NoProcessor as problem:
             return all_unknown(request, self.name, stop_with_remedy(Cause.TIME, problem, "leave --cluster out"))
         except GaveUp as problem:
             return compilation_stopped(request, self.name, problem)
         except MemoryError as problem:
             text = f"out of memory before the search could begin: {problem}"
-            remedy = "go on with --disk DIR"
-            return all_unknown(request, self.name, stop_with_remedy(Cause.MEMORY, text, f"{remedy}, or {SMALLER}"))
-        from conclave.audit.by_coverage import audit_search
+            remedy = f"go on with --disk DIR, or {SMALLER}"
+            return all_unknown(request, self.name, stop_with_remedy(Cause.MEMORY, text, remedy))
 
         is_done = False
         try:
-            result = _state_results(exploration)
-            if exploration.is_complete and is_compiled:
-                result = replace(result, unreached=audit_search(exploration))
-            stands = is_compiled if exploration.is_complete else not exploration.is_over
-            if stands and request.on_partial_result is not None:
-                request.on_partial_result(replace(result, left_out={**result.left_out, **chosen.left_out}))
-            if chosen.temporal or bounds or chances:
-                from conclave.checking.engines.explorer.graph_analysis import analyze_graph
-
-                result = analyze_graph(exploration, result, bounds, _probability_query(request) if chances else None)
-            warn_if_trivial(exploration)
+            result = _decide(request, exploration)
             is_done = exploration.is_over and not result.interrupted
         finally:
             if exploration.persistent is not None:
                 exploration.persistent.close(is_done)
+
         assert result.figures is not None
         unchecked = {} if request.properties else unchecked_predicates(type(request.model))
         return replace(
@@ -126,6 +114,57 @@ class ExplorerEngine(Engine):
             notes=(*result.notes, *violation_hints(result), *_persistence_notes(exploration)),
             left_out={**result.left_out, **chosen.left_out, **unchecked},
         )
+
+
+def _explore(request: Request) -> Exploration:
+    """Search as far as the request needs, and report each violation as soon as it is found."""
+    from conclave.checking.verdicts.states import violation_verdict
+    from conclave.search.exploration import explore
+
+    chosen = request.selection
+    has_figures = request.option(BOUNDS) or request.option(CHANCES)
+    needs_graph = bool(chosen.temporal or has_figures)
+    needs_all = bool(needs_graph or request.option(EXHAUSTIVE) or chosen.errors)
+    is_compiled = subject_of(request.model).has_compiled_steps
+    on_verdict = request.on_verdict
+
+    return explore(
+        request,
+        properties=chosen.states,
+        stop_when_decided=not needs_all,
+        persistence=_persistence(request),
+        on_violation=None if on_verdict is None else lambda search, k: on_verdict(violation_verdict(search, k)),
+        may_reduce=is_compiled and not (request.option(NO_SYMMETRY) or has_figures),
+        for_graph=needs_graph,
+    )
+
+
+def _decide(request: Request, exploration: Exploration) -> Run:
+    """Return the verdicts of a search that has ended: first on states, then on the state graph."""
+    from conclave.audit.by_coverage import audit_search
+    from conclave.checking.hints.common_mistakes import warn_if_trivial
+
+    chosen = request.selection
+    is_compiled = subject_of(request.model).has_compiled_steps
+    result = _state_results(exploration)
+    if exploration.is_complete and is_compiled:
+        result = replace(result, unreached=audit_search(exploration))
+
+    # The caller falls back on this result if the time ends during the analysis of the graph.
+    stands = is_compiled if exploration.is_complete else not exploration.is_over
+    if stands and request.on_partial_result is not None:
+        request.on_partial_result(replace(result, left_out={**result.left_out, **chosen.left_out}))
+
+    bounds = request.option(BOUNDS)
+    chances = request.option(CHANCES)
+    if chosen.temporal or bounds or chances:
+        from conclave.checking.engines.explorer.graph_analysis import analyze_graph
+
+        get_chances = _probability_query(request) if chances else None
+        result = analyze_graph(exploration, result, bounds, get_chances)
+
+    warn_if_trivial(exploration)
+    return result
 
 
 def _probability_query(request: Request) -> Callable[[RunGraph], Chances]:
@@ -144,12 +183,14 @@ def _persistence(request: Request) -> Persistence | OnCluster | None:
         from conclave.checking.loading.dependencies import source_fingerprint
 
         source = source_fingerprint(type(request.model))
+
     if request.option(CLUSTER):
         if disk is not None:
             raise UsageError("a cluster keeps states in memory: leave --disk out")
         from conclave.search.persistence import OnCluster
 
         return OnCluster(request.option(CLUSTER), checkpoint, OnCluster.every if every is None else every, source)
+
     if disk is None and checkpoint is None:
         if every is not None:
             raise UsageError("--checkpoint-every goes with --checkpoint DIR")
@@ -178,8 +219,11 @@ def _state_results(exploration: Exploration) -> Run:
 
 
 def _persistence_notes(exploration: Exploration) -> list[str]:
-    long = exploration.persistent
-    if long is None:
+    persistent = exploration.persistent
+    if persistent is None:
         return []
-    unsaved = [f"a checkpoint could not be written, and the search went on without: {long.save_error}"]
-    return [*long.notes, *(unsaved if long.save_error else [])]
+
+    notes = list(persistent.notes)
+    if persistent.save_error:
+        notes.append(f"a checkpoint could not be written, and the search went on without: {persistent.save_error}")
+    return notes

@@ -32,87 +32,153 @@ def analyze_graph(
     ``get_chances`` computes the probabilities, or is None. Anything that an incomplete search, the memory limit, the
     deadline or Ctrl-C prevents is reported as unknown.
     """
-    builder = verdict_builder_for(exploration)
-    temporal = exploration.request.selection.temporal
-    verdicts: dict[str, Verdict] = {}
-    costs: tuple[Cost, ...] = ()
-    chances: Chances | None = None
-    notes: list[str] = []
-    interrupted = result.interrupted
-    so_far = ""
-    first = result.verdicts[0]  # on model errors; its advice takes time, which may be up
-    stopped = Stop(first.cause, first.reason) if first.cause else stop_reason(exploration)
-    stopped = stopped or (_stop_reason(exploration) if interrupted else None)
-    if not stopped:
+    analysis = _GraphAnalysis(exploration, result, bounds, get_chances)
+    analysis.run()
+    return analysis.result()
+
+
+class _GraphAnalysis:
+    """The findings on one graph. They are kept in attributes so that they survive an exception at any point."""
+
+    def __init__(
+        self, exploration: Exploration, result: Run, bounds: bool, get_chances: Callable[[RunGraph], Chances] | None
+    ) -> None:
+        self._exploration = exploration
+        self._of_states = result
+        self._wants_bounds = bounds
+        self._get_chances = get_chances
+        self._builder = verdict_builder_for(exploration)
+        self._temporal = exploration.request.selection.temporal
+
+        self._verdicts: dict[str, Verdict] = {}
+        self._costs: tuple[Cost, ...] = ()
+        self._chances: Chances | None = None
+        self._notes: list[str] = []
+        self._known_so_far = ""
+
+        self._interrupted = result.interrupted
+        self._stopped = _stop_before_graph(exploration, result)
+
+    def run(self) -> None:
+        """Decide as much as the limits allow, and record what stopped the rest."""
         try:
-            if exploration.is_reduced:
-                _decide_on_quotient(exploration, builder, verdicts)
-                remaining = [prop.name for prop, _ in temporal if prop.name not in verdicts]
-                if remaining:
-                    exploration = _explore_unreduced(exploration)
-                    notes.append(f"all states were searched one by one for {' and '.join(remaining)}")
-                    interrupted = exploration.interrupted
-                    builder = verdict_builder_for(exploration)
-                    stopped = stop_reason(exploration)
-            elif exploration.search.is_remote:
-                exploration = _explore_unreduced(exploration)
-                notes.append("what runs do was decided on this machine, which searched all states again")
-                interrupted = exploration.interrupted
-                builder = verdict_builder_for(exploration)
-                stopped = stop_reason(exploration)
-            pending = [(p, formula) for p, formula in temporal if p.name not in verdicts]
-            if (pending or bounds or get_chances is not None) and not stopped:
-                runs = RunGraph(exploration)
-                evaluate_all(runs, pending)
-                audit_atoms(exploration)
-                for prop, formula in pending:
-                    try:
-                        verdict = verdicts[prop.name] = temporal_verdict(runs, prop, formula, builder)
-                        if verdict.outcome is Outcome.HOLDS and (note := unreached_goal_note(runs, prop, formula)):
-                            notes.append(note)
-                    except MemoryError as problem:
-                        verdicts[prop.name] = builder.unknown(prop, _out_of_memory(problem))
-                if bounds:
-                    from conclave.checking.quantitative.message_bounds import compute_costs
-
-                    costs = compute_costs(runs)
-                if get_chances is not None:
-                    chances = get_chances(runs)
-                elif any(map(_has_lasso, verdicts.values())) and _has_random_choice(exploration.model):
-                    from conclave.checking.quantitative.probabilities import elects_almost_surely
-
-                    notes += [ALMOST_SURELY] if elects_almost_surely(runs) else []
+            if not self._stopped:
+                self._obtain_full_search()
+            if not self._stopped:
+                self._analyze_full_graph()
         except MemoryError as problem:
-            stopped = _out_of_memory(problem)
+            self._stopped = _out_of_memory(problem)
         except ModelFault as error:
-            stopped = Stop(Cause.MODEL_ERROR, error.problem)
+            self._stopped = Stop(Cause.MODEL_ERROR, error.problem)
         except GaveUp:
-            if not exploration.is_out_of_time:
+            if not self._exploration.is_out_of_time:
                 raise
-            stopped = _stop_reason(exploration)
+            self._stopped = _stop_reason(self._exploration)
         except (KeyboardInterrupt, Unfinished) as end:
-            interrupted = not exploration.is_out_of_time
-            so_far = str(end)
-            stopped = _stop_reason(exploration)
-    if exploration.is_out_of_time:
-        cancel_alarm()  # what is decided must get out
-    if stopped:
-        verdicts = {prop.name: builder.unknown(prop, stopped) for prop, _ in temporal} | verdicts
-    if stopped and bounds:
-        notes.append(f"messages and steps were not counted: {stopped.reason}")
-    if stopped and get_chances is not None:
-        reason = stopped.reason
-        notes.append(f"{reason}; known so far: {so_far}" if so_far else f"nothing is known of probabilities: {reason}")
-    if costs and builder.horizon:
-        notes.append("messages and steps are counted up to the horizon")
-    return replace(
-        result,
-        verdicts=(*result.verdicts, *(verdicts[prop.name] for prop, _ in temporal)),
-        costs=costs,
-        chances=chances,
-        notes=(*result.notes, *notes),
-        interrupted=interrupted,
-    )
+            self._interrupted = not self._exploration.is_out_of_time
+            self._known_so_far = str(end)
+            self._stopped = _stop_reason(self._exploration)
+
+        if self._exploration.is_out_of_time:
+            cancel_alarm()  # it must not interrupt the report of what is decided
+
+    def result(self) -> Run:
+        verdicts = self._verdicts
+        notes = [*self._of_states.notes, *self._notes]
+        if self._stopped:
+            unknown = {prop.name: self._builder.unknown(prop, self._stopped) for prop, _ in self._temporal}
+            verdicts = unknown | verdicts
+            notes += self._notes_on_missing_figures(self._stopped.reason)
+        if self._costs and self._builder.horizon:
+            notes.append("messages and steps are counted up to the horizon")
+
+        return replace(
+            self._of_states,
+            verdicts=(*self._of_states.verdicts, *(verdicts[prop.name] for prop, _ in self._temporal)),
+            costs=self._costs,
+            chances=self._chances,
+            notes=tuple(notes),
+            interrupted=self._interrupted,
+        )
+
+    def _obtain_full_search(self) -> None:
+        """Search again if the graph needs states that symmetry has merged, or that other machines hold."""
+        if self._exploration.is_reduced:
+            # The quotient is smaller, so the full graph is built only for what it leaves open.
+            _decide_on_quotient(self._exploration, self._builder, self._verdicts)
+            remaining = [prop.name for prop, _ in self._temporal if prop.name not in self._verdicts]
+            if remaining:
+                self._search_again(f"all states were searched one by one for {' and '.join(remaining)}")
+        elif self._exploration.search.is_remote:
+            self._search_again("what runs do was decided on this machine, which searched all states again")
+
+    def _search_again(self, note: str) -> None:
+        self._exploration = _explore_unreduced(self._exploration)
+        self._notes.append(note)
+        self._interrupted = self._exploration.interrupted
+        self._builder = verdict_builder_for(self._exploration)
+        self._stopped = stop_reason(self._exploration)
+
+    def _analyze_full_graph(self) -> None:
+        pending = [(prop, formula) for prop, formula in self._temporal if prop.name not in self._verdicts]
+        if not pending and not self._wants_bounds and self._get_chances is None:
+            return
+
+        runs = RunGraph(self._exploration)
+        evaluate_all(runs, pending)
+        audit_atoms(self._exploration)
+
+        for prop, formula in pending:
+            try:
+                verdict = temporal_verdict(runs, prop, formula, self._builder)
+                self._verdicts[prop.name] = verdict
+                if verdict.outcome is Outcome.HOLDS:
+                    note = unreached_goal_note(runs, prop, formula)
+                    if note:
+                        self._notes.append(note)
+            except MemoryError as problem:  # the next formula may need less
+                self._verdicts[prop.name] = self._builder.unknown(prop, _out_of_memory(problem))
+
+        self._compute_figures(runs)
+
+    def _compute_figures(self, runs: RunGraph) -> None:
+        if self._wants_bounds:
+            from conclave.checking.quantitative.message_bounds import compute_costs
+
+            self._costs = compute_costs(runs)
+
+        if self._get_chances is not None:
+            self._chances = self._get_chances(runs)
+        elif any(map(_has_lasso, self._verdicts.values())) and _has_random_choice(self._exploration.model):
+            # A lasso of a randomized algorithm may have probability 0, which the user should know.
+            from conclave.checking.quantitative.probabilities import elects_almost_surely
+
+            if elects_almost_surely(runs):
+                self._notes.append(ALMOST_SURELY)
+
+    def _notes_on_missing_figures(self, reason: str) -> list[str]:
+        notes = []
+        if self._wants_bounds:
+            notes.append(f"messages and steps were not counted: {reason}")
+        if self._get_chances is not None:
+            if self._known_so_far:
+                notes.append(f"{reason}; known so far: {self._known_so_far}")
+            else:
+                notes.append(f"nothing is known of probabilities: {reason}")
+        return notes
+
+
+def _stop_before_graph(exploration: Exploration, result: Run) -> Stop | None:
+    """Return why the graph cannot be analyzed at all, or None."""
+    # The verdict on model errors has the reason already. Computing its advice again takes time, which may be up.
+    on_errors = result.verdicts[0]
+    if on_errors.cause:
+        return Stop(on_errors.cause, on_errors.reason)
+
+    stopped = stop_reason(exploration)
+    if not stopped and result.interrupted:
+        return _stop_reason(exploration)
+    return stopped
 
 
 def _decide_on_quotient(exploration: Exploration, builder: VerdictBuilder, verdicts: dict[str, Verdict]) -> None:
@@ -128,7 +194,7 @@ def _decide_on_quotient(exploration: Exploration, builder: VerdictBuilder, verdi
                 audit_atoms(exploration)
                 verdicts[prop.name] = temporal_verdict(runs, prop, formula, builder)
             except NeedsFullGraph:
-                pass
+                pass  # the caller decides it on the full graph
     except (NeedsFullGraph, MemoryError):
         pass
 
@@ -138,6 +204,7 @@ def _explore_unreduced(exploration: Exploration) -> Exploration:
     search = exploration.search
     request = exploration.request
     memory_after_graph(search.states, search.transitions, search.memory, request.memory)
+    # The first search still holds its memory, unless that is on other machines.
     in_use = 0 if search.is_remote else search.memory
     return explore(replace(request, memory=request.memory - in_use), for_graph=True)
 

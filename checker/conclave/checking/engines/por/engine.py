@@ -18,6 +18,15 @@ REDUCED_ONLY = Option("reduced_only", False, "leave unknown what the reduced sea
 _CAPACITY_STATES = 1_000_000
 """So many states are searched just to check the capacities of links, unless ``no model error`` is named."""
 
+_ROLE = PortfolioRole(
+    trial_seconds=18,
+    memory_share=0.25,
+    start_seconds=1.5,
+    max_idle_seconds=60,
+    options={REDUCED_ONLY.name: True},
+    keeps_trial=True,  # it shows progress only after its proof, and a waiting explorer leaves it a core
+)
+
 
 class PartialOrderEngine(Engine):
     """Searches with the reduction, and asks the explorer about the properties that this leaves open."""
@@ -25,18 +34,7 @@ class PartialOrderEngine(Engine):
     name = POR
     summary = "partial-order reduction: the explorer, with far fewer states"
     options = (NO_SYMMETRY, REDUCED_ONLY)
-    role = (
-        PortfolioRole(
-            trial_seconds=18,
-            memory_share=0.25,
-            start_seconds=1.5,
-            max_idle_seconds=60,
-            options={REDUCED_ONLY.name: True},
-            keeps_trial=True,  # it shows progress only after its proof, and a waiting explorer leaves it a core
-        )
-        if has_bdd_library()
-        else None
-    )
+    role = _ROLE if has_bdd_library() else None
 
     def can_finish(self, request: Request) -> bool:
         """Return False if the capacity of a link has to be checked."""
@@ -47,22 +45,28 @@ class PartialOrderEngine(Engine):
         require_bdd_library()
         from conclave.checking.engines.por.verdicts import ReducedCheck
 
-        reduced_check = ReducedCheck(request, not request.option(NO_SYMMETRY), request.option(REDUCED_ONLY))
+        reduced_check = ReducedCheck(
+            request, may_use_symmetry=not request.option(NO_SYMMETRY), is_alone=request.option(REDUCED_ONLY)
+        )
         reduced = reduced_check.check()
+
         left = [verdict for verdict in reduced.verdicts if verdict.cause is Cause.UNSUPPORTED]
         has_error = any(verdict.outcome is Outcome.MODEL_ERROR for verdict in reduced.verdicts)
         if not left or has_error or reduced.interrupted or request.option(REDUCED_ONLY):
             return reduced
+
         options = {name: value for name, value in request.options.items() if name == NO_SYMMETRY.name}
         request = replace(request, options=options)
         explorer = engines()[EXPLORER]
         if reduced.figures is None:
             result = explorer.check(request)
             return replace(result, notes=(*result.notes, f"all states were searched: {reduced_check.obstacle}"))
+
         names = [verdict.property for verdict in left]
         is_optional = names == [NO_MODEL_ERROR.name] and not request.properties
         limit = _CAPACITY_STATES if is_optional else None
         full = explorer.check(replace(request, properties=names, max_states=limit))
+
         errors = {v.property: v for v in full.verdicts if v.outcome is Outcome.MODEL_ERROR}
         decided = {v.property: v for v in full.verdicts if v.property in names and (v.is_final or not is_optional)}
         verdicts = {verdict.property: verdict for verdict in reduced.verdicts} | decided | errors

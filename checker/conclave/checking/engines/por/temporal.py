@@ -54,10 +54,13 @@ def _verdict(runs: RunGraph, prop: TemporalProperty, formula: Formula, builder: 
     valuation = valuation_of(runs, formula)
     if any(runs.values(atom).error_state >= 0 for atom in atoms_of(formula).values()):
         raise NeedsFullGraph
+
     holds = builder.build(prop, Outcome.HOLDS)
     ends = np.flatnonzero(graph.terminal)
-    if (met := initially_met_goal(graph, formula, valuation)) is not None and _is_symmetric(runs, formula):
+    met = initially_met_goal(graph, formula, valuation)
+    if met is not None and _is_symmetric(runs, formula):
         return replace(holds, vacuous=f"{met} {TRUE_INITIALLY}")  # initial states are stored as they are
+
     if is_ctl(formula):
         goal = reachability_goal(formula)
         premise = premise_of(formula)
@@ -69,11 +72,16 @@ def _verdict(runs: RunGraph, prop: TemporalProperty, formula: Formula, builder: 
         ends = np.union1d(ends, idle_states(graph.offsets, graph.labels, runs.fairness.group_of_label))
         suspects = ends[~_values(runs, final_condition(to_nnf(formula)))[ends]]
         is_proved = runs.is_acyclic and ends.size > 0 and not suspects.size and _is_symmetric(runs, formula)
+
+    # A suspect is a final state that does not satisfy the formula. The interpreter decides if its run refutes
+    # it.
     for state in suspects[:_MAX_SUSPECTS].tolist():
         initial, steps = runs.exploration.path(state)
-        trace = replay(runs.exploration.model, initial, steps, None if is_ctl(formula) else len(steps))
+        loop_start = None if is_ctl(formula) else len(steps)  # for LTL, the run stutters in its last state
+        trace = replay(runs.exploration.model, initial, steps, loop_start)
         with suppress(ReplayError):  # an earlier state of the run satisfies the formula
             return confirm_violation(holds, trace, prop, formula)
+
     if not is_proved or _may_be_vacuous(runs, prop, formula, ends):
         raise NeedsFullGraph
     if downgrade_without_progress(runs, formula, valuation, holds) is not holds:

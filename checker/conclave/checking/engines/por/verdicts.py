@@ -61,10 +61,12 @@ class ReducedCheck:
         self._request = request
         self._may_use_symmetry = may_use_symmetry
         self._is_alone = is_alone
+
         model = request.model
         self._is_compiled = subject_of(model).has_compiled_steps
         self._has_open_links = any(size.name in fifo_networks(model) for size in open_sizes(model))
         self._states = [prop for prop in request.selection.states if prop.is_plain or not self._has_open_links]
+
         self._hides_full_link = False
         self._reduction: Reduction | None = None
         self._reported: set[str] = set()
@@ -74,6 +76,9 @@ class ReducedCheck:
     def check(self) -> Run:
         with suppress(NoConcreteRun):
             return self._check()
+
+        # A run through representatives has no counterpart in the model, so the search is repeated without
+        # symmetry.
         self._may_use_symmetry = False
         return self._check()
 
@@ -82,6 +87,7 @@ class ReducedCheck:
         try:
             exploration = self._explore()
             if exploration.is_complete and _may_ignore_steps(exploration):
+                # Search again without stubborn sets, so that no step is put off.
                 assert exploration.system.reduction is not None
                 self._reduction = exploration.system.reduction._replace(stubborn={})
                 del exploration  # frees its memory
@@ -92,15 +98,29 @@ class ReducedCheck:
             return all_unknown(request, POR, left_to_explorer(self.obstacle))
         except GaveUp as problem:
             return compilation_stopped(request, POR, problem)
+
         exploration.request = replace(request, on_progress=None) if self._is_alone else request
         if exploration.is_out_of_time:
-            cancel_alarm()  # what is decided must get out
+            cancel_alarm()  # it must not interrupt the report of what is decided
+
         result = self._state_results(exploration)
         if exploration.is_complete and request.on_partial_result is not None:
             request.on_partial_result(result)
-        if self._is_alone and exploration.is_complete and (stats := result.figures) is not None:
-            progress = Progress(request.title, stats.states, stats.transitions, 0, 0, 0, request.memory, 0, stats.total)
+        stats = result.figures
+        if self._is_alone and exploration.is_complete and stats is not None:
+            progress = Progress(
+                title=request.title,
+                states=stats.states,
+                transitions=stats.transitions,
+                depth=0,
+                frontier=0,
+                memory=0,
+                limit=request.memory,
+                rate=0,
+                seconds=stats.total,
+            )
             self._on_progress(replace(progress, left_out=frozenset(result.left_out), is_promising=True))
+
         result = self._with_temporal_results(exploration, result)
         assert result.figures is not None
         return replace(result, figures=replace(result.figures, total=request.deadline.elapsed))
@@ -119,9 +139,13 @@ class ReducedCheck:
         )
 
     def _on_progress(self, progress: Progress) -> None:
-        if self._request.on_progress is not None:
+        if self._request.on_progress is None:
+            return
+
+        activity = progress.activity
+        if not activity and self._is_alone:
             activity = f"partial-order reduction, {plural(progress.transitions, 'transition')}"
-            self._request.on_progress(replace(progress, activity=progress.activity or activity * self._is_alone))
+        self._request.on_progress(replace(progress, activity=activity))
 
     def _report(self, verdict: Verdict) -> Verdict:
         if self._request.on_verdict is not None and verdict.is_final and verdict.property not in self._reported:
@@ -133,7 +157,8 @@ class ReducedCheck:
 
     def _with_reduction(self, system: TransitionSystem) -> TransitionSystem:
         """Raise ``Unsupported`` if nothing can be reduced."""
-        self._reduction = reduction = self._reduction or self._prove(system)
+        reduction = self._reduction or self._prove(system)
+        self._reduction = reduction
         if not any(reduction):
             raise Unsupported("its proof finds no step that the search may take at once or put off")
         return replace(system, reduction=reduction)
@@ -143,7 +168,9 @@ class ReducedCheck:
         open_links = frozenset[int]()
         if self._has_open_links:
             try:
-                subject = proof_subject(self._request.model, self._states, {}, True, None)
+                subject = proof_subject(
+                    self._request.model, states=self._states, runs={}, has_sets=True, counter_limit=None
+                )
             except ModelMistake:  # an unbounded length does not fit into a type
                 raise Unsupported(LENGTH_UNSUPPORTED) from None
             proved = subject.system
@@ -152,33 +179,21 @@ class ReducedCheck:
                 raise Unsupported("some links without a capacity keep their order, and others do not")
             if _forgotten_counters(proved) != _forgotten_counters(system):  # they would be normalized differently
                 raise Unsupported("the model may read a counter of a crashed node if a link grows longer")
+
         visible, observed = self._questions(proved)
         if isinstance(proved.terms, OpenLinkTerms) and proved.terms.is_indexed:
             raise Unsupported(INDEXING_UNSUPPORTED)
+
         prove = partial(find_reduction, proved, visible, observed, open_links, self._request.memory)
         # An operation on BDDs cannot be interrupted; the handlers of actors must run in this thread.
-        reduction = await_result(start_in_thread(prove)) if self._is_compiled else prove()
-        # The search may have fewer steps and more constants than the proof.
-        indices = {(instance.rule, instance.arguments): k for k, instance in enumerate(system.instances)}
+        if self._is_compiled:
+            reduction = await_result(start_in_thread(prove))
+        else:
+            reduction = prove()
 
-        def is_stored(condition: Condition) -> bool:
-            return all(decision.cell not in system.constants for decision in condition)
-
-        kept = {
-            k: indices[key]
-            for k, condition in reduction.eager.items()
-            if (key := (proved.instances[k].rule, proved.instances[k].arguments)) in indices and is_stored(condition)
-        }
-        eager = {index: reduction.eager[k] for k, index in kept.items()}
-        initially_eager = frozenset(kept[k] for k in reduction.initially_eager & kept.keys())
-        resets = [
-            (condition, {cell: value for cell, value in values.items() if cell not in system.constants})
-            for condition, values in reduction.resets
-            if is_stored(condition)
-        ]
-        stubborn = {process: condition for process, condition in reduction.stubborn.items() if is_stored(condition)}
+        reduction = _transfer(reduction, proved, system)
         self._hides_full_link = not open_links.issuperset(links_of(proved))
-        return Reduction(eager, resets, initially_eager, stubborn)
+        return reduction
 
     def _questions(self, system: TransitionSystem) -> tuple[list[Expr], list[Expr]]:
         """Return the conditions that an eager step must not make false, and all that is asked of a state."""
@@ -187,6 +202,7 @@ class ReducedCheck:
         for prop, predicate in zip(self._states, system.predicates, strict=True):
             if prop.scope is Scope.ALWAYS:
                 visible.append(formulas.terms.or_(predicate.error, formulas.terms.not_(predicate.value)))
+
         for temporal, formula in self._request.selection.temporal:
             from conclave.checking.verdicts.temporal import formula_errors
             from conclave.counterexamples.confirm import premise_of
@@ -196,8 +212,10 @@ class ReducedCheck:
                 parts = [resolve_atoms(system.model, part) for part in parts]
             for atom in (atom for part in parts for atom in atoms_of(part).values()):
                 formulas.value(to_nnf(atom))
-            if (premise := premise_of(parts[0])) is not None:
+            premise = premise_of(parts[0])
+            if premise is not None:
                 visible.append(formulas.value(to_nnf(premise)))
+
         predicates = [*system.predicates, *formulas.predicates.values()]
         errors = [predicate.error for predicate in predicates]
         return [*visible, *errors], [*errors, *(predicate.value for predicate in predicates)]
@@ -208,8 +226,14 @@ class ReducedCheck:
         search = exploration.search
         system = exploration.system
         stored = search.representatives or search.states
-        details = ["with partial-order reduction" + " and symmetry" * exploration.is_reduced, "counting stored states"]
-        details += ["in runs without a full link"] * self._hides_full_link
+
+        method = "with partial-order reduction"
+        if exploration.is_reduced:
+            method += " and symmetry"
+        details = [method, "counting stored states"]
+        if self._hides_full_link:
+            details.append("in runs without a full link")
+
         coverage = Method.EXHAUSTIVE if exploration.is_complete else Method.PARTIAL
         extent = Extent(coverage, stored, details=tuple(details))
         return VerdictBuilder(POR, system.model, extent, finds_shortest=False, horizon=" and ".join(system.horizon))
@@ -222,10 +246,19 @@ class ReducedCheck:
         search = exploration.search
         native = exploration.native
         builder = self._builder(exploration)
-        prop = NO_MODEL_ERROR if k is None else self._states[k]
-        states, labels = search.path(search.error_state if k is None else search.first_violation[k])
+        if k is None:
+            prop = NO_MODEL_ERROR
+            states, labels = search.path(search.error_state)
+        else:
+            prop = self._states[k]
+            states, labels = search.path(search.first_violation[k])
+
+        # The stored path lacks the eager steps. With them it is longer than need be, so it is shrunk.
+
         cells = [native.layout.unpack(state) for state in states]
-        labels = shrink(native, self._states, prop, states[0], with_eager_steps(native, cells, labels)[1])
+        labels = shrink(
+            native, properties=self._states, prop=prop, start=states[0], path=with_eager_steps(native, cells, labels)[1]
+        )
         trace = replay_labels(native.system, native.system.decode(cells[0]), labels, k is None)
         if trace.fault is not None:
             return builder.model_error(prop, trace.fault, trace)
@@ -246,9 +279,11 @@ class ReducedCheck:
         builder = self._builder(exploration)
         stopped = stop_reason(exploration)
         left_out = inapplicable_properties(self._states, exploration.system)
+
         is_audited = stopped is None and self._is_compiled
         if is_audited:
             audit_search(exploration)
+
         verdicts = []
         if search.status is SearchStatus.MODEL_ERROR:
             verdicts.append(self._violation(exploration, None))
@@ -256,7 +291,10 @@ class ReducedCheck:
             verdicts.append(builder.unknown(NO_MODEL_ERROR, stopped or _FULL_LINK))
         elif not self._hides_full_link:
             verdicts.append(builder.build(NO_MODEL_ERROR, Outcome.HOLDS))
-        for prop in (prop for prop in request.selection.states if prop.name not in left_out):
+
+        for prop in request.selection.states:
+            if prop.name in left_out:
+                continue
             k = self._states.index(prop) if prop in self._states else None
             if k is not None and search.first_violation[k] >= 0:
                 verdicts.append(self._violation(exploration, k))
@@ -266,16 +304,18 @@ class ReducedCheck:
                 verdicts.append(builder.unknown(prop, left_to_explorer("the reduction does not decide this property")))
             else:
                 verdicts.append(builder.build(prop, Outcome.HOLDS, vacuous=vacuity_reason(exploration, k, prop)))
+
         if is_audited:  # the proof also rests on compiled steps in states that the search skips
             proved = [v.property for v in verdicts if v.outcome is Outcome.HOLDS and not v.has_witness]
             RandomRunAudit(exploration.system, self._states).confirm(proved, exploration.seconds)
+
         figures = replace(search_statistics(exploration), states=search.representatives or search.states)
         return Run(
             exploration.model,
             request.name,
-            shown_parameters(exploration.model),
-            tuple(map(self._report, verdicts)),
-            figures,
+            parameters=shown_parameters(exploration.model),
+            verdicts=tuple(map(self._report, verdicts)),
+            figures=figures,
             notes=tuple(_reset_notes(exploration.system)),
             interrupted=exploration.interrupted,
             left_out={**left_out, **request.selection.left_out},
@@ -289,6 +329,7 @@ class ReducedCheck:
         temporal = request.selection.temporal
         stopped = stop_reason(exploration)
         verdicts = dict[str, Verdict]()
+
         if temporal and stopped is None:
             from conclave.checking.engines.por.temporal import temporal_verdicts
 
@@ -299,10 +340,35 @@ class ReducedCheck:
             except GaveUp as problem:
                 cancel_alarm()
                 stopped = stopped_by(problem, request.deadline)
+
         stopped = stopped or left_to_explorer("the states of the reduced search do not decide this property")
         ordered = (verdicts[p.name] if p.name in verdicts else builder.unknown(p, stopped) for p, _ in temporal)
         is_interrupted = result.interrupted or stopped.cause is Cause.INTERRUPT
         return replace(result, verdicts=(*result.verdicts, *ordered), interrupted=is_interrupted)
+
+
+def _transfer(reduction: Reduction, proved: TransitionSystem, system: TransitionSystem) -> Reduction:
+    """Adapt a reduction of ``proved`` to ``system``, which may have fewer steps and more constants."""
+    indices = {(instance.rule, instance.arguments): k for k, instance in enumerate(system.instances)}
+
+    def is_stored(condition: Condition) -> bool:
+        return all(decision.cell not in system.constants for decision in condition)
+
+    kept = {}
+    for k, condition in reduction.eager.items():
+        key = (proved.instances[k].rule, proved.instances[k].arguments)
+        if key in indices and is_stored(condition):
+            kept[k] = indices[key]
+
+    eager = {index: reduction.eager[k] for k, index in kept.items()}
+    initially_eager = frozenset(kept[k] for k in reduction.initially_eager & kept.keys())
+    resets = [
+        (condition, {cell: value for cell, value in values.items() if cell not in system.constants})
+        for condition, values in reduction.resets
+        if is_stored(condition)
+    ]
+    stubborn = {process: condition for process, condition in reduction.stubborn.items() if is_stored(condition)}
+    return Reduction(eager, resets, initially_eager, stubborn)
 
 
 def _forgotten_counters(system: TransitionSystem) -> set[str]:
@@ -323,7 +389,8 @@ def _may_ignore_steps(exploration: Exploration) -> bool:
     if reduction is None or not reduction.stubborn:
         return False
     if search.memory + _GRAPH_BYTES * (search.states + search.transitions) > request.memory:
-        return True
+        return True  # there is no room to find out, so assume the worst
+
     is_partial = evaluate(search, exploration.native.address("stubborn_process"), request.threads) != 0
     if not is_partial.any():
         return False

@@ -39,8 +39,10 @@ DEFAULT_RUNS = 10_000
 RUNS = Option[int | None](
     "runs", None, f"how many random runs ({DEFAULT_RUNS}; with --seconds, as many as there is time for)", "K", int, 0
 )
-STEPS = Option("steps", 200, "maximum length of a random run (default: 200)", "K", int, 0)
-SEED = Option("seed", 0, "seed of the random runs (default: 0)", "K", int)
+STEPS = Option(
+    name="steps", default=200, help="maximum length of a random run (default: 200)", metavar="K", parse=int, least=0
+)
+SEED = Option(name="seed", default=0, help="seed of the random runs (default: 0)", metavar="K", parse=int)
 
 _PROGRESS_SECONDS = 0.1
 _BYTES_PER_STEP = 16
@@ -55,12 +57,15 @@ class Simulation:
         self.properties = request.selection.states
         self.violations: dict[Property, Verdict] = {}
         self.left_out = inapplicable_properties(self.properties, native.system)
-        self.runs = self.longest = 0
+        self.runs = 0
+        self.longest = 0
+
         steps = request.option(STEPS)
         seed = request.option(SEED)
-        self._run_text = f"random run{{}} of up to {plural(steps, 'step')}"
+        self._max_steps = steps
         extent = Extent(Method.RANDOM_RUNS, steps=steps, details=(f"seed {seed}",))
         self._builder = VerdictBuilder(SimulateEngine.name, request.model, extent, finds_shortest=False)
+
         self._random = Random(seed)
         self._walker = Walker(native, self.properties, steps, self._on_pause)
         self._pack = lru_cache(lambda state: native.layout.pack(native.system.encode(state)))
@@ -83,7 +88,8 @@ class Simulation:
         return any(verdict.overflow and verdict.overflow.size.is_open for verdict in self.violations.values())
 
     def verdicts(self) -> Iterator[Verdict]:
-        reason = f"no violation in {format_count(self.runs)} {self._run_text.format('' if self.runs == 1 else 's')}"
+        noun = "run" if self.runs == 1 else "runs"
+        reason = f"no violation in {format_count(self.runs)} random {noun} of up to {plural(self._max_steps, 'step')}"
         for prop in (NO_MODEL_ERROR, *self.properties):
             if prop.name not in self.left_out:
                 yield self.violations.get(prop, self._builder.build(prop, Outcome.UNKNOWN, reason))
@@ -96,6 +102,7 @@ class Simulation:
         if any(taken):
             counts = [f"{rule.name} {format_count(count)}" for rule, count in zip(rules, taken, strict=False) if count]
             yield f"steps by rule: {', '.join(counts)}"
+
         instantiated = {instance.rule for instance in self.native.system.instances}
         for number, rule in enumerate(rules):
             if not taken[number] and (number in instantiated or not belongs_to_environment(rule)):
@@ -107,6 +114,7 @@ class Simulation:
         failed = walker.walk_randomly(self._pack(start), self._random.getrandbits(64))
         self.runs += 1
         self.longest = max(self.longest, walker.length)
+
         ends = dict(zip(self.properties, walker.violations.first.tolist(), strict=False))
         if failed:
             ends[NO_MODEL_ERROR] = walker.length
@@ -115,8 +123,9 @@ class Simulation:
                 self._report_violation(prop, start, walker.path(end))
 
     def _report_violation(self, prop: Property, start: State, path: Labels) -> None:
-        path = shrink(self.native, self.properties, prop, self._pack(start), path)
+        path = shrink(self.native, self.properties, prop, start=self._pack(start), path=path)
         trace = replay_labels(self.native.system, start, path, prop is NO_MODEL_ERROR)
+
         if trace.fault is None:
             verdict = confirm_violation(self._builder, prop, trace)
         else:
@@ -131,6 +140,7 @@ class Simulation:
         request = self.request
         if request.on_progress is None or now - self._reported_at < _PROGRESS_SECONDS:
             return
+
         self._reported_at = now
         steps = sum(self._walker.taken)
         request.on_progress(
@@ -155,7 +165,9 @@ class SimulateEngine(Engine):
     name = SIMULATE
     summary = "random runs of large models: finds violations, proves nothing"
     options = (RUNS, STEPS, SEED)
-    role = PortfolioRole(0, 0.125, start_seconds=10, max_idle_seconds=20, options={RUNS.name: 10**12})
+    role = PortfolioRole(
+        trial_seconds=0, memory_share=0.125, start_seconds=10, max_idle_seconds=20, options={RUNS.name: 10**12}
+    )
 
     def check(self, request: Request) -> Run:
         from conclave.compiler.compile import compile_model
@@ -166,6 +178,7 @@ class SimulateEngine(Engine):
         steps = request.option(STEPS)
         if _BYTES_PER_STEP * steps > request.memory:
             raise UsageError(f"runs of {plural(steps, 'step')} take more memory than there is: choose fewer --steps")
+
         try:
             with interruptible(request.deadline):
                 system = compile_model(model, list(chosen.states))
@@ -173,15 +186,18 @@ class SimulateEngine(Engine):
                 simulation = Simulation(request, native)
         except GaveUp as problem:
             return compilation_stopped(request, self.name, problem)
+
         runs = request.option(RUNS)
         if runs is None and request.deadline.seconds is None:
             runs = DEFAULT_RUNS
+
         interrupted = False
         try:
             with interruptible(request.deadline):
                 simulation.simulate(runs)
         except (GaveUp, KeyboardInterrupt):
-            interrupted = request.deadline.remaining != 0
+            interrupted = request.deadline.remaining != 0  # the time limit is the normal end of a simulation
+
         return Run(
             system.model,
             request.name,

@@ -37,12 +37,12 @@ if TYPE_CHECKING:
     from conclave.transitions.system import TransitionSystem
 
 DEPTH = Option(
-    "depth",
-    20,
-    "bmc covers all runs of up to K steps, and some longer ones; induction tries k up to K (default: 20)",
-    "K",
-    int,
-    0,
+    name="depth",
+    default=20,
+    help="bmc covers all runs of up to K steps, and some longer ones; induction tries k up to K (default: 20)",
+    metavar="K",
+    parse=int,
+    least=0,
 )
 NO_LEMMAS = Option("no_lemmas", False, "prove by plain k-induction, or by the end of all runs")
 TRY_PROOFS = Option("try_proofs", False, "with bmc: also try --engine induction, briefly at first, as auto does")
@@ -104,8 +104,8 @@ class SymbolicEngine(Engine):
         with interruptible(request.deadline), compile_limits(request.model, trial, request.deadline):
             growing = _growing_counters(request.model, states) if self.name == BOUNDED else None
             engines = _engines_for(request.model, states)
-            query = SymbolicQuery(request.model, states, self.name, engines, growing)
-            _ = query.system
+            query = SymbolicQuery(request.model, states, method=self.name, engines=engines, growing=growing)
+            _ = query.system  # compile here, where the limits apply
         return query
 
     def stages(self, request: Request, full: Effort) -> list[tuple[str, Effort]]:
@@ -121,24 +121,31 @@ class SymbolicEngine(Engine):
         if certificate is not None and (len(states) != 1 or chosen.temporal):
             names = ", ".join(prop.name for prop in states)
             raise UsageError(f"--certificate is about one property: name it with --property, one of: {names}")
+
         try:
             query = self.prepare(request)
         except GaveUp as problem:
             return compilation_stopped(request, self.name, problem)
+
         engines = query.engines
         growing = query.growing
         system = query.system
-        for used in (engines, *([] if growing is None else [growing.engines])):
-            solvers.callback(used.release)
+        solvers.callback(engines.release)
+        if growing is not None:
+            solvers.callback(growing.engines.release)
+
         formulas = {prop: formula for prop, formula in chosen.temporal if self.supports(formula)}
         left_out = {**chosen.left_out, **inapplicable_properties(states, system)}
         props: list[Property | TemporalProperty] = [*states, *formulas]
         by_name = {prop.name: prop for prop in props if prop.name not in left_out}
+
         builder = VerdictBuilder(self.name, request.model)
+        # A property keeps this verdict if Ctrl-C comes before its turn.
         verdicts = {name: builder.unknown(prop, Stop(Cause.INTERRUPT, "interrupted")) for name, prop in by_name.items()}
         notes: list[str] = []
         audit = RandomRunAudit(system, states)
         stages = self.stages(request, _full_effort(request))
+
         for name, method, effort in _schedule(request, stages, verdicts, {p.name for p in states}):
             prop = by_name[name]
             if isinstance(prop, Property):
@@ -148,23 +155,37 @@ class SymbolicEngine(Engine):
                     continue  # report how far the engine's own method got
             else:
                 verdict, result = lasso_verdict(query, prop, formulas[prop], effort)
+
             if result.outcome is Outcome.HOLDS:
                 audit.confirm([name], request.deadline.elapsed)
             if verdict.cause is Cause.TIME or (result.interrupted and request.deadline.remaining == 0):
-                searched = "within" if isinstance(prop, Property) else "by a lasso of up to"
-                so_far = "" if result.depth is None else f", no violation {searched} {plural(result.depth, 'step')}"
-                verdict = replace(verdict, cause=Cause.TIME, reason=f"{OutOfTime.after(request.deadline)}{so_far}")
+                verdict = _out_of_time(request, prop, verdict, result)
             if certificate is not None and isinstance(prop, Property):
-                verdict, note = _attach_certificate(certificate, request, engines, prop, verdict, result)
+                verdict, note = _attach_certificate(
+                    certificate, request=request, engines=engines, prop=prop, verdict=verdict, result=result
+                )
                 notes.append(note)
+
             verdicts[name] = verdict
             if request.on_verdict is not None and verdict.outcome is not Outcome.UNKNOWN:
                 request.on_verdict(verdict)
-            if result.interrupted and request.deadline.remaining != 0:
+            if result.interrupted and request.deadline.remaining != 0:  # by the user, since time is left
                 break
+
         model = engines.system.model if engines.is_compiled else request.model
         interrupted = any(verdict.cause is Cause.INTERRUPT for verdict in verdicts.values())
         return timed_run(request, model, verdicts.values(), notes, interrupted=interrupted, left_out=left_out)
+
+
+def _out_of_time(
+    request: Request, prop: Property | TemporalProperty, verdict: Verdict, result: SymbolicResult
+) -> Verdict:
+    """Return the verdict with a reason that says how deep the search came."""
+    so_far = ""
+    if result.depth is not None:
+        searched = "within" if isinstance(prop, Property) else "by a lasso of up to"
+        so_far = f", no violation {searched} {plural(result.depth, 'step')}"
+    return replace(verdict, cause=Cause.TIME, reason=f"{OutOfTime.after(request.deadline)}{so_far}")
 
 
 def _state_properties(request: Request) -> tuple[Property, ...]:
@@ -196,8 +217,10 @@ def _schedule(
         waiting = [name for name in unknown if method == BOUNDED or name in safety]
         later = len(waiting) * sum(m == BOUNDED for m, _ in stages[number:])
         for k, name in enumerate(waiting):
-            budget = request.deadline.remaining
-            yield name, method, replace(effort, seconds=None if budget is None else budget / (len(waiting) - k + later))
+            seconds = request.deadline.remaining
+            if seconds is not None:
+                seconds /= len(waiting) - k + later
+            yield name, method, replace(effort, seconds=seconds)
 
 
 @lru_cache(maxsize=1)
@@ -227,9 +250,12 @@ def _check_state_property(query: SymbolicQuery, k: int, effort: Effort) -> tuple
         if effort.rounds_only and result is None:
             result = SymbolicResult(Outcome.UNKNOWN, "runs come to the bounds of counters that grow")
         if result is not None and (result.outcome is not Outcome.UNKNOWN or result.interrupted or effort.rounds_only):
-            return result, " and ".join(engines.system.horizon) if result.listed else ""
-        remaining = None if effort.seconds is None else max(0.0, effort.seconds - (time.perf_counter() - started))
-        effort = replace(effort, seconds=remaining)
+            horizon = " and ".join(engines.system.horizon) if result.listed else ""
+            return result, horizon
+        if effort.seconds is not None:
+            spent = time.perf_counter() - started
+            effort = replace(effort, seconds=max(0.0, effort.seconds - spent))
+
     result = engines.check(engines.system.predicates[k], prop.scope, query.method, effort)
     return result, " and ".join(engines.system.horizon)
 
@@ -241,13 +267,24 @@ def state_verdict(query: SymbolicQuery, k: int, effort: Effort) -> tuple[Verdict
     prop = query.states[k]
     method = query.method
     result, horizon = _check_state_property(query, k, effort)
-    by_method = f"by Z3 and a list of {plural(result.listed, 'state')}" if result.listed else "by Z3"
-    if result.method and not result.listed and result.outcome is not Outcome.UNKNOWN:
+
+    if result.listed:
+        by_method = f"by Z3 and a list of {plural(result.listed, 'state')}"
+    elif result.method and result.outcome is not Outcome.UNKNOWN:
         by_method = f"by {result.method}"
-    builder = VerdictBuilder(method, model, Extent(Method.SYMBOLIC, details=(by_method,)), result.is_shortest, horizon)
+    else:
+        by_method = "by Z3"
+    builder = VerdictBuilder(
+        engine=method,
+        model=model,
+        extent=Extent(Method.SYMBOLIC, details=(by_method,)),
+        finds_shortest=result.is_shortest,
+        horizon=horizon,
+    )
     is_trivial = result.outcome is Outcome.HOLDS and query.engines.system.predicates[k].is_always_true
     vacuous = prop.lacking.missing if is_trivial and prop.lacking is not None else None
     verdict = builder.build(prop, result.outcome, result.reason, vacuous=vacuous, cause=result.cause)
+
     if result.initial is not None:
         trace = replay(query.model_of(result), result.initial, result.steps)
         if trace.fault is not None:
@@ -279,12 +316,16 @@ def lasso_verdict(
     engines = query.engines
     with formula_errors(prop):
         formula = resolve_atoms(model, formula)
+        # The two methods share the time equally.
         half = effort if effort.seconds is None else replace(effort, seconds=effort.seconds / 2)
         if query.growing is not None:
             by_ends = query.growing.decide_by_ends(formula, half)
         else:
             by_ends = engines.decide_by_final_states(FinalStateCheck(engines.system, formula).predicate, half)
-    cut = " and ".join(engines.system.horizon) if query.growing is None or (by_ends and by_ends.listed) else ""
+
+    cut = ""
+    if query.growing is None or (by_ends and by_ends.listed):
+        cut = " and ".join(engines.system.horizon)
     builder = VerdictBuilder(BOUNDED, model, Extent(Method.SYMBOLIC, details=("by Z3",)), horizon=cut)
 
     def verdict_of(result: SymbolicResult) -> tuple[Verdict, SymbolicResult]:
@@ -302,8 +343,10 @@ def lasso_verdict(
             return verdict_of(by_ends)
     if by_ends is not None and effort.rounds_only:
         return verdict_of(replace(by_ends, outcome=Outcome.UNKNOWN, initial=None))
+
     if effort.known_depth is not None:  # a lasso may visit every state once in its prefix and once in its loop
         effort = replace(effort, depth=2 * effort.depth + 2)
+
     with formula_errors(prop):
         guarded = away_from_horizon(formula) if engines.system.horizon else formula
         result = engines.find_lasso(guarded, partial(matches_step_name, model), replace(effort, seconds=half.seconds))
@@ -329,8 +372,10 @@ def _attach_certificate(
     from conclave.checking.verdicts.certificates import write_certificate
 
     goal = partial(engines.goal, engines.system.predicates[0], prop.scope)
-    missing = write_certificate(path, request.name, request.model, prop, goal, result)
-    return (verdict, missing) if missing else (replace(verdict, certificate=path), f"the certificate is in {path}")
+    missing = write_certificate(path, request.name, request.model, prop, goal=goal, result=result)
+    if missing:
+        return verdict, missing
+    return replace(verdict, certificate=path), f"the certificate is in {path}"
 
 
 class BoundedSearchEngine(SymbolicEngine):

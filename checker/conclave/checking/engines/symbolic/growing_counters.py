@@ -50,7 +50,7 @@ class GrowingCounters:
         return self._carry_over(self.engines.search(goal, effort, original_goal), effort)
 
     def decide_by_ends(self, formula: Formula, effort: Effort) -> SymbolicResult | None:
-        """Like ``check``, for an LTL formula; see ``verdicts/finite_runs.py``."""
+        """Like ``check``, for an LTL formula; see ``finite_runs.py``."""
         ends_well = FinalStateCheck(self.engines.system, formula).predicate
         return self._carry_over(self.engines.decide_by_final_states(ends_well, effort), effort)
 
@@ -61,7 +61,11 @@ class GrowingCounters:
             return self._normalize_run(result)
         if self._may_prove and self.engines.stays_within_bounds(effort):
             return result
-        return None if result.outcome is Outcome.HOLDS else replace(result, depth=None)
+
+        # Runs may pass the limit of the counters, so neither a proof nor a depth carries over.
+        if result.outcome is Outcome.HOLDS:
+            return None
+        return replace(result, depth=None)
 
     def _normalize_run(self, result: SymbolicResult) -> SymbolicResult | None:
         """Translate a counterexample to the original model. Return None if it crosses that model's horizon."""
@@ -72,6 +76,7 @@ class GrowingCounters:
             model.load(taken.before)
             offsets = {replace(kind, spread=self._max_value): -low for kind, low in counter_minima(model).items()}
             steps.append(shift_step(taken.step, offsets))
+
         try:
             trace = replay(model, result.initial, steps)
         except ReplayError:
