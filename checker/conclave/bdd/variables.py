@@ -13,6 +13,8 @@ class Unsupported(Exception):
 
 
 class Role(Enum):
+    """What a variable says about its cell."""
+
     SCALAR = "scalar"
     USED = "used"  # whether a slot of a queue holds an element
     ITEM = "item"  # the element in a slot, or 0
@@ -68,9 +70,12 @@ class VariableTable:
             number = len(self._numbered)
             name = self._system.cells[cell].name
             if role is not Role.SCALAR:
-                name += f".{role.value}[{index if source is None else number}]"
+                # Several inputs of one link may have the same index, so their numbers tell them apart.
+                label = index if source is None else number
+                name += f".{role.value}[{label}]"
+
             expr = self._terms.cell(number, *self._bounds(role, cell))
-            self._interned[key] = EncodedVariable(name, expr, role, cell, index, source)
+            self._interned[key] = EncodedVariable(name, expr, role, cell, index=index, source=source)
             self._numbered.append(self._interned[key])
         return self._interned[key]
 
@@ -80,7 +85,9 @@ class VariableTable:
             return cell.leaf.low, cell.leaf.high, cell.kind
         if role is Role.LENGTH:
             return 0, cell.leaf.capacity, Sort.INT
-        return (0, (1 << cell.leaf.bits) - 1, Sort.INT) if role in (Role.ITEM, Role.PEEK) else (0, 1, Sort.BOOL)
+        if role in (Role.ITEM, Role.PEEK):
+            return 0, (1 << cell.leaf.bits) - 1, Sort.INT
+        return 0, 1, Sort.BOOL
 
     def read_by(self, roots: list[Expr]) -> list[EncodedVariable]:
         """Return the variables in ``roots``, ordered by number."""

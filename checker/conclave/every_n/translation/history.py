@@ -30,6 +30,8 @@ class History:
         """Return the ghost update for a step. If it is the initial step, all current values are recorded."""
         if not is_first and not any(leaf.name in updates for leaf in (*self.tracked, *self.presence_flags)):
             return ()
+
+        # The values of all nodes are recorded, since those that the step leaves alone are in the relation already.
         node = vocabulary.variable(f"node!{next(vocabulary.fresh_ids)}", self.leaf.keys[0])
         is_some = [_value_at(vocabulary, leaf, node, updates.get(leaf.name, ())) for leaf in self.presence_flags]
         values = [_value_at(vocabulary, leaf, node, updates.get(leaf.name, ())) for leaf in self.tracked]
@@ -43,6 +45,7 @@ class History:
         return z3.Implies(is_held, self.leaf(node, *values))
 
     def empty_write(self, vocabulary: Vocabulary) -> Write:
+        """Return the write that empties the relation, with which the initial step begins."""
         keys = [vocabulary.variable(f"key!{next(vocabulary.fresh_ids)}", kind) for kind in self.leaf.keys]
         return Write(TRUE, tuple(keys), FALSE, tuple(LoopVariable(key, TRUE) for key in keys))
 

@@ -46,6 +46,7 @@ class Place:
 
     @property
     def is_set(self) -> bool:
+        # The last keys of a set's function are the parts of an element.
         return self.leaf.is_set and len(self.keys) == len(self.leaf.keys) - len(self.kind.parts)
 
     @property

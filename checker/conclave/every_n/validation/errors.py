@@ -7,7 +7,10 @@ class NotValidated(Exception):
     """The proof must not be reported. The message gives the reason, and ``position`` its place in the model."""
 
     def __init__(self, problem: str, position: Position | None = None) -> None:
-        super().__init__(f"{problem} ({position.short_file}:{position.line})" if position else problem)
+        message = problem
+        if position:
+            message += f" ({position.short_file}:{position.line})"
+        super().__init__(message)
         self.problem = problem
         self.position = position
 
