@@ -3,14 +3,13 @@
 import argparse
 import json
 from pathlib import Path
-from typing import Any
 
 from conclave.base.deadline import Deadline
-from conclave.command.common import EXIT_FAILED, EXIT_OK, add_configuration
+from conclave.command.common import EXIT_FAILED, EXIT_OK, Subcommands, add_configuration
 from conclave.command.write_reports import add_outputs, check_targets, write_run
 
 
-def add_to(commands: Any) -> None:
+def add_to(commands: Subcommands) -> None:
     command = commands.add_parser(
         "chance",
         help="how likely a leader is agreed on, and how soon",

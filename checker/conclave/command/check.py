@@ -8,12 +8,12 @@ import re
 import time
 from collections.abc import Iterator, Sequence
 from pathlib import Path
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING
 
 from conclave.base.cores import usable_cores
 from conclave.base.errors import UsageError
 from conclave.checking.engine import engines
-from conclave.command.common import EXIT_FAILED, EXIT_OK, EXIT_USAGE, add_cluster
+from conclave.command.common import EXIT_FAILED, EXIT_OK, EXIT_USAGE, Subcommands, add_cluster
 from conclave.command.progress import ProgressCounter
 from conclave.command.since_last import PreviousCheck, summarize
 from conclave.command.watch import add_watch
@@ -26,7 +26,7 @@ if TYPE_CHECKING:
     from conclave.suites.suite import Configuration
 
 
-def add_to(commands: Any) -> None:
+def add_to(commands: Subcommands) -> None:
     command = commands.add_parser(
         "check",
         help="check suites: compare results with the expected ones",

@@ -1,6 +1,11 @@
 """Exit statuses and arguments shared by the subcommands."""
 
+import argparse
 from argparse import ArgumentParser
+from typing import TypeAlias
+
+Subcommands: TypeAlias = "argparse._SubParsersAction[ArgumentParser]"
+"""What ``add_subparsers`` returns. ``argparse`` has no public name for it."""
 
 EXIT_OK = 0
 """All is as expected."""

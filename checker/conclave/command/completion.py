@@ -9,10 +9,10 @@ from contextlib import suppress
 from typing import Any
 
 from conclave.base.errors import ConclaveError
-from conclave.command.common import EXIT_OK
+from conclave.command.common import EXIT_OK, Subcommands
 
 
-def add_to(commands: Any) -> None:
+def add_to(commands: Subcommands) -> None:
     command = commands.add_parser(
         "completion",
         help="make the tab key complete commands, in bash, zsh or fish",

@@ -63,4 +63,6 @@ def _validate(table: Any, path: Path) -> dict[str, Any]:
 
 def _relative_suite(folder: Path, suite: str) -> str:
     """Make the path of a suite relative to the working directory. Shipped names are unchanged."""
-    return os.path.relpath(folder / suite) if suite.endswith(".toml") else suite
+    if suite.endswith(".toml"):
+        return os.path.relpath(folder / suite)
+    return suite

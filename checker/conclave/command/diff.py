@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING, Any
 
 from conclave.base.errors import ConclaveError, UsageError
 from conclave.base.numerals import plural
-from conclave.command.common import EXIT_FAILED, EXIT_OK, EXIT_USAGE
+from conclave.command.common import EXIT_FAILED, EXIT_OK, EXIT_USAGE, Subcommands
 
 if TYPE_CHECKING:
     from conclave.comparing.changed_models import NotCompared
@@ -19,7 +19,7 @@ if TYPE_CHECKING:
     from conclave.suites.suite import Suite
 
 
-def add_to(commands: Any) -> None:
+def add_to(commands: Subcommands) -> None:
     command = commands.add_parser(
         "diff",
         help="compare two versions of a model: verdicts, possible steps, costs",

@@ -3,14 +3,13 @@
 import argparse
 import json
 from pathlib import Path
-from typing import Any
 
 from conclave.base.errors import UsageError
-from conclave.command.common import EXIT_FAILED, EXIT_OK, EXIT_USAGE, add_model
+from conclave.command.common import EXIT_FAILED, EXIT_OK, EXIT_USAGE, Subcommands, add_model
 from conclave.command.write_reports import add_outputs, check_targets, write_run
 
 
-def add_to(commands: Any) -> None:
+def add_to(commands: Subcommands) -> None:
     command = commands.add_parser(
         "explain",
         help="tell whether the logs of a running system are a run of a model",

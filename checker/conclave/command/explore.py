@@ -1,13 +1,12 @@
 """``conclave explore MODEL [name=value ...]``: explore a model step by step in the browser."""
 
 import argparse
-from typing import Any
 
 from conclave.command.api import explore
-from conclave.command.common import EXIT_OK, add_configuration
+from conclave.command.common import EXIT_OK, Subcommands, add_configuration
 
 
-def add_to(commands: Any) -> None:
+def add_to(commands: Subcommands) -> None:
     command = commands.add_parser(
         "explore",
         help="explore a model step by step in the browser",

@@ -2,13 +2,12 @@
 
 import argparse
 from pathlib import Path
-from typing import Any
 
 from conclave.base.numerals import plural
-from conclave.command.common import EXIT_OK, add_configuration
+from conclave.command.common import EXIT_OK, Subcommands, add_configuration
 
 
-def add_to(commands: Any) -> None:
+def add_to(commands: Subcommands) -> None:
     command = commands.add_parser(
         "graph",
         help="draw the state graph of a small configuration, or write it for another tool",

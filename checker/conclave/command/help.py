@@ -8,10 +8,9 @@ from collections.abc import Iterator
 from dataclasses import dataclass
 from importlib.resources import files
 from itertools import pairwise
-from typing import Any
 
 from conclave.base.errors import UsageError
-from conclave.command.common import EXIT_OK
+from conclave.command.common import EXIT_OK, Subcommands
 
 _PAGE_ALIASES = {"ci": "suites", "diagrams": "bdd", "messages": "quantities", "play": "output"}
 """Topics whose page has another name."""
@@ -26,7 +25,7 @@ class HelpSection:
     text: str
 
 
-def add_to(commands: Any) -> None:
+def add_to(commands: Subcommands) -> None:
     command = commands.add_parser(
         "help",
         help="show the documentation of a topic",

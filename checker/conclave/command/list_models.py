@@ -7,13 +7,13 @@ from collections.abc import Mapping
 from typing import Any
 
 from conclave.base.errors import ModelMistake, UsageError
-from conclave.command.common import EXIT_OK
+from conclave.command.common import EXIT_OK, Subcommands
 
 _ENVIRONMENT = "conclave.language."
 """The package of the base classes that declare ``n`` and the faults."""
 
 
-def add_to(commands: Any) -> None:
+def add_to(commands: Subcommands) -> None:
     command = commands.add_parser("list", help="list the shipped models", description="List the shipped models.")
     command.add_argument("model", nargs="?", help="show one model with its parameters and properties")
     command.add_argument(

@@ -3,14 +3,13 @@
 import argparse
 import sys
 from contextlib import suppress
-from typing import Any
 
 from conclave.base.errors import UsageError
 from conclave.base.numerals import plural
-from conclave.command.common import EXIT_FAILED, EXIT_OK, add_cluster
+from conclave.command.common import EXIT_FAILED, EXIT_OK, Subcommands, add_cluster
 
 
-def add_to(commands: Any) -> None:
+def add_to(commands: Subcommands) -> None:
     command = commands.add_parser(
         "mutate",
         help="make small changes in a model: does its suite catch them?",
@@ -67,18 +66,17 @@ def run(args: argparse.Namespace) -> int:
 
     results: list[MutantResult] = []
     with suppress(KeyboardInterrupt):
-        for result in run_mutants(
+        arriving = run_mutants(
             args.model,
             mutants=mutants,
             configurations=configurations,
             parameters=parameters,
             seconds=args.seconds,
             cluster=args.cluster,
-        ):
+        )
+        for result in arriving:
             results.append(result)
-            if sys.stderr.isatty():
-                end = "" if len(results) < len(mutants) else "\r\x1b[K"
-                print(f"\r{len(results)} of {len(mutants)} ", end=end, file=sys.stderr, flush=True)
+            _show_progress(len(results), len(mutants))
 
     # After Ctrl-C, the report still lists every mutant.
     tried = {result.mutant for result in results}
@@ -88,3 +86,9 @@ def run(args: argparse.Namespace) -> int:
     if any(result.status in (MutantStatus.SURVIVED, MutantStatus.LEFT_OUT) for result in results):
         return EXIT_FAILED
     return EXIT_OK
+
+
+def _show_progress(done: int, total: int) -> None:
+    if sys.stderr.isatty():
+        end = "" if done < total else "\r\x1b[K"  # the last count erases itself
+        print(f"\r{done} of {total} ", end=end, file=sys.stderr, flush=True)

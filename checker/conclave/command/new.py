@@ -5,10 +5,9 @@ import re
 from importlib.util import find_spec
 from keyword import iskeyword
 from pathlib import Path
-from typing import Any
 
 from conclave.base.errors import UsageError
-from conclave.command.common import EXIT_OK
+from conclave.command.common import EXIT_OK, Subcommands
 
 _TEMPLATES = Path(__file__).parent / "new_election"
 _EXAMPLES = Path(__file__).parent.parent / "examples"
@@ -20,7 +19,7 @@ _FILES = {
 }
 
 
-def add_to(commands: Any) -> None:
+def add_to(commands: Subcommands) -> None:
     command = commands.add_parser(
         "new",
         help="write a model, a suite and a test to start from",

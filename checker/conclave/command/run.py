@@ -12,7 +12,7 @@ from conclave.base.deadline import Deadline, GaveUp, time_limit
 from conclave.base.errors import UsageError
 from conclave.checking.engine import engines
 from conclave.checking.run_engine import run_engine
-from conclave.command.common import EXIT_FAILED, EXIT_OK, add_configuration
+from conclave.command.common import EXIT_FAILED, EXIT_OK, Subcommands, add_configuration
 from conclave.command.since_last import PreviousCheck, summarize
 from conclave.command.watch import add_watch
 from conclave.command.write_reports import add_outputs, check_targets, write_run
@@ -30,7 +30,7 @@ from conclave.runs.verdict import Outcome, Run
 NAME = "run"
 
 
-def add_to(commands: Any) -> None:
+def add_to(commands: Subcommands) -> None:
     command = commands.add_parser(
         NAME,
         help="check one configuration of a model",

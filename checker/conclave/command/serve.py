@@ -3,10 +3,10 @@
 import argparse
 from typing import Any
 
-from conclave.command.common import EXIT_FAILED, EXIT_OK
+from conclave.command.common import EXIT_FAILED, EXIT_OK, Subcommands
 
 
-def add_to(commands: Any) -> None:
+def add_to(commands: Subcommands) -> None:
     command = commands.add_parser(
         "serve",
         help="run one node of an Actor on a real network",

@@ -267,7 +267,8 @@ def _status_text(verdict: Verdict) -> str:
     elif verdict.outcome is Outcome.VIOLATED and verdict.trace is not None:
         text += f" in {format_length(verdict.trace)}"
     elif verdict.has_witness and verdict.trace is not None:
-        text += f": reached in {format_length(verdict.trace) if len(verdict.trace) else 'an initial state'}"
+        where = format_length(verdict.trace) if len(verdict.trace) else "an initial state"
+        text += f": reached in {where}"
     elif verdict.outcome is Outcome.HOLDS and verdict.horizon:
         text += " up to the horizon"
     elif verdict.reason:

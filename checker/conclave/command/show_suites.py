@@ -176,7 +176,10 @@ def _show_comparisons(results: Sequence[ComparisonResult]) -> None:
     width = max(len(result.comparison.name) for result in results)
     for result in results:
         comparison = result.comparison
-        sign = colorize("ok ", Outcome.HOLDS) if result.as_expected else colorize("NO ", Outcome.VIOLATED)
+        if result.as_expected:
+            sign = colorize("ok ", Outcome.HOLDS)
+        else:
+            sign = colorize("NO ", Outcome.VIOLATED)
         sides = f"{_format_value(result.left)} {_SIGNS[result.relation]} {_format_value(result.right)}"
         print(f"  {sign} {comparison.name:<{width}}  {sides} ({comparison.of} of {comparison.what})")
         if not result.as_expected:

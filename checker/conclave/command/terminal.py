@@ -28,7 +28,9 @@ def reworded(text: str) -> str:
 
 
 def terminal_width() -> int | None:
-    return shutil.get_terminal_size().columns if sys.stdout.isatty() else None
+    if sys.stdout.isatty():
+        return shutil.get_terminal_size().columns
+    return None
 
 
 def fits_terminal(text: str) -> bool:

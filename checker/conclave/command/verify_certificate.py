@@ -2,12 +2,11 @@
 
 import argparse
 from pathlib import Path
-from typing import Any
 
-from conclave.command.common import EXIT_FAILED, EXIT_OK
+from conclave.command.common import EXIT_FAILED, EXIT_OK, Subcommands
 
 
-def add_to(commands: Any) -> None:
+def add_to(commands: Subcommands) -> None:
     command = commands.add_parser(
         "verify-certificate",
         help="check the proof in a certificate",

@@ -177,7 +177,9 @@ def _property_columns(runs: RunGraph, table: ValueTable, shared: set[str]) -> It
     model = runs.exploration.model
     invariants = [Atom(name, getattr(type(model), name)) for name in model.invariant_names]
     temporal, steps = temporal_atoms(model)
-    atoms = list(_election_atoms(model)) if isinstance(model, Election) else []
+    atoms: list[Atom] = []
+    if isinstance(model, Election):
+        atoms += _election_atoms(model)
     atoms += [temporal[name] for name in temporal if name in shared]
 
     runs.evaluate([*atoms, *invariants])

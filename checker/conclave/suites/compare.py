@@ -174,8 +174,10 @@ def add_cross_checks(checked: SuiteResult, verdicts: Sequence[Verdict], interrup
 
 
 def _summarize(verdict: Verdict) -> str:
-    length = "" if verdict.trace is None else f" in {plural(len(verdict.trace), 'step')}"
-    return f"{verdict.engine}: {verdict.outcome.value}{length}"
+    text = f"{verdict.engine}: {verdict.outcome.value}"
+    if verdict.trace is not None:
+        text += f" in {plural(len(verdict.trace), 'step')}"
+    return text
 
 
 def _search_mismatches(configuration: Configuration, result: Run) -> Iterator[Mismatch]:

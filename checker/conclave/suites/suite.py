@@ -131,7 +131,10 @@ def select_suites(names: Sequence[str]) -> list[Path]:
     """Resolve paths, folders and shipped names to suite files. Without names, return all shipped suites."""
     files = []
     for name in names:
-        suites = suites_in(Path(name)) if Path(name).is_dir() else [find_suite(name)]
+        if Path(name).is_dir():
+            suites = suites_in(Path(name))
+        else:
+            suites = [find_suite(name)]
         if not suites:
             raise UsageError(f"there is no suite in {name}: conclave new NAME writes an election with one")
         files += suites

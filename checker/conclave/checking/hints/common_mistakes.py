@@ -185,7 +185,10 @@ def _only_false_bound(model: Model, frame: FrameType, line: int) -> str:
         method = [n for n in ast.walk(tree) if isinstance(n, ast.FunctionDef) and covers_line(n, line)][-1]
         calls = (n for n in ast.walk(method) if isinstance(n, ast.Call) and ast.unparse(n.func) == "when")
         guard = next(call for call in calls if covers_line(call, line)).args[0]
-        terms = guard.values if isinstance(guard, ast.BoolOp) and isinstance(guard.op, ast.And) else [guard]
+        if isinstance(guard, ast.BoolOp) and isinstance(guard.op, ast.And):
+            terms = guard.values
+        else:
+            terms = [guard]
         names = {**frame.f_globals, **frame.f_locals}
         [failing] = [part for part in terms if not eval(ast.unparse(part), names)]
     except Exception:  # no source, several false conjuncts, or one that relies on short-circuit evaluation
@@ -222,9 +225,13 @@ def out_of_range_hint(trace: Trace) -> str:
     statement = assignment_at(error.position)
     if not statement:
         return ""
-    # The error does not name the number, so it is inferred from its type and from the assignment's target.
 
-    target = statement.target if isinstance(statement, ast.AugAssign) else statement.targets[0]
+    # The error does not name the number, so it is inferred from its type and from the assignment's target.
+    target: ast.expr
+    if isinstance(statement, ast.AugAssign):
+        target = statement.target
+    else:
+        target = statement.targets[0]
     history = [_numbers_in(trace, step.before) for step in trace.steps]
     written = _attribute_names(target)
     numbers = [number for number in history[0] if number.type == error.type and written and written <= {*number.names}]
@@ -243,7 +250,10 @@ def out_of_range_hint(trace: Trace) -> str:
     value = statement.value
     if isinstance(statement, ast.AugAssign):
         value = ast.BinOp(target, statement.op, value)
-    assigned = value if field in written else fields.get(field, ast.Name(f"new_{field}"))
+    if field in written:
+        assigned = value
+    else:
+        assigned = fields.get(field, ast.Name(f"new_{field}"))
     bound = ast.unparse(ast.Compare(assigned, [ast.LtE()], [ast.Constant(error.type.most)]))
     return (
         f"{problem}, and only grows in this run. To bound the model, write within({bound}) before line "

@@ -43,7 +43,9 @@ def lint_model(exploration: Exploration, rule_stats: Sequence[RuleStatistics]) -
 
     mostly_enabled = [stat.name for stat in rule_stats if stat.name in rules and 2 * stat.enabled > states]
     candidates = [rules[name] for name in mostly_enabled if not any(p.is_random for p in rules[name].parameters)]
-    idle = _stuttering_rules(candidates, exploration) if exploration.is_complete else []
+    idle = []
+    if exploration.is_complete:
+        idle = _stuttering_rules(candidates, exploration)
     if idle:
         yield (
             f"{' and '.join(idle)} can be taken forever without changing anything: write when(...) for what a step "
@@ -251,7 +253,10 @@ def vacuous_invariants(exploration: Exploration) -> Iterator[str]:
         source = source_of(function)
         # A docstring does not count as a statement.
         body = [s for s in source.body if not (isinstance(s, ast.Expr) and isinstance(s.value, ast.Constant))]
-        premise = _premise(body[0].value) if len(body) == 1 and isinstance(body[0], ast.Return) else None
+        if len(body) != 1 or not isinstance(body[0], ast.Return):
+            continue
+
+        premise = _premise(body[0].value)
         # The premise is evaluated in the function's globals, where the variables of a closure are missing.
         if premise is None or function.__code__.co_freevars:
             continue
@@ -273,7 +278,9 @@ def _premise(formula: ast.expr | None) -> ast.expr | None:
             # If all operands are negated, the last one is the conclusion.
             premises = premises[: max(len(values) - 1, 1)]
             if premises:
-                return premises[0] if len(premises) == 1 else ast.BoolOp(ast.And(), premises)
+                if len(premises) == 1:
+                    return premises[0]
+                return ast.BoolOp(ast.And(), premises)
         case ast.Call(func=ast.Name("all"), args=[ast.GeneratorExp(elt=elt, generators=generators)]):
             inner = _premise(elt)
             if inner is not None or any(clause.ifs for clause in generators):

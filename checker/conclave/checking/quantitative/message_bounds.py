@@ -35,7 +35,10 @@ def compute_costs(runs: RunGraph) -> tuple[Cost, ...]:
     goal = election_goal(runs.exploration.model)
     costs = []
     for unit in ("messages", "steps"):
-        weights = message_weights(runs) if unit == "messages" else _step_weights(runs)
+        if unit == "messages":
+            weights = message_weights(runs)
+        else:
+            weights = _step_weights(runs)
         # Stuttering at the end of a run is free.
         weights = np.insert(weights, runs.graph.offsets[runs.ltl_graph.idle + 1], 0)
         if goal is not None:

@@ -127,14 +127,20 @@ def _variable_remedy(pump: Pump) -> str:
 def bound_for(model: Model, path: str, value_type: Type, is_falling: bool) -> str:
     """Suggest a bound for a number or a collection that grows, if the responsible step is not known."""
     name = path.partition("[")[0]
-    var = "x" if path.startswith(ELEMENT_PREFIX) else _expression_for(path, "i")
+    if path.startswith(ELEMENT_PREFIX):
+        var = "x"
+    else:
+        var = _expression_for(path, "i")
     if name in model.networks:
         return f"To bound the model, write within(self.{name}.count(source, target) < 2) before each send"
     if not isinstance(value_type, IntType):
         return f"To bound the model, write within(len({var}) < 3) before each statement that adds to it"
     if is_falling:
         return f"To bound the model, write within({var} > -3) before each statement that decreases {var}"
-    counter = _USE_COUNTER if value_type.is_open else f"{_USE_COUNTER_FOR} {value_type}"
+    if value_type.is_open:
+        counter = _USE_COUNTER
+    else:
+        counter = f"{_USE_COUNTER_FOR} {value_type}"
     return f"To bound the model, write within({var} < 3) before each statement that increases {var}. {counter}"
 
 
@@ -176,7 +182,9 @@ def advice_on(exploration: Exploration, more: str = "") -> str:
     if more:
         more = f"{more}, or "
 
-    search = exploration.sample_search if subject_of(model).has_editable_rules else None
+    if not subject_of(model).has_editable_rules:
+        return more + SMALLER
+    search = exploration.sample_search
     if search is None or search.depth < 3:
         return more + SMALLER
 

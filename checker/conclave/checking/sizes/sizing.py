@@ -173,8 +173,8 @@ class _SizeSearch:
             assert overflow is not None and trace is not None
             if overflow.needed == INFINITE_SIZE:
                 return self._probe(result, overflow.problem)
-            # If the trace has a loop that can be repeated forever, no size suffices.
 
+            # If the trace has a loop that can be repeated forever, no size suffices.
             with interruptible(self._request.deadline):
                 growth = find_pump(trace, overflow)
             if growth.pump is not None:
@@ -303,7 +303,9 @@ class _SizeSearch:
             errors = (v.outcome for v in result.verdicts if v.property == NO_MODEL_ERROR.name)
             is_enough = Outcome.HOLDS in errors and self._engine != BDD  # BDDs may ignore capacities
 
-        sizes = tuple(describe_sizes(result.model)) if is_enough and not self._growth_reason else ()
+        sizes: tuple[str, ...] = ()
+        if is_enough and not self._growth_reason:
+            sizes = tuple(describe_sizes(result.model))
         return replace(result, verdicts=tuple(map(restore, result.verdicts)), sizes=sizes)
 
 

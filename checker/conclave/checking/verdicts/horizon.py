@@ -160,7 +160,10 @@ class _HorizonProbe:
     @cached_property
     def _parts_of_goals(self) -> list[list[Any]]:
         model = self._runs.widened_model.model
-        return [
-            list(parse_step_names(model, goal.name) if isinstance(goal, StepAtom) else atoms_of(goal).values())
-            for goal in self._goals
-        ]
+        parts: list[list[Any]] = []
+        for goal in self._goals:
+            if isinstance(goal, StepAtom):
+                parts.append(list(parse_step_names(model, goal.name)))
+            else:
+                parts.append(list(atoms_of(goal).values()))
+        return parts

@@ -170,7 +170,10 @@ def confirm_violation(verdict: Verdict, trace: Trace, prop: TemporalProperty, fo
         confirm_lasso(trace, formula)
         trace = shrink_to_bad_prefix(trace, formula)
 
-    position = trace.steps[-1].position if trace.steps else position_of(prop.function)
+    if trace.steps:
+        position = trace.steps[-1].position
+    else:
+        position = position_of(prop.function)
     reason = describe_violation(trace, prop, formula)
     return replace(verdict, outcome=Outcome.VIOLATED, trace=trace, reason=reason, position=position)
 

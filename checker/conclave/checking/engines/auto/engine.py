@@ -285,8 +285,8 @@ class Portfolio:
         if any(v.overflow is not None for v in (*result.verdicts, *others)):  # some proofs ignore a full link
             others = [v for v in others if v.engine not in _PROVERS or v.outcome is not Outcome.HOLDS]
         _require_agreement(result, others)
-        # Later entries win, so each property gets its shortest counterexample.
 
+        # Later entries win, so each property gets its shortest counterexample.
         best = {v.property: v for v in sorted(others, key=lambda v: -len(v.trace or ()))}
         decided = [v.property for v in result.verdicts if not v.is_final and v.property in best]
         if not decided and self._stop is ALL_DECIDED:

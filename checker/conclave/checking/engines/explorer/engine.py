@@ -41,24 +41,32 @@ UNTIL = Option(
     parse=str,
 )
 UMB = Option[Path | None](
-    "umb", None, "with --chances: write the states and their probabilities for Storm and others", "FILE.umb", Path
+    name="umb",
+    default=None,
+    help="with --chances: write the states and their probabilities for Storm and others",
+    metavar="FILE.umb",
+    parse=Path,
 )
 DISK = Option[Path | None](
-    "disk", None, "when memory is full, continue in files in DIR, which are removed at the end", "DIR", Path
+    name="disk",
+    default=None,
+    help="when memory is full, continue in files in DIR, which are removed at the end",
+    metavar="DIR",
+    parse=Path,
 )
 CHECKPOINT = Option[Path | None](
-    "checkpoint",
-    None,
-    "save the search in DIR, and continue there when memory is full; to resume, run the same command again",
-    "DIR",
-    Path,
+    name="checkpoint",
+    default=None,
+    help="save the search in DIR, and continue there when memory is full; to resume, run the same command again",
+    metavar="DIR",
+    parse=Path,
 )
 CHECKPOINT_EVERY = Option[float | None](
-    "checkpoint_every",
-    None,
-    f"approximate seconds between two saves (default: {CHECKPOINT_SECONDS:g})",
-    "S",
-    float,
+    name="checkpoint_every",
+    default=None,
+    help=f"approximate seconds between two saves (default: {CHECKPOINT_SECONDS:g})",
+    metavar="S",
+    parse=float,
     least=0,
 )
 CLUSTER = Option(
@@ -126,14 +134,17 @@ def _explore(request: Request) -> Exploration:
     needs_graph = bool(chosen.temporal or has_figures)
     needs_all = bool(needs_graph or request.option(EXHAUSTIVE) or chosen.errors)
     is_compiled = subject_of(request.model).has_compiled_steps
-    on_verdict = request.on_verdict
+
+    def report(exploration: Exploration, k: int) -> None:
+        assert request.on_verdict is not None
+        request.on_verdict(violation_verdict(exploration, k))
 
     return explore(
         request,
         properties=chosen.states,
         stop_when_decided=not needs_all,
         persistence=_persistence(request),
-        on_violation=None if on_verdict is None else lambda search, k: on_verdict(violation_verdict(search, k)),
+        on_violation=report if request.on_verdict is not None else None,
         may_reduce=is_compiled and not (request.option(NO_SYMMETRY) or has_figures),
         for_graph=needs_graph,
     )
@@ -151,7 +162,10 @@ def _decide(request: Request, exploration: Exploration) -> Run:
         result = replace(result, unreached=audit_search(exploration))
 
     # The caller falls back on this result if the time ends during the analysis of the graph.
-    stands = is_compiled if exploration.is_complete else not exploration.is_over
+    if exploration.is_complete:
+        stands = is_compiled
+    else:
+        stands = not exploration.is_over
     if stands and request.on_partial_result is not None:
         request.on_partial_result(replace(result, left_out={**result.left_out, **chosen.left_out}))
 

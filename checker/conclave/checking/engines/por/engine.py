@@ -70,10 +70,15 @@ class PartialOrderEngine(Engine):
         errors = {v.property: v for v in full.verdicts if v.outcome is Outcome.MODEL_ERROR}
         decided = {v.property: v for v in full.verdicts if v.property in names and (v.is_final or not is_optional)}
         verdicts = {verdict.property: verdict for verdict in reduced.verdicts} | decided | errors
-        note = [f"{', '.join(decided)}: by a search without the reduction"] if decided else []
+        note = []
+        if decided:
+            note.append(f"{', '.join(decided)}: by a search without the reduction")
 
         # The figures and notes describe a search from which some verdict comes.
-        source = reduced if any(verdict.engine == POR for verdict in verdicts.values()) else full
+        if any(verdict.engine == POR for verdict in verdicts.values()):
+            source = reduced
+        else:
+            source = full
         return replace(
             source,
             verdicts=tuple(verdicts.values()),

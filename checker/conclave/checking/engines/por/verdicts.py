@@ -254,7 +254,6 @@ class ReducedCheck:
             states, labels = search.path(search.first_violation[k])
 
         # The stored path lacks the eager steps. With them it is longer than need be, so it is shrunk.
-
         cells = [native.layout.unpack(state) for state in states]
         labels = shrink(
             native, properties=self._states, prop=prop, start=states[0], path=with_eager_steps(native, cells, labels)[1]
@@ -342,7 +341,11 @@ class ReducedCheck:
                 stopped = stopped_by(problem, request.deadline)
 
         stopped = stopped or left_to_explorer("the states of the reduced search do not decide this property")
-        ordered = (verdicts[p.name] if p.name in verdicts else builder.unknown(p, stopped) for p, _ in temporal)
+        for prop, _ in temporal:
+            if prop.name not in verdicts:
+                verdicts[prop.name] = builder.unknown(prop, stopped)
+
+        ordered = [verdicts[prop.name] for prop, _ in temporal]
         is_interrupted = result.interrupted or stopped.cause is Cause.INTERRUPT
         return replace(result, verdicts=(*result.verdicts, *ordered), interrupted=is_interrupted)
 

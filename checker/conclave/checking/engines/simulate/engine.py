@@ -37,7 +37,12 @@ if TYPE_CHECKING:
 
 DEFAULT_RUNS = 10_000
 RUNS = Option[int | None](
-    "runs", None, f"how many random runs ({DEFAULT_RUNS}; with --seconds, as many as there is time for)", "K", int, 0
+    name="runs",
+    default=None,
+    help=f"how many random runs ({DEFAULT_RUNS}; with --seconds, as many as there is time for)",
+    metavar="K",
+    parse=int,
+    least=0,
 )
 STEPS = Option(
     name="steps", default=200, help="maximum length of a random run (default: 200)", metavar="K", parse=int, least=0

@@ -47,11 +47,11 @@ DEPTH = Option(
 NO_LEMMAS = Option("no_lemmas", False, "prove by plain k-induction, or by the end of all runs")
 TRY_PROOFS = Option("try_proofs", False, "with bmc: also try --engine induction, briefly at first, as auto does")
 CERTIFICATE = Option[Path | None](
-    "certificate",
-    None,
-    "write the invariant that proves the property, for any solver (see conclave verify-certificate)",
-    "FILE.smt2",
-    Path,
+    name="certificate",
+    default=None,
+    help="write the invariant that proves the property, for any solver (see conclave verify-certificate)",
+    metavar="FILE.smt2",
+    parse=Path,
 )
 
 
@@ -118,9 +118,8 @@ class SymbolicEngine(Engine):
         chosen = request.selection
         certificate = request.option(CERTIFICATE)
         states = _state_properties(request)
-        if certificate is not None and (len(states) != 1 or chosen.temporal):
-            names = ", ".join(prop.name for prop in states)
-            raise UsageError(f"--certificate is about one property: name it with --property, one of: {names}")
+        if certificate is not None:
+            _require_one_property(request, states)
 
         try:
             query = self.prepare(request)
@@ -177,6 +176,12 @@ class SymbolicEngine(Engine):
         return timed_run(request, model, verdicts.values(), notes, interrupted=interrupted, left_out=left_out)
 
 
+def _require_one_property(request: Request, states: Sequence[Property]) -> None:
+    if len(states) != 1 or request.selection.temporal:
+        names = ", ".join(prop.name for prop in states)
+        raise UsageError(f"--certificate is about one property: name it with --property, one of: {names}")
+
+
 def _out_of_time(
     request: Request, prop: Property | TemporalProperty, verdict: Verdict, result: SymbolicResult
 ) -> Verdict:
@@ -190,7 +195,9 @@ def _out_of_time(
 
 def _state_properties(request: Request) -> tuple[Property, ...]:
     chosen = request.selection
-    return (NO_MODEL_ERROR, *chosen.states) if chosen.errors else chosen.states
+    if chosen.errors:
+        return (NO_MODEL_ERROR, *chosen.states)
+    return chosen.states
 
 
 def _full_effort(request: Request) -> Effort:
@@ -282,7 +289,9 @@ def state_verdict(query: SymbolicQuery, k: int, effort: Effort) -> tuple[Verdict
         horizon=horizon,
     )
     is_trivial = result.outcome is Outcome.HOLDS and query.engines.system.predicates[k].is_always_true
-    vacuous = prop.lacking.missing if is_trivial and prop.lacking is not None else None
+    vacuous = None
+    if is_trivial and prop.lacking is not None:
+        vacuous = prop.lacking.missing
     verdict = builder.build(prop, result.outcome, result.reason, vacuous=vacuous, cause=result.cause)
 
     if result.initial is not None:
@@ -317,7 +326,10 @@ def lasso_verdict(
     with formula_errors(prop):
         formula = resolve_atoms(model, formula)
         # The two methods share the time equally.
-        half = effort if effort.seconds is None else replace(effort, seconds=effort.seconds / 2)
+        half = effort
+        if effort.seconds is not None:
+            half = replace(effort, seconds=effort.seconds / 2)
+
         if query.growing is not None:
             by_ends = query.growing.decide_by_ends(formula, half)
         else:
