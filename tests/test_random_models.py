@@ -35,7 +35,7 @@ from tests.horizon import UpToHorizon
 from tests.native.comparing import native_differs
 from tests.random_cases import cases
 from tests.random_models import RandomModel, model_of, random_models
-from tests.search.cluster.crew import InParts
+from tests.search.cluster.local_workers import InParts
 
 SEEDS = int(os.environ.get("CONCLAVE_RANDOM_MODELS", cases(100)))
 FIRST = int(os.environ.get("CONCLAVE_RANDOM_FROM", "0"))

@@ -11,6 +11,11 @@ import conclave
 PACKAGE = Path(conclave.__file__).parent
 PACKAGES = sorted({path.parent.name for path in PACKAGE.glob("*/__init__.py")} - {"models", "specs", "examples"})
 
+FOREIGN = {"_replace", "_fields", "_asdict", "_when"}
+"""Attributes of named tuples and of asyncio's timers."""
+INHERITED = {"programs": {"_tables"}}
+"""The model of programs derives from that of actors, and its declarations read it through ``lambda m``."""
+
 pytestmark = pytest.mark.quick
 
 
@@ -72,13 +77,13 @@ def private_names_defined_in(package: str) -> set[str]:
 
 def test_no_private_attribute_is_read_from_another_package() -> None:
     defined = {package: private_names_defined_in(package) for package in PACKAGES}
-    ours = set().union(*defined.values()) - {"_replace", "_fields", "_asdict"}  # these belong to named tuples
+    ours = set().union(*defined.values()) - FOREIGN
     reads = [
         f"{place} {node.attr}"
         for package in PACKAGES
         for place, node in nodes_of(package)
         if isinstance(node, ast.Attribute)
-        and node.attr in ours - defined[package]
+        and node.attr in ours - defined[package] - INHERITED.get(package, set())
         and ast.unparse(node.value) not in ("self", "cls", "super()")
     ]
     assert reads == []

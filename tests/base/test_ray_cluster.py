@@ -122,11 +122,11 @@ def test_a_search_on_the_cluster_finds_what_this_machine_finds(
     assert together == alone
     explore, rounds = RayWorkers.explore, []
 
-    def killing(crew: RayWorkers, is_next_level: bool) -> None:
-        explore(crew, is_next_level)
+    def killing(workers: RayWorkers, is_next_level: bool) -> None:
+        explore(workers, is_next_level)
         rounds.append(is_next_level)
         if len(rounds) == 7:
-            crew._ray.kill(crew._workers[1])
+            workers._ray.kill(workers._workers[1])
 
     monkeypatch.setattr(RayWorkers, "explore", killing)
     monkeypatch.setattr(ray_workers, "_MAX_RELAYED_FRONTIER", 0)  # workers send to each other directly

@@ -64,7 +64,7 @@ def lengths(model: GarciaMolina) -> dict[str, int | None]:
     ],
 )
 def test_questions_that_change_nothing_change_nothing(given: dict[str, Any]) -> None:
-    """Asked of all states, for one never rests where one asks on."""
+    """All states are compared, since a node that keeps asking is never quiescent."""
     assert lengths(GarciaMolina(**given, asks_in_vain=True)) == lengths(GarciaMolina(**given))
 
 

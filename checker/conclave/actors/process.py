@@ -117,12 +117,12 @@ class CheckedProcess(Runtime):
             self.start(is_restart)
         elif event.kind is EventKind.MESSAGE:
             assert isinstance(event.payload, InternedMessage)
-            self.deliver(event.sender, _unwatched(deepcopy, event.payload.value))
+            self.deliver(event.sender, unwatched(deepcopy, event.payload.value))
         elif event.kind is EventKind.TIMEOUT:
             self.expire(event.payload)
         else:
             is_waiting = self.waiting is not None and self.waiting.kind is WaitKind.request
-            self._crash(_unwatched(deepcopy, self.disk), self.request_number + is_waiting)
+            self._crash(unwatched(deepcopy, self.disk), self.request_number + is_waiting)
 
         # The step has run to its end. The crash restores the disk as it was at the cut, and drops later messages.
         if self._at_cut is not None:
@@ -185,7 +185,7 @@ class CheckedProcess(Runtime):
 
     def send(self, target: int, message: Any) -> None:
         self.limit_messages()
-        _unwatched(self._send, target, message)
+        unwatched(self._send, target, message)
 
     def _send(self, target: int, message: Any) -> None:
         self.sent.append((target, deepcopy(message)))
@@ -248,7 +248,7 @@ def disk_snapshot(disk: dict[Any, Any]) -> Hashable:
     return Snapshot({}, id).freeze(disk) if disk else None
 
 
-def _unwatched(function: Any, *arguments: Any) -> Any:
+def unwatched(function: Any, *arguments: Any) -> Any:
     """Call Conclave's own code within a step without profiling and tracing, which would only slow it down."""
     monitor = sys.getprofile()
     tracer = sys.gettrace()

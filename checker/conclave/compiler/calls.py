@@ -37,6 +37,7 @@ from conclave.language.data.data_types import is_record_class
 from conclave.language.data.domains import Record
 from conclave.language.model import Model
 from conclave.language.tables import NO_KEY, Table, look_up
+from conclave.language.timers import bound_timers
 from conclave.transitions.expr import Expr
 
 _NETWORK_PARAMETERS = {"send": ("source", "target", "message"), "disconnect": ("node", "source"), "is_up": ("party",)}
@@ -179,5 +180,5 @@ def _timer_cells(evaluator: Evaluator, arguments: Sequence[Any]) -> list[int]:
     # A clock is a constant, since it comes from a rule parameter or a loop.
     clocks = [arg.type.join((arg.leaf.data,)) if isinstance(arg, Value) else arg.value for arg in arguments[1:]]
     places = evaluator.context.cells.places
-    timers = (timer for timer in evaluator.model._timers if not clocks or timer.clock == clocks[0])
+    timers = (timer for timer in bound_timers(evaluator.model) if not clocks or timer.clock == clocks[0])
     return [places[timer.variable].rows[0][timer.leaf] for timer in timers]

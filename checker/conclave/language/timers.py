@@ -5,7 +5,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any, TypeVar, cast, overload
 
@@ -84,6 +84,11 @@ def timers_of(cls: type, declarations: Mapping[str, Domain[Any]], variables: Map
         width = len(leaves) // len(clocks)
         timers += [TimerLeaf(name, k, clocks[k // width]) for k, is_timer in enumerate(leaves) if is_timer]
     return timers
+
+
+def bound_timers(model: Model) -> Sequence[TimerLeaf]:
+    """Return the timers of a bound model."""
+    return model._timers
 
 
 def _has_timer(typ: Type) -> bool:

@@ -10,6 +10,7 @@ from types import FunctionType
 from typing import Any
 
 from conclave.base.errors import Beyond, Disabled, ModelFault, ModelMistake
+from conclave.language.classes.model_state import sent_messages
 from conclave.language.data.counters import normal_form
 from conclave.language.data.types import Plain
 from conclave.language.data.values import to_view
@@ -84,7 +85,7 @@ class Interpreter:
             return None
         if obstacle is not None:
             return StepOutcome(step, None, as_model_error(obstacle))
-        return StepOutcome(step, normal_form(model), None, tuple(model._sent))
+        return StepOutcome(step, normal_form(model), None, tuple(sent_messages(model)))
 
     def enabled_steps(self, state: State) -> list[Step]:
         """Return the enabled steps, including those that fail or are cut off by a bound."""
@@ -120,7 +121,7 @@ class Interpreter:
     def _attempt(self, state: State, step: Step, code: Instrumentation) -> tuple[Exception | None, Exception | None]:
         """Execute a step, and return its first problem and the exception that ended it."""
         self.model.load(state)
-        self.model._sent.clear()
+        sent_messages(self.model).clear()
         last: Exception | None = None
         with LimitRecorder() as limits, code.applied():
             try:

@@ -87,7 +87,7 @@ MISTAKES: dict[type[Model], list[tuple[Any, str, str]]] = {
         (reductions._total, "value, 0) for", "value, 1) for"),
         (calls.decrement_timers, "remaining - 1, remaining", "remaining, remaining"),
         (calls.any_timer_runs, "> 0", "> 1"),
-        (declarations._declare_parties, "low, end = end,", "low, end = first,"),
+        (declarations._declare_parties, "low = end", "low = first"),
         (cardinality.cardinality_facts, "(number > 0) == count.is_any", "number == 0"),
         (transitions._with_urgency, "z3.Not(guard)) if free", "guard) if free"),
         (vocabulary.StateVariable.has_link, "b.contains(target)", "a.contains(target)"),

@@ -22,7 +22,7 @@ from conclave.search.memory.search_problem import SearchProblem
 from conclave.search.resumable import ResumableSearch
 from conclave.search.search import SearchStatus
 from tests.random_cases import cases
-from tests.search.cluster.crew import MEMORY, LocalCrew
+from tests.search.cluster.local_workers import MEMORY, LocalWorkers
 from tests.search.memory.machines import chang_roberts, table_machine
 from tests.search.memory.naive import Naive, tables
 
@@ -48,12 +48,12 @@ def figures(search: Any) -> tuple[int, int, int]:
 
 @pytest.mark.parametrize("size", [1, 2, 3, 7])
 def test_partitions_agree_with_a_single_search(size: int) -> None:
-    crew = LocalCrew(five(), (), size)
-    search = ClusterSearch(five(), crew)
+    workers = LocalWorkers(five(), (), size)
+    search = ClusterSearch(five(), workers)
     assert finished(search) is SearchStatus.DONE
     assert figures(search) == FIGURES
     own = [
-        len(np.concatenate([crew.call_one(part, "states_of_level", 7, k) for k in range(8)])) for part in range(size)
+        len(np.concatenate([workers.call_one(part, "states_of_level", 7, k) for k in range(8)])) for part in range(size)
     ]
     assert max(own) < 1.3 * min(own)
 
@@ -62,7 +62,7 @@ def test_frequent_exchanges_change_nothing(monkeypatch: pytest.MonkeyPatch) -> N
     """A part is heard when it has many rows for others, or has worked for long; both are seldom here otherwise."""
     for name, value in (("TRANSITIONS_PER_EXCHANGE", 500), ("MAX_OUTGOING_ROWS", 50), ("SENT_CACHE_SIZE", 16)):
         monkeypatch.setattr(module_of_parts, name, value)
-    search = ClusterSearch(five(), LocalCrew(five(), (), 3))
+    search = ClusterSearch(five(), LocalWorkers(five(), (), 3))
     assert finished(search) is SearchStatus.DONE
     assert figures(search) == FIGURES
 
@@ -71,16 +71,16 @@ def test_memory_adds_up() -> None:
     """541 992 states do not fit into 10 MB, but into twice as much on two machines."""
     machine = chang_roberts([list(order) for order in permutations(range(1, 7))])
     problem = SearchProblem(*machine.arguments(), 1, 4, 4)
-    assert finished(ClusterSearch(problem, LocalCrew(problem, (), 1, memory=10 << 20))) is SearchStatus.OUT_OF_MEMORY
-    search = ClusterSearch(problem, LocalCrew(problem, (), 2, memory=10 << 20))
+    assert finished(ClusterSearch(problem, LocalWorkers(problem, (), 1, memory=10 << 20))) is SearchStatus.OUT_OF_MEMORY
+    search = ClusterSearch(problem, LocalWorkers(problem, (), 2, memory=10 << 20))
     assert finished(search) is SearchStatus.DONE
     assert search.states == 541_992
 
 
 def test_a_partition_out_of_memory() -> None:
-    crew = LocalCrew(five(), (), 2)
-    crew._parts[1] = Partition(five(), 1, 2, 1 << 20, ())
-    search = ClusterSearch(five(), crew)
+    workers = LocalWorkers(five(), (), 2)
+    workers._parts[1] = Partition(five(), 1, 2, 1 << 20, ())
+    search = ClusterSearch(five(), workers)
     assert finished(search) is SearchStatus.OUT_OF_MEMORY
 
 
@@ -89,7 +89,7 @@ def test_a_partition_out_of_memory() -> None:
 def test_random_tables(table: dict[str, Any], masks: tuple[int, int, int], size: int) -> None:
     machine = table_machine(**table)
     naive, problem = Naive(table, masks), SearchProblem(*machine.arguments(), *masks)
-    search = ClusterSearch(problem, LocalCrew(problem, (), size))
+    search = ClusterSearch(problem, LocalWorkers(problem, (), size))
     assert finished(search) is (SearchStatus.DONE if naive.error_level < 0 else SearchStatus.MODEL_ERROR)
     if naive.error_level < 0:
         assert search.error_state == -1
@@ -116,20 +116,20 @@ def test_random_tables(table: dict[str, Any], masks: tuple[int, int, int], size:
 # Parts are lost.
 
 
-def lasting(directory: Path, losses: list[int], sizes: list[int]) -> FaultTolerantSearch:
+def fault_tolerant_search(directory: Path, losses: list[int], sizes: list[int]) -> FaultTolerantSearch:
     """A search that is saved at each opportunity, of which a part is lost after so many questions, again and again."""
 
-    def hire() -> LocalCrew:
-        return LocalCrew(five(), (), sizes.pop(0), losses.pop(0) if losses else None)
+    def start_workers() -> LocalWorkers:
+        return LocalWorkers(five(), (), sizes.pop(0), losses.pop(0) if losses else None)
 
-    return FaultTolerantSearch(five(), hire, Checkpoint(directory, {}), True, 0.0, None)
+    return FaultTolerantSearch(five(), start_workers, Checkpoint(directory, {}), True, 0.0, None)
 
 
 @settings(max_examples=cases(12), deadline=None)
 @given(st.lists(st.integers(3, 400), max_size=3), st.lists(st.integers(1, 4), min_size=4, max_size=4))
 def test_lost_workers_change_nothing(losses: list[int], sizes: list[int]) -> None:
     with TemporaryDirectory() as directory:
-        search = lasting(Path(directory), losses, sizes)
+        search = fault_tolerant_search(Path(directory), losses, sizes)
         assert finished(search) is SearchStatus.DONE
         assert figures(search.current) == FIGURES
         search.close(is_done=True)
@@ -137,18 +137,22 @@ def test_lost_workers_change_nothing(losses: list[int], sizes: list[int]) -> Non
 
 
 def test_repeated_worker_loss_counts_as_out_of_memory(tmp_path: Path) -> None:
-    search = lasting(tmp_path, [4] * 9, [1] * 9)
+    search = fault_tolerant_search(tmp_path, [4] * 9, [1] * 9)
     assert finished(search) is SearchStatus.OUT_OF_MEMORY
     assert len(search.notes) == MAX_ATTEMPTS - 1
     with pytest.raises(MemoryError, match="workers were killed"):
-        lasting(tmp_path / "other", [0] * 9, [1] * 9)
+        fault_tolerant_search(tmp_path / "other", [0] * 9, [1] * 9)
 
 
 def test_one_machine_and_a_cluster_resume_each_others_checkpoints(tmp_path: Path) -> None:
     def alone() -> ResumableSearch:
         return ResumableSearch(five(), MEMORY, None, Checkpoint(tmp_path, {}), 0.0)
 
-    for begin in (lambda: lasting(tmp_path, [], [3]), alone, lambda: lasting(tmp_path, [], [2])):
+    for begin in (
+        lambda: fault_tolerant_search(tmp_path, [], [3]),
+        alone,
+        lambda: fault_tolerant_search(tmp_path, [], [2]),
+    ):
         search = begin()
         for _ in range(5):
             search.advance(0.0001)

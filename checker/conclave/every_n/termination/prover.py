@@ -17,6 +17,7 @@ from conclave.every_n.termination.ranking_decrease import check_ranking
 from conclave.every_n.translation.signature import Term
 from conclave.every_n.translation.transitions import translate_rules, with_histories
 from conclave.every_n.validation.validator import Validator
+from conclave.language.classes.binding import hiding_parameters
 from conclave.language.diagnostics.source_positions import position_of
 from conclave.language.formulas.formula import Formula
 from conclave.language.lemmas import lemmas_for
@@ -141,20 +142,14 @@ class TerminationProver:
 
 def formula_for_every_n(model: Model, prop: TemporalProperty) -> Formula:
     """Build the formula of a property with n hidden. Raises ``ModelMistake`` if it depends on n."""
-    parameters = model.parameters
-    saved = model._resolved
     hidden = {"n", *(name for name, param in model.declared_parameters.items() if isinstance(param, PerNodeParameter))}
-    model.__dict__["parameters"] = {name: value for name, value in parameters.items() if name not in hidden}
-    model.__dict__["_resolved"] = {}  # cached values derived from n, such as the nodes
-
     try:
-        formula = prop.formula(model)
+        with hiding_parameters(model, hidden):
+            formula = prop.formula(model)
     except ModelMistake as mistake:
         problem = f"the formula of {prop.name} depends on the number of nodes: --engine every-n cannot check it"
         remedy = "speak of nodes in its predicates alone, or use --engine explorer"
         raise ModelMistake(problem, remedy, position_of(prop.function)) from mistake
-    finally:
-        model.__dict__.update(parameters=parameters, _resolved=saved)
 
     assert not isinstance(formula, LeftOut)
     return resolve_atoms(model, formula)

@@ -1,6 +1,7 @@
 """Binding gives a model's parameters their values, and resolves its declarations to types, rules and initial values."""
 
-from collections.abc import Mapping
+from collections.abc import Container, Iterator, Mapping
+from contextlib import contextmanager
 from functools import partial
 from typing import Any
 
@@ -188,3 +189,15 @@ def _initial_values(model: BoundModel, initializers: _Initializers, name: str) -
         if isinstance(mistake, ModelMistake) and not mistake.remedy:
             mistake = ModelMistake(mistake.problem, f"initial= takes values of {variable_type}", mistake.position)
         raise mistake from None
+
+
+@contextmanager
+def hiding_parameters(model: BoundModel, hidden: Container[str]) -> Iterator[None]:
+    """Within the block, the model lacks some parameters, and so all types and values that are derived from them."""
+    saved = {"parameters": model.parameters, "_resolved": model._resolved}
+    visible = {name: value for name, value in model.parameters.items() if name not in hidden}
+    vars(model).update(parameters=visible, _resolved={})
+    try:
+        yield
+    finally:
+        vars(model).update(saved)

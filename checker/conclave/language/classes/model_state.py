@@ -158,3 +158,16 @@ class Namespace(ModelState):
         if name in self.declared_parameters:
             raise ModelFault(f"self.{name} is a parameter and never changes")
         raise ModelFault(f"self.{name} is not a variable{did_you_mean(name, variables)}")
+
+
+# A model's own attributes have underscores, to leave all other names to its author. Other packages ask here.
+
+
+def sent_messages(model: ModelState) -> list[Message]:
+    """Return the list of the messages that the current step has sent."""
+    return model._sent
+
+
+def plain_value(model: ModelState, variable: str) -> Plain:
+    """Return the current value of a variable, without a view."""
+    return model._state[variable]

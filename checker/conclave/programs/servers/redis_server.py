@@ -118,6 +118,6 @@ def _commands() -> Any:
 
 
 def _unwatched(function: Any, *arguments: Any) -> Any:
-    from conclave.actors.process import _unwatched  # every model imports this module, and few need that one
+    from conclave.actors.process import unwatched  # every model imports this module, and few need that one
 
-    return _unwatched(function, *arguments)
+    return unwatched(function, *arguments)

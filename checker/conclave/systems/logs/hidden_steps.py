@@ -13,6 +13,7 @@ from conclave.language.data.types import CounterType, RecordType
 from conclave.language.model import State
 from conclave.language.rules import RuleKind, Timing
 from conclave.language.steps import Step
+from conclave.language.timers import bound_timers
 from conclave.runs.interpreter import Message, StepOutcome
 from conclave.systems.logs.event import Event, Logs
 from conclave.systems.logs.step_matcher import StepMatcher
@@ -47,7 +48,7 @@ class HiddenSteps:
         self.logs = list(logs.nodes.values())
 
         model = matcher.model
-        shared = matcher.environment | {timer.variable for timer in model._timers}
+        shared = matcher.environment | {timer.variable for timer in bound_timers(model)}
         shared |= {f"{name}_{fault}_left" for name in model.networks for fault in ("losses", "duplicates")}
         self.environment = frozenset(k for k, name in enumerate(model.variables) if name in shared)
         self.links = frozenset(k for k, name in enumerate(model.variables) if name in model.networks)

@@ -8,6 +8,7 @@ from math import inf
 from typing import Any
 
 from conclave.language.classes.bound_rules import Rule, RuleAction
+from conclave.language.classes.model_state import plain_value
 from conclave.language.data.types import MapType, Plain
 from conclave.language.model import Model, State
 from conclave.language.rules import RuleKind
@@ -188,7 +189,7 @@ class StepMatcher:
                 continue
 
             label = name
-            actual = self.model._state[name]
+            actual = plain_value(self.model, name)
             if isinstance(value_type, MapType) and value_type.domain == self.names.type:
                 label = f"{name}[{event.node}]"
                 actual = actual[value_type.keys.index(node)]

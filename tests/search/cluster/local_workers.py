@@ -21,7 +21,7 @@ from conclave.search.memory.sleep_sets import Footprint
 MEMORY = 1 << 29
 
 
-class LocalCrew:
+class LocalWorkers:
     """lost_after: a part is lost when it has been asked so often, in whatever way."""
 
     def __init__(
@@ -71,7 +71,7 @@ class InParts:
     sizes: Sequence[int] = (2,)
     losses: Sequence[int] = ()
     """After how many questions a part is lost, each time."""
-    hired: int = field(default=0, init=False)
+    started: int = field(default=0, init=False)
 
     def begin(
         self,
@@ -84,10 +84,10 @@ class InParts:
     ) -> FaultTolerantSearch:
         kept = Checkpoint(self.directory / "checkpoint", {"title": request.title})
 
-        def hire() -> LocalCrew:
-            lost_after = self.losses[self.hired] if self.hired < len(self.losses) else None
-            size = self.sizes[min(self.hired, len(self.sizes) - 1)]
-            self.hired += 1
-            return LocalCrew(problem, footprints(), size, lost_after)
+        def start_workers() -> LocalWorkers:
+            lost_after = self.losses[self.started] if self.started < len(self.losses) else None
+            size = self.sizes[min(self.started, len(self.sizes) - 1)]
+            self.started += 1
+            return LocalWorkers(problem, footprints(), size, lost_after)
 
-        return FaultTolerantSearch(problem, hire, kept, False, 0.0, decided_after)
+        return FaultTolerantSearch(problem, start_workers, kept, False, 0.0, decided_after)
