@@ -16,6 +16,7 @@ from conclave.checking.loading.find_model import find_model
 from conclave.every_n.translation.operators import special_method
 from conclave.every_n.validation.sizes import _lines
 from conclave.language.classes.bytecode import uses_in
+from conclave.runs.subject import subject_of
 from conclave.runs.widened_model import _arguments_of_within
 
 pytestmark = pytest.mark.quick
@@ -250,7 +251,7 @@ def test_a_warning_is_no_state_of_a_program(tmp_path):
                     time.sleep(1)
     """
     path = write(tmp_path, text)
-    behavior = find_model(path)(n=1)._tables.behavior
+    behavior = subject_of(find_model(path)(n=1)).for_search()._tables.behavior
     local = list(behavior.states.values())[-1]
     with warnings.catch_warnings():  # counts as a change of the filters
         assert behavior.key(behavior.replay(local)) == local.key

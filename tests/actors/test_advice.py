@@ -127,9 +127,9 @@ def test_thousands_of_nodes_are_refused(tmp_path):
 
 @pytest.mark.parametrize(("limit", "grows"), [("10**9", True), ("4", False)])
 def test_a_search_that_runs_out_of_time_names_what_grows(tmp_path, monkeypatch, limit, grows):
-    def time_out(request, engine):
+    def time_out(check, request, engine):
         raise OutOfTime("out of time")
 
-    monkeypatch.setattr("conclave.actors.checking.check_actors", time_out)
+    monkeypatch.setattr("conclave.actors.checking.ActorCheck.check", time_out)
     verdict = check(written(tmp_path, f"self.x = min(self.x + 1, {limit})"), n=2).verdict("uniqueness")
     assert ("self.x keeps growing" in verdict.reason, "--seconds" in verdict.reason) == (grows, not grows)

@@ -54,13 +54,13 @@ def test_a_violation_beyond_the_limits_of_the_search_is_found_and_shrunk():
     [({}, "violated", "simulate"), ({"late": 999}, "unknown", "explorer"), ({"most": 30}, "holds", "explorer")],
 )
 def test_a_long_search_is_stopped_only_if_a_number_grows_to_the_end(monkeypatch, given, outcome, engine):
-    def slow_search(request, name):
-        search(replace(request, on_progress=None, max_states=20), name)
+    def slow_search(check, request, name):
+        search(check, replace(request, on_progress=None, max_states=20), name)
         request.on_progress and request.on_progress(Progress("", 1, 1, 1, 1, 0, 0, 0.0, 0.0))
-        return search(request, name)
+        return search(check, request, name)
 
-    search = actors._search
-    monkeypatch.setattr(actors, "_search", slow_search)
+    search = actors.ActorCheck._search
+    monkeypatch.setattr(actors.ActorCheck, "_search", slow_search)
     monkeypatch.setattr(endless_actors, "_PATIENCE_SECONDS", 0)
     run = check(Counting, n=2, **given)
     verdict = run.verdict("uniqueness")

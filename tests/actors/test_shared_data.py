@@ -87,7 +87,7 @@ def test_a_global_is_refused_exactly_if_real_processes_differ_in_it(tmp_path, fl
     sources = [head + flow.format(value) for value in values]
     script = "".join(f"g = {{'__name__': 'm'}}; exec({source!r}, g); print(g['ID'])\n" for source in sources)
     first, second = (subprocess.check_output([sys.executable, "-c", script], text=True).splitlines() for _ in "ab")
-    monkeypatch.setattr("conclave.actors.checking.check_actors", accept)
+    monkeypatch.setattr("conclave.actors.checking.ActorCheck.check", accept)
     for k, top in enumerate(sources):
         (folder := Path(tmp_path, str(k))).mkdir()
         (folder / "ids.py").write_text(top)

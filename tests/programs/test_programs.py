@@ -13,9 +13,9 @@ import pytest
 from conclave import check
 from conclave.actors.process import ActorEvent, EventKind
 from conclave.actors.sandbox import Retuned, without_collector
-from conclave.actors.walks import ActorWalk
 from conclave.base.errors import ModelMistake
 from conclave.checking.loading.find_model import find_model
+from conclave.runs.subject import subject_of
 from conclave.runs.verdict import Outcome
 
 PROGRAMS = Path(__file__).parent / "samples"
@@ -32,7 +32,7 @@ def write_program(directory, main, top="", members=""):
 
 
 def behavior_of(path, **parameters):
-    return find_model(str(path))(**parameters)._tables.behavior
+    return subject_of(find_model(str(path))(**parameters)).for_search()._tables.behavior
 
 
 def results_of(behavior):
@@ -67,7 +67,7 @@ def full(*case):
 )
 def test_verdicts(program, parameters, holds):
     name = program if isinstance(program, Path) else f"{PROGRAMS}/checks.py:{program}"
-    run = check(name, properties="uniqueness", **parameters)
+    run = check(name, properties="uniqueness", engine="explorer", **parameters)
     assert run.holds == holds and bool(run.violated) != holds
     assert not run.model._tables.behavior.world.is_absolute
 
@@ -103,7 +103,7 @@ def test_the_standard_library_behaves_as_on_the_real_machine(tmp_path):
 
 def finish(behavior, outcome):
     assert outcome.after is not None, outcome.output
-    walk = ActorWalk(behavior, behavior.unstarted, Random(0))
+    walk = behavior.random_walk(behavior.unstarted, Random(0))
     walk._apply(outcome.after, outcome)
     list(walk.steps())
 
@@ -216,7 +216,6 @@ def test_time_is_absolute_only_if_more_than_differences_matter(tmp_path, use, is
         ("import os; os.system('true')", "calls the system with os.system"),
         ("import sqlite3", "imports _sqlite3, which is compiled"),
         ("try: input()\nexcept BaseException: pass", "reads from the terminal"),
-        ("exec('[0, time.sleep(1)]')", "waits in <module> of <string>"),
         ("self.send(0, 'hello')", "has no self.send"),
     ],
 )

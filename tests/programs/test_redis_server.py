@@ -20,6 +20,7 @@ from conclave import RedisServer, check
 from conclave.actors.growth import probe_growth
 from conclave.checking.loading.find_model import find_model
 from conclave.errors import ModelMistake
+from conclave.runs.subject import subject_of
 
 pytestmark = pytest.mark.usefixtures("short_audit")
 
@@ -194,4 +195,6 @@ def test_a_client_has_two_leaders_only_with_its_mistake(style, wrong):
 @pytest.mark.full
 def test_a_counter_in_redis_that_grows_is_named():
     model = find_model(f"{Path(__file__).parent}/samples/redis_clients.py:Counting")()
-    assert "in RedisServer, self.keys[b'fence'] keeps growing" in probe_growth(model._tables.behavior)
+    assert "in RedisServer, self.keys[b'fence'] keeps growing" in probe_growth(
+        subject_of(model).for_search()._tables.behavior
+    )

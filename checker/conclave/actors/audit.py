@@ -11,7 +11,7 @@ from random import Random
 
 from conclave.actors.actor import overrides
 from conclave.actors.formatting import format_all_attributes, format_message, format_state
-from conclave.actors.local import Behavior, LocalState, MoveOutcome
+from conclave.actors.local import Behavior, HiddenState, LocalState, MoveOutcome
 from conclave.actors.process import ActorMove, CheckedProcess, EventKind, InternedMessage
 from conclave.actors.sandbox import capture_output
 from conclave.actors.snapshot import Snapshot
@@ -205,7 +205,7 @@ class HiddenStateAudit:
         problem = f"{behavior.config.names[local.me]} has states that count as equal{detail}, but {symptom}"
         if not overrides(cls, "state"):
             remedy = "if it depends on the order of a set, loop over sorted(...); else look for id(), a cache or C code"
-            return ModelMistake(problem, remedy, class_position(cls))
+            return HiddenState(problem, remedy, class_position(cls))
 
         with closing(behavior.replay(local)) as first:
             before = format_all_attributes(first)

@@ -59,7 +59,9 @@ def model_class(cls: type[Actor]) -> type[Model]:
     if cls.claims is not None or (properties and not _mentions_leader(cls)):
         body["claims"] = cls.claims or ()
     body[SUBJECT] = subject
-    return new_model_class(cls, system, body | attrs, [prop.predicate for prop in properties])
+    return new_model_class(
+        cls, system, body | attrs, predicates=[prop.predicate for prop in properties], binder_for=subject.binder_for
+    )
 
 
 def _without_position(party: Parties) -> Parties:

@@ -53,18 +53,21 @@ _INTERRUPT_GRACE_SECONDS = 1.0
 class ActorCheck:
     """One check of actors. ``describe_assumptions`` returns the note for a model whose properties hold."""
 
-    def __init__(self, call: EngineCall, describe_assumptions: Callable[[ActorSystem], str]) -> None:
+    def __init__(
+        self, call: EngineCall, describe_assumptions: Callable[[ActorSystem], str], has_live_runs: bool = False
+    ) -> None:
+        self._has_live_runs = has_live_runs
         self._call = call
         self._describe_assumptions = describe_assumptions
 
     def check(self, request: Request, engine: str) -> Run:
         """Raise ``UsageError`` if the engine cannot call Python."""
         if engine == AUTO:
-            search = partial(search_or_simulate, search=self._search)
+            search = partial(search_or_simulate, search=self._search, has_live_runs=self._has_live_runs)
             engine = EXPLORER
         else:
             search = partial(self._search, engine=engine)
-        _reject_unsupported(request, engine)
+        reject_unsupported(request, engine)
 
         model = request.model
         assert isinstance(model, ActorSystem)
@@ -169,7 +172,7 @@ def _with_findings(model: ActorSystem, result: Run, engine: str) -> Run:
     return replace(result, notes=(*result.notes, *behavior.portability_notes()))
 
 
-def _reject_unsupported(request: Request, engine: str) -> None:
+def reject_unsupported(request: Request, engine: str) -> None:
     unsupported = [f"--{name}" for name in ("cluster", "checkpoint") if request.options.get(name)]
     if engine not in (EXPLORER, POR, SIMULATE):
         unsupported.append(f"--engine {engine}")

@@ -33,14 +33,17 @@ _CUT_SHORT = (Cause.TIME, Cause.MEMORY, Cause.NOT_NEEDED)
 _Search = Callable[[Request, str], Run]
 
 
-def search_or_simulate(request: Request, search: _Search) -> Run:
-    """Search. If the states do not end and nothing is violated, add what random runs find."""
+def search_or_simulate(request: Request, search: _Search, has_live_runs: bool) -> Run:
+    """Search. If the states do not end and nothing is violated, add random runs, unless live ones go on anyway."""
     result, growth = _search_until_endless(request, search)
     notes: tuple[str, ...] = ()
-    if _is_open(result) and (growth or any(v.cause is Cause.UNBOUNDED for v in result.verdicts)):
+    is_endless = growth or any(v.cause is Cause.UNBOUNDED for v in result.verdicts)
+    if _is_open(result) and is_endless and not has_live_runs:
         result, notes = _with_random_runs(request, result, search)
     if growth and _is_open(result):  # a narrow path to a violation escapes random runs
-        deadline = request.deadline if request.deadline.seconds else Deadline(_RESUMED_SECONDS)
+        deadline = request.deadline
+        if not deadline.seconds:
+            deadline = replace(deadline, seconds=deadline.elapsed + _RESUMED_SECONDS)
         result = search(replace(request, deadline=deadline), EXPLORER)
 
     if growth:

@@ -51,6 +51,10 @@ _EAGER_CHECK_SIZE = 2000
 _MAX_TRACEBACK_FRAMES = 12
 
 
+class HiddenState(ModelMistake):
+    """The state of an actor cannot be read, or does not determine what it does. A search cannot go on."""
+
+
 @dataclass(eq=False)
 class LocalState:
     """A state of one node or party, first reached by ``move`` from ``parent`` after ``depth`` moves.
@@ -370,13 +374,17 @@ class Behavior:
         else:
             process = self.new_process(local.me)
 
+        self.repeat(local, process, moves)
+        return process
+
+    def repeat(self, local: LocalState, process: CheckedProcess, moves: Sequence[ActorMove]) -> None:
+        """Take moves again that have led to ``local``."""
         try:
             for move in moves:
                 self.work += 10
                 process.take(move)
         except Exception as error:
             raise self.hidden_state_error(local, f"raises {error!r} when its steps are repeated") from None
-        return process
 
     def _beginning(self, local: LocalState) -> tuple[CheckedProcess, Sequence[ActorMove]]:
         """Return a new process, and the moves that bring it into a state."""
@@ -491,7 +499,7 @@ class Behavior:
         position = class_position(self.config.classes[local.me])
         problem = f"{name} {symptom}: it depends on something besides its attributes and its disk"
         remedy = "look for id(), a cache, a set of objects that is looped over, or state inside of a C extension"
-        return ModelMistake(problem, remedy, position)
+        return HiddenState(problem, remedy, position)
 
     def _unreadable_error(self, process: CheckedProcess, error: UnreadableState | RecursionError) -> ModelMistake:
         culprit = error.description if isinstance(error, UnreadableState) else "objects that are nested too deeply"

@@ -6,12 +6,10 @@ an actor class cannot give a name that occurs here to a parameter or a property.
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Mapping
 from typing import TYPE_CHECKING, Any, ClassVar
 
-from conclave.actors.config import ActorConfig
 from conclave.actors.constants import ActorConstants
-from conclave.actors.local import Behavior
 from conclave.actors.numbering import LookupKind
 from conclave.actors.tables import (
     AFTER,
@@ -74,14 +72,6 @@ class ActorSystem(Election):
         party_crashes_left: Any
         _tables: ClassVar[Tables]
         _constants: ClassVar[ActorConstants]
-
-    @staticmethod
-    def __new_behavior__(config: ActorConfig, may_crash: Sequence[bool]) -> Behavior:
-        return Behavior(config, may_crash)
-
-    @staticmethod
-    def __new_constants__(tables: Tables, parameters: Mapping[str, Any]) -> ActorConstants:
-        return ActorConstants(tables, parameters)
 
     # Steps of actors. The scheduler chooses ``way``, and ``draw`` stands for the actor's random choices.
 

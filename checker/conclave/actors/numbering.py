@@ -12,7 +12,7 @@ from typing import NamedTuple
 from conclave.actors.actor import overrides
 from conclave.actors.local import MAX_OUTCOMES, Behavior, EventOutcomes, LocalState, MoveOutcome
 from conclave.actors.process import ActorEvent, EventKind, InternedMessage
-from conclave.base.deadline import Deadline
+from conclave.base.deadline import Deadline, check_deadlines
 from conclave.base.errors import ModelMistake
 
 _WARM_UP_RUNS = 200
@@ -119,14 +119,17 @@ class Numbering:
         """Return an actor's initial state. A start that no other actor can observe is not a step."""
         step = self.behavior.step(unstarted, ActorEvent(EventKind.START))
         first = step.outcomes[0]
-        is_node = unstarted.me < self.behavior.config.n
-
-        is_observable = first.sent or first.ticks or (first.after and first.after.machine.listens and is_node)
-        if len(step.outcomes) > 1 or step.cuts or step.reads_detector or first.after is None or is_observable:
+        has_variants = len(step.outcomes) > 1 or step.cuts or step.reads_detector
+        if has_variants or first.after is None or not self._is_silent(unstarted, first):
             self._need_outcomes(LookupKind.START, 1)
             return self._add_state(unstarted)
         self.behavior.note_reachable(unstarted, first)
         return self._add_state(first.after)
+
+    def _is_silent(self, unstarted: LocalState, start: MoveOutcome) -> bool:
+        is_node = unstarted.me < self.behavior.config.n
+        opens_port = is_node and start.after is not None and start.after.machine.listens
+        return not (start.sent or start.ticks or opens_port)
 
     def _warm_up(self) -> tuple[int, bool]:
         """Take random runs. Return the most messages on a link, and whether the last runs found nothing new."""
@@ -140,6 +143,7 @@ class Numbering:
             walk = self.behavior.random_walk(self.initial, random)
             before = (len(self.numbers), self._needs, longest)
             for local, outcome in walk.steps():
+                check_deadlines()
                 assert outcome.move is not None
                 event = outcome.move.event
                 if (local, event) not in seen:

@@ -8,6 +8,7 @@ from contextlib import suppress
 from copy import deepcopy
 from dataclasses import dataclass
 from enum import Enum, IntEnum
+from random import Random
 from typing import Any, NamedTuple
 
 from conclave.actors.actor import election_view, state_of
@@ -48,6 +49,7 @@ class ActorEvent(NamedTuple):
     payload: the message, or the name of the timer.
     unreachable: a bit mask of the actors that the failure detector suspects, or that refuse a program's connections.
     now: the actor's clock, if it is running.
+    seed: decides the choices that a move leaves open. With 0, each takes its first option.
     """
 
     kind: EventKind
@@ -55,6 +57,7 @@ class ActorEvent(NamedTuple):
     sender: int = 0
     unreachable: int = 0
     now: int = 0
+    seed: int = 0
 
 
 class ActorMove(NamedTuple):
@@ -215,8 +218,13 @@ class CheckedProcess(Runtime):
         if index == MAX_EFFECTS:
             raise RuntimeError(f"one step calls choose more than {MAX_EFFECTS} times")
 
-        # A choice that the move leaves open takes the first option; later moves try the others.
-        choice = min(dictated[index], len(options) - 1) if index < len(dictated) else 0
+        seed = self._move.event.seed
+        if index < len(dictated):
+            choice = min(dictated[index], len(options) - 1)
+        elif seed:
+            choice = Random(seed * MAX_EFFECTS + index).randrange(len(options))
+        else:
+            choice = 0  # in a search, later moves try the other options
         self.chosen.append((choice, options))
         if at_random:
             self.draws += (len(options),)

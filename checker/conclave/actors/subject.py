@@ -8,7 +8,9 @@ from typing import TYPE_CHECKING, ClassVar
 
 from conclave.actors import checking, replay
 from conclave.actors.actor import overrides
+from conclave.actors.binder import Binder
 from conclave.actors.binding import origin_of
+from conclave.actors.config import ActorConfig
 from conclave.actors.model import ActorSystem
 from conclave.actors.process import REQUEST_NUMBERS
 from conclave.language.data.sizes import with_large_sizes
@@ -34,6 +36,10 @@ class ActorSubject(Subject):
     """The base class of the model."""
 
     model: ActorSystem
+
+    @staticmethod
+    def binder_for(config: ActorConfig) -> Binder:
+        return Binder()
 
     def check(self, request: Request, engine: str, call: EngineCall) -> Run:
         return checking.ActorCheck(call, self.describe_assumptions).check(request, engine)

@@ -61,15 +61,14 @@ class Tables(Constants):
         clocks = [timer for timer in shape.timed if numbering.timers[timer] is Clock.clock]
         self.clock = clocks[0] if clocks else -1
         """The number of the timer that models the clock; -1 if none."""
-        self.ways = max(*shape.max_outcomes, 1)
+        self.ways = self._count_ways()
         payloads = max(shape.messages, shape.timers)
         outcomes = self.ways * max(shape.draws)
         readings = self.behavior.clock_readings(shape.ticks, has_clock=bool(clocks))
         self.radices = Radices(
             clock=readings, unreachable=masks, payload=payloads, sender=size, outcome=outcomes, kind=len(LookupKind)
         )
-        if shape.states * math.prod(self.radices) > 1 << WORD_BITS or 2 * state_bits > WORD_BITS:
-            raise UsageError("these actors have too many states and messages to number their steps: use fewer nodes")
+        self._require_short_keys()
 
         first = TICKS + shape.timers
         self.posts = tuple(tuple(accumulate(row, initial=first)) for row in shape.bursts)
@@ -103,6 +102,14 @@ class Tables(Constants):
         rows = [(partial(self._predicate_row, predicate), [1] * count) for predicate, count in predicates]
         self.predicate_tables = tuple(Table(function, widths, "it raises an exception") for function, widths in rows)
 
+    def _count_ways(self) -> int:
+        return max(*self.shape.max_outcomes, 1)
+
+    def _require_short_keys(self) -> None:
+        state_bits = (self.shape.states - 1).bit_length()
+        if self.shape.states * math.prod(self.radices) > 1 << WORD_BITS or 2 * state_bits > WORD_BITS:
+            raise UsageError("these actors have too many states and messages to number their steps: use fewer nodes")
+
     def outcome(self, key: int) -> tuple[LocalState, MoveOutcome | None]:
         """Decode a key of ``steps`` into its source state and its outcome, which is None if there is none."""
         digits = []
@@ -118,18 +125,21 @@ class Tables(Constants):
         now = 0 if lookup is LookupKind.CRASH else self.behavior.time_at(local, left)
         event = ActorEvent(lookup.kind, payloads.get(lookup.kind, [None])[payload], sender, suspected, now)
 
-        outcomes = numbering.outcomes(local, lookup, event)
+        return local, self._outcome(local, lookup, event, choice)
+
+    def _outcome(self, local: LocalState, lookup: LookupKind, event: ActorEvent, choice: int) -> MoveOutcome | None:
+        outcomes = self.numbering.outcomes(local, lookup, event)
         draw, way = divmod(choice, self.ways)
         groups = [[outcome] for outcome in outcomes] if lookup >= LookupKind.CUT_START else alternatives(outcomes)
         if way >= len(groups):
-            return local, None
+            return None
 
         # Each outcome gets draws in proportion to its probability.
         for outcome in groups[way]:
             draw -= max(self.shape.draws[lookup] // math.prod(outcome.draws), 1)
             if draw < 0:
-                return local, outcome
-        return local, None
+                return outcome
+        return None
 
     def _step(self, key: int) -> list[int]:
         numbering = self.numbering

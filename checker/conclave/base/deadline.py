@@ -9,7 +9,7 @@ from __future__ import annotations
 import signal
 import threading
 import time
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from contextvars import ContextVar
 from dataclasses import dataclass, field
@@ -73,6 +73,8 @@ class Deadline:
     is_interrupted: bool = False
     is_reported: bool = False
     """Whether the interrupt has been raised."""
+    is_needless: Callable[[], bool] = bool
+    """Asked at each poll. While the result is true, the time is over."""
     is_cancelled: bool = False
     """Set this, from any thread, if the result is not needed any more: it ends the time at once."""
 
@@ -91,7 +93,7 @@ class Deadline:
     @property
     def remaining(self) -> float | None:
         """Seconds until the deadline, at least 0; None without a limit."""
-        if self.is_cancelled:
+        if self.is_cancelled or self.is_needless():
             return 0.0
         return None if self.seconds is None else max(0.0, self.seconds - self.elapsed)
 
@@ -107,7 +109,7 @@ class Deadline:
         if self.is_interrupted:
             self.is_reported = True
             raise Interrupted(f"interrupted after {self.elapsed:.0f} s")
-        if self.is_cancelled or (self.seconds is not None and self.elapsed > self.seconds):
+        if self.is_cancelled or self.is_needless() or (self.seconds is not None and self.elapsed > self.seconds):
             raise OutOfTime.after(self)
 
 
@@ -132,6 +134,16 @@ def deadline_scope(deadline: Deadline) -> Iterator[None]:
         # After an interrupt, the garbage collector may run this much later. It must not restore old deadlines.
         if any(active is deadline for active in _deadlines.get()[len(outer) :]):
             _deadlines.set(_deadlines.get()[: len(outer)])
+
+
+@contextmanager
+def without_deadlines() -> Iterator[None]:
+    """Deactivate all deadlines for the block."""
+    token = _deadlines.set(())
+    try:
+        yield
+    finally:
+        _deadlines.reset(token)
 
 
 @contextmanager

@@ -69,7 +69,7 @@ class _ExploredVersion:
     """A version with its complete state graph and the observations of each state."""
 
     def __init__(self, request: Request, shared: set[str], observed: Sequence[str], table: ValueTable) -> None:
-        exploration = explore(request)
+        exploration = explore(replace(request, model=subject_of(request.model).for_search()))
         if not exploration.is_complete:
             if exploration.search.error_state >= 0:
                 raise ModelFault(f"{request.name} has a model error: fix it first")

@@ -7,6 +7,8 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
+from itertools import groupby
+from operator import attrgetter
 from typing import TYPE_CHECKING, Any, TypeVar, cast, overload
 
 from conclave.base.errors import ModelMistake
@@ -124,13 +126,24 @@ def runs(model: Model, *clock: Plain) -> bool:
 
 def count_down(model: Model, *clock: Plain) -> None:
     """Decrement every running timer, optionally only those on the given clock."""
-    for timer in model._timers:
-        if (not clock or timer.clock == clock[0]) and _remaining(model, timer) > 0:
-            typ = model.variables[timer.variable]
-            state = model._state
-            leaves = list(typ.split(state[timer.variable]))
-            leaves[timer.leaf] -= 1
-            state[timer.variable] = typ.join(leaves)
+    _pass_ticks(model, 1, [timer for timer in model._timers if not clock or timer.clock == clock[0]])
+
+
+def skip_ticks(model: Model, ticks: int) -> None:
+    """Count down so many times. This is no intrinsic: only the interpreter can take a step that calls it."""
+    _pass_ticks(model, ticks, model._timers)
+
+
+def _pass_ticks(model: Model, ticks: int, timers: Sequence[TimerLeaf]) -> None:
+    state = model._state
+    for variable, group in groupby(timers, key=attrgetter("variable")):
+        typ = model.variables[variable]
+        leaves = list(typ.split(state[variable]))
+        running = [timer.leaf for timer in group if leaves[timer.leaf] > 0]
+        for leaf in running:
+            leaves[leaf] = max(leaves[leaf] - ticks, 0)
+        if running:
+            state[variable] = typ.join(leaves)
 
 
 def _remaining(model: Model, timer: TimerLeaf) -> int:

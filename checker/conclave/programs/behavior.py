@@ -23,7 +23,7 @@ from typing import Any
 from conclave.actors.actor import HANDLERS, Actor, election_view, overrides
 from conclave.actors.formatting import format_state, format_value
 from conclave.actors.frames import UnreadableState
-from conclave.actors.local import Behavior, EventOutcomes, LocalState, MoveOutcome
+from conclave.actors.local import Behavior, EventOutcomes, HiddenState, LocalState, MoveOutcome
 from conclave.actors.process import ActorEvent, ActorMove, CheckedProcess, EventKind, InternedMessage
 from conclave.actors.sandbox import capture_output, without_collector
 from conclave.base.errors import ModelMistake
@@ -55,10 +55,8 @@ class ProgramBehavior(Behavior):
     config: ProgramConfig
 
     def __init__(self, config: ProgramConfig, may_crash: Sequence[bool], modules: Modules | None = None) -> None:
-        programs = [cls for cls in dict.fromkeys(config.classes) if issubclass(cls, Program)]
-        raise_all(mistake for cls in programs for mistake in _mistakes(cls))
         self.world = config.world
-        self._modules = modules or Modules(_search_path(programs), [name for cls in programs for name in cls.harmless])
+        self.modules = modules or new_modules(config)
 
         self._version = self.world.version
         self._replays = 0
@@ -82,15 +80,15 @@ class ProgramBehavior(Behavior):
         if self._version == self.world.version:
             return self
         self._drop_spares()
-        return ProgramBehavior(self.config, self.may_crash, self._modules)
+        return ProgramBehavior(self.config, self.may_crash, self.modules)
 
     def anew(self) -> Behavior:
-        return ProgramBehavior(replace(self.config, world=deepcopy(self.world)), self.may_crash, self._modules)
+        return ProgramBehavior(replace(self.config, world=deepcopy(self.world)), self.may_crash, self.modules)
 
     def new_process(self, me: int) -> CheckedProcess:
         cls = self.config.classes[me]
         if issubclass(cls, Program):
-            return ProgramProcess(self.config, me, self._modules)
+            return ProgramProcess(self.config, me, self.modules)
         if issubclass(cls, Server):
             return ServerProcess(self.config, me)
         return CheckedProcess(self.config, me)
@@ -151,7 +149,7 @@ class ProgramBehavior(Behavior):
         collections = gc.get_stats()
         if collections != self._collections:  # a collection has changed what the spare processes hold
             self._collections = collections
-            self._modules.was_observed = True
+            self.modules.was_observed = True
             self._drop_spares()
 
         self._schedules = set()
@@ -179,7 +177,8 @@ class ProgramBehavior(Behavior):
 
     def _after_crash(self, local: LocalState, move: ActorMove, remains: Remains) -> LocalState:
         if (local.me, remains) not in self._crashed:
-            process = ProgramProcess(self.config, local.me, self._modules)
+            process = self.new_process(local.me)
+            assert isinstance(process, ProgramProcess)
             process.crash(remains)
             self._crashed[local.me, remains] = self._intern_state(process, local, move)
         return self._crashed[local.me, remains]
@@ -296,10 +295,10 @@ class ProgramBehavior(Behavior):
 
         if error.position is not None:
             problem = f"the program waits in {error.description}"
-            return ModelMistake(problem, "wait in a function of a module", error.position)
+            return HiddenState(problem, "wait in a function of a module", error.position)
         remedy = 'use an object in Python; if it affects nothing, name its variable: harmless = ("name",)'
         place = class_position(self.config.classes[process.me])
-        return ModelMistake(f"the program holds {error.description}", remedy, place)
+        return HiddenState(f"the program holds {error.description}", remedy, place)
 
 
 def _timed_view(process: ProgramProcess) -> tuple[Any, Any, bool]:
@@ -309,6 +308,13 @@ def _timed_view(process: ProgramProcess) -> tuple[Any, Any, bool]:
             return election_view(process.actor)
         finally:
             process.shows_leader = False
+
+
+def new_modules(config: ProgramConfig) -> Modules:
+    """Return libraries for the programs of a configuration. Raise ``ModelMistake`` if one of these is invalid."""
+    programs = [cls for cls in dict.fromkeys(config.classes) if issubclass(cls, Program)]
+    raise_all(mistake for cls in programs for mistake in _mistakes(cls))
+    return Modules(_search_path(programs), [name for cls in programs for name in cls.harmless])
 
 
 def _search_path(programs: Sequence[type[Program]]) -> list[str]:

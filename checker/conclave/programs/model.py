@@ -2,12 +2,9 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
-from typing import TYPE_CHECKING, Any, ClassVar
+from typing import TYPE_CHECKING, ClassVar
 
-from conclave.actors.config import ActorConfig
 from conclave.actors.model import CRASH, MESSAGE, ActorSystem, Numbered
-from conclave.actors.tables import Tables
 from conclave.language.classes.overriding import override
 from conclave.language.data.domains import Map, Range, Uniform
 from conclave.language.election import Election
@@ -16,10 +13,7 @@ from conclave.language.params import Param
 from conclave.language.rules import fault, receive, within
 from conclave.language.tables import look_up
 from conclave.language.timers import Ticks
-from conclave.programs.behavior import ProgramBehavior
-from conclave.programs.config import ProgramConfig
 from conclave.programs.constants import AWAITED, LATE, LEADER, LISTENS, PEERS, SPAN, TERM, ProgramConstants
-from conclave.programs.world import World
 
 RESET = 0
 """The number of the message ``Reset``."""
@@ -44,14 +38,6 @@ class ProgramSystem(ActorSystem):
 
     if TYPE_CHECKING:
         _constants: ClassVar[ProgramConstants]
-
-    @staticmethod
-    def __new_behavior__(config: ActorConfig, may_crash: Sequence[bool]) -> ProgramBehavior:
-        return ProgramBehavior(ProgramConfig.of(config, World(config.values)), may_crash)
-
-    @staticmethod
-    def __new_constants__(tables: Tables, parameters: Mapping[str, Any]) -> ProgramConstants:
-        return ProgramConstants(tables, parameters)
 
     @receive(tcp, way=Numbered("MESSAGE"), draw=Uniform(Numbered("MESSAGE draws")))
     def on_segment(self, i: int, sender: int, message: int, way: int = 0, draw: int = 0) -> None:

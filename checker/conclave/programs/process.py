@@ -3,7 +3,7 @@
 import inspect
 import os
 import sys
-from collections.abc import Callable, Hashable, Iterator, Sequence
+from collections.abc import Callable, Hashable, Iterable, Iterator, Sequence
 from contextlib import contextmanager, suppress
 from dataclasses import replace
 from traceback import walk_tb
@@ -360,7 +360,7 @@ class ProgramProcess(VirtualProcess):
             self.machine.halt()
 
     def count_draw(self, site: Hashable) -> tuple[int, int]:
-        fresh = self.config.values["fresh_values"]
+        fresh = self.world.fresh_values
         assumption = f"a random id is out of use when its line has drawn {fresh} more (see fresh_values=)"
         self.world.assumptions.add(assumption)
 
@@ -418,10 +418,12 @@ class ProgramProcess(VirtualProcess):
         return self._digest(())[0] if is_full and harmless else self._fingerprint[0]
 
     def machine_view(self) -> MachineView:
-        assert self._fingerprint is not None
         machine = self.machine
         world = self.world
-        span = world.horizon if world.is_absolute else self._fingerprint[1]
+        span = world.horizon
+        if not world.is_absolute:
+            assert self._fingerprint is not None
+            span = self._fingerprint[1]
 
         listens = any(endpoint.is_listening for endpoint in self.network.bound.values())
         peers = sum({1 << peer for peer, _, _ in self.network.connections})
@@ -465,13 +467,15 @@ class ProgramProcess(VirtualProcess):
         """Return whether the class of a value is defined in the user's own modules."""
         return self._is_own_namespace(type(value))
 
+    def _coroutines(self) -> "Iterable[CoroutineType[Any, Any, Any]]":
+        return [value for _, value in self._walk(())[1].seen.values() if type(value) is CoroutineType]
+
     def _stacks(self) -> list[list[FrameType]]:
         """Return the user's frames of each waiting thread and task, the innermost first."""
-        seen = self._walk(())[1].seen.values()
         stacks = [frames_of(thread.greenlet.gr_frame) for thread in self.machine.threads]
 
         # A suspended coroutine has no callers. Its stack is the chain of awaits, from one that nothing awaits.
-        coroutines: list[Any] = [value for _, value in seen if type(value) is CoroutineType and value.cr_frame]
+        coroutines: list[Any] = [coroutine for coroutine in self._coroutines() if coroutine.cr_frame]
         awaited = {id(coroutine.cr_await) for coroutine in coroutines}
         for link in (coroutine for coroutine in coroutines if id(coroutine) not in awaited):
             stacks.append([])

@@ -2,23 +2,42 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
-from contextlib import contextmanager
+import math
+from collections.abc import Callable, Iterator, Sequence
+from contextlib import contextmanager, suppress
 from copy import deepcopy
 from dataclasses import replace
+from functools import partial
 from typing import TYPE_CHECKING
 
+from conclave.actors.binder import Binder
 from conclave.actors.binding import rebind
+from conclave.actors.checking import ActorCheck, reject_unsupported
+from conclave.actors.config import ActorConfig
+from conclave.actors.local import HiddenState
 from conclave.actors.sandbox import Retuned, without_collector
 from conclave.actors.subject import ActorSubject
+from conclave.base.deadline import interruptible
+from conclave.language.model import Model
+from conclave.programs.behavior import ProgramBehavior
+from conclave.programs.binder import ProgramBinder
+from conclave.programs.checking import RunThenProve, search_alone, simulate
+from conclave.programs.config import ProgramConfig
+from conclave.programs.live.behavior import OverBudget
+from conclave.programs.live.binding import LiveBinder, LiveSystem, can_run_live
+from conclave.programs.live.simulation import live_behavior
 from conclave.programs.model import ProgramSystem
-from conclave.runs.engine_names import EXPLORER, POR
+from conclave.programs.world import World
+from conclave.runs.engine_names import AUTO, EXPLORER, POR, SIMULATE
 from conclave.runs.subject import EngineCall
 
 if TYPE_CHECKING:
     from conclave.runs.request import Request
     from conclave.runs.trace import Change
     from conclave.runs.verdict import Run
+
+_SPECULATIVE_MOVES = 1000
+"""The steps of programs that reordering or explaining a live run may take."""
 
 
 class ProgramSubject(ActorSubject):
@@ -29,18 +48,36 @@ class ProgramSubject(ActorSubject):
 
     model: ProgramSystem
 
+    @classmethod
+    def of(cls, model: Model) -> ProgramSubject:
+        return LiveSubject(model) if isinstance(model, LiveSystem) else ProgramSubject(model)
+
+    @staticmethod
+    def binder_for(config: ActorConfig) -> Binder:
+        """Bind for live runs at first. That is quick, while a model for a search needs the steps of a warm-up."""
+        return LiveBinder() if can_run_live(config) else ProgramBinder()
+
     def check(self, request: Request, engine: str, call: EngineCall) -> Run:
+        return search_alone(request, partial(self._search, engine=engine, call=call))
+
+    def _search(self, request: Request, engine: str, call: EngineCall, has_live_runs: bool = False) -> Run:
         if engine == POR:
             engine = EXPLORER  # the proof of a reduction would run programs in unreachable states
         request = replace(request, threads=1)  # a process stays with the thread that began it
+        check = ActorCheck(call, self.describe_assumptions, has_live_runs)
 
-        model = self.model
+        with interruptible(request.deadline):
+            model = self.for_search()
         while True:
             try:
                 with without_collector():
-                    return super().check(replace(request, model=model), engine, call)
+                    return check.check(replace(request, model=model), engine)
             except Retuned:
-                model = rebind(model)
+                with interruptible(request.deadline):
+                    model = rebind(model)
+
+    def for_search(self) -> ProgramSystem:
+        return self.model
 
     @contextmanager
     def speculation(self) -> Iterator[None]:
@@ -62,3 +99,49 @@ class ProgramSubject(ActorSubject):
 
     def is_anonymous_timer(self, place: str) -> bool:
         return place.endswith("[wait]")  # it stands for the earliest deadline of a process
+
+
+class LiveSubject(ProgramSubject):
+    """Programs that are bound for live runs. Whatever needs their states binds them again."""
+
+    can_share_traces = False  # the steps count in the ticks of one world, and have seeds in place of choices
+
+    model: LiveSystem
+
+    def check(self, request: Request, engine: str, call: EngineCall) -> Run:
+        reject_unsupported(request, EXPLORER if engine == AUTO else engine)
+        if engine == SIMULATE:
+            with without_collector():
+                return simulate(request, self.model)
+        if engine != AUTO or request.options:  # the options of the default engine are those of the search
+            return super().check(request, engine, call)
+
+        search = partial(self._search, engine=AUTO, call=call, has_live_runs=True)
+        with without_collector():
+            return RunThenProve(request, self.model).check(search)
+
+    def explain_growth(self, result: Run) -> Run:
+        return result  # there has been no search
+
+    def for_search(self) -> ProgramSystem:
+        live = live_behavior(self.model)
+        live.close()
+        config = ProgramConfig.of(live.config, World(live.config.values))
+        return rebind(self.model, ProgramBehavior(config, live.may_crash, live.modules), ProgramBinder())
+
+    def for_single_runs(self, fit_sizes: Callable[[Model], Model]) -> Model:
+        return ProgramSubject(self.for_search()).for_single_runs(fit_sizes)
+
+    def for_page(self, properties: Sequence[str], call: EngineCall) -> Model:
+        return ProgramSubject(self.for_search()).for_page(properties, call)
+
+    @contextmanager
+    def speculation(self) -> Iterator[None]:
+        """Also give up a block that is costly: each step from an earlier state repeats the history of its process."""
+        behavior = live_behavior(self.model)
+        behavior.max_moves = behavior.moves + _SPECULATIVE_MOVES
+        try:
+            with super().speculation(), suppress(OverBudget, HiddenState):
+                yield
+        finally:
+            behavior.max_moves = math.inf

@@ -4,7 +4,7 @@ import math
 import os
 from collections import defaultdict
 from collections.abc import Mapping
-from typing import Any, NoReturn
+from typing import Any, ClassVar, NoReturn
 
 from conclave.actors.sandbox import Retuned
 from conclave.base.errors import Position
@@ -16,11 +16,17 @@ _HORIZON = range(12, 121)
 class World:
     """Knowledge that only grows. All durations are milliseconds."""
 
+    max_overshoots: ClassVar[float] = 800
+    """An absolute clock is late by a little more with each tick, up to this one. The sum stays below 0.5 ms."""
+
     def __init__(self, values: Mapping[str, Any]) -> None:
         self._last_tick = values["last_tick"]
         self._given_tick = values["tick_ms"]
         self._divisor: int = self._given_tick
         self._longest = 0
+        self.durations: set[int] = set()
+        """The lengths of all waits so far."""
+        self.fresh_values: int = values["fresh_values"]
         self.memory = 0
         """The age up to which points in time are told apart."""
         self.is_absolute = False
@@ -67,6 +73,7 @@ class World:
         divisor = self._divisor
         horizon = self.horizon
         self._divisor = math.gcd(divisor, milliseconds)
+        self.durations.add(milliseconds)
         self._longest = max(self._longest, milliseconds)
         if divisor != self._divisor or (self.is_absolute and horizon != self.horizon):
             self._retune()

@@ -1,5 +1,7 @@
 """Confirms a counterexample to a state property with the interpreter, and turns it into a verdict."""
 
+from contextlib import suppress
+
 from conclave.base.errors import ModelFault
 from conclave.base.numerals import plural
 from conclave.language.model import State
@@ -43,6 +45,14 @@ def holds_at_end(prop: Property, trace: Trace) -> bool:
     interpreter = Interpreter(trace.model)
     _confirm_scope(interpreter, prop, trace.states[-1])
     return bool(interpreter.evaluate(prop.function, trace.states[-1]))
+
+
+def is_in_scope(interpreter: Interpreter, prop: Property, state: State) -> bool:
+    """Return whether a property is asked in a state."""
+    with suppress(ReplayError):
+        _confirm_scope(interpreter, prop, state)
+        return True
+    return False
 
 
 def _confirm_scope(interpreter: Interpreter, prop: Property, state: State) -> None:

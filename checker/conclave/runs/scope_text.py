@@ -79,7 +79,7 @@ def describe_faults(model: Model) -> str:
     custom = [
         rule.name
         for rule in model.rules
-        if rule.kind is RuleKind.FAULT and not belongs_to_environment(rule) and _has_budget(model, rule)
+        if rule.kind is RuleKind.FAULT and not belongs_to_environment(rule) and has_budget(model, rule)
     ]
     if custom:
         phrases.append(f"the model's own faults ({', '.join(custom)})")
@@ -125,7 +125,7 @@ def _describe_budget(budget: int, name: str) -> str:
     return f"at most {budget} {singular if budget == 1 else many}"
 
 
-def _has_budget(model: Model, rule: Rule) -> bool:
+def has_budget(model: Model, rule: Rule) -> bool:
     return rule.bound is None or model.parameters[rule.bound] != 0
 
 

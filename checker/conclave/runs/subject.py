@@ -50,11 +50,17 @@ class Subject(ABC):
     """Whether the rules and variables are the author's, so that advice may name them and mutants can change them."""
     holds_objects: ClassVar[bool]
     """Whether states and messages are Python objects, which a sequence diagram alone does not show."""
+    can_share_traces: ClassVar[bool] = True
+    """Whether a trace also fits other bindings of the same configuration, such as one with larger sizes."""
     hidden_variables: ClassVar[frozenset[str]] = frozenset()
     """Variables of the model that mean nothing to the author."""
 
     def __init__(self, model: Model) -> None:
         self.model = model
+
+    @classmethod
+    def of(cls, model: Model) -> Subject:
+        return cls(model)
 
     # Checking
 
@@ -78,6 +84,10 @@ class Subject(ABC):
         return nullcontext()
 
     # Binding again
+
+    def for_search(self) -> Model:
+        """Return the model in a form whose states can be compared, and so searched."""
+        return self.model
 
     @abstractmethod
     def for_single_runs(self, fit_sizes: Callable[[Model], Model]) -> Model:
@@ -191,4 +201,4 @@ def subject_class(model: type[Model]) -> type[Subject]:
 
 
 def subject_of(model: Model) -> Subject:
-    return subject_class(type(model))(model)
+    return subject_class(type(model)).of(model)

@@ -23,6 +23,7 @@ from conclave.runs.coverage import UnreachedLines, coverage_note
 from conclave.runs.display_hooks import render_picture
 from conclave.runs.election_properties import normalize_property_name
 from conclave.runs.scope_text import Extent, Method, describe_scope
+from conclave.runs.subject import subject_of
 from conclave.runs.trace import Trace
 
 if TYPE_CHECKING:
@@ -352,10 +353,14 @@ class Run:
 
     @property
     def in_other_instances(self) -> dict[str, Model]:
-        """The model of each property whose counterexample has another number of nodes than ``model``."""
+        """The model of each property whose counterexample has another number of nodes, or is a live run."""
         models = {verdict.property: verdict.trace.model for verdict in self.verdicts if verdict.trace is not None}
         n = self.model.parameters.get("n")
-        return {name: model for name, model in models.items() if model.parameters.get("n") != n}
+        return {
+            name: model
+            for name, model in models.items()
+            if model.parameters.get("n") != n or (model is not self.model and not subject_of(model).can_share_traces)
+        }
 
     @property
     def with_traces(self) -> list[Verdict]:

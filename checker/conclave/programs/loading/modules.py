@@ -167,7 +167,7 @@ class Modules:
         self.sys.path[:] = path
 
         try:
-            with without_collector(), using(Machine(None, World({"last_tick": 0, "tick_ms": 0}))):
+            with without_collector(), using(Machine(None, World({"last_tick": 0, "tick_ms": 0, "fresh_values": 1}))):
                 try:
                     self.import_module(name)
                 finally:

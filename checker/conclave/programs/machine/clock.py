@@ -234,7 +234,7 @@ def _read(epoch: int) -> Any:
 
     if not machine.world.is_absolute:
         return Instant(epoch, machine.now * NANOSECONDS, machine.now)
-    overshoots = -2 if machine.is_early else min(machine.now // machine.world.tick, 800)
+    overshoots = -2 if machine.is_early else min(machine.now // machine.world.tick, machine.world.max_overshoots)
     return epoch + machine.now / 1000 + overshoots * _OVERSHOOT / 1e9
 
 

@@ -24,8 +24,9 @@ from conclave.runs.engine_names import SIMULATE
 from conclave.runs.progress import Progress, RateMeter
 from conclave.runs.random_states import random_initial_state
 from conclave.runs.refutation import confirm_violation
-from conclave.runs.request import Option, Request
+from conclave.runs.request import Request
 from conclave.runs.scope_text import Extent, Method, belongs_to_environment
+from conclave.runs.simulation_options import DEFAULT_RUNS, RUNS, SEED, STEPS
 from conclave.runs.verdict import Outcome, Run, Verdict, VerdictBuilder
 from conclave.search.random_walk import Walker
 from conclave.search.shrinking import replay_labels, shrink
@@ -34,20 +35,6 @@ if TYPE_CHECKING:
     from conclave.language.model import State
     from conclave.native.compiled import NativeSystem
     from conclave.search.random_walk import Labels
-
-DEFAULT_RUNS = 10_000
-RUNS = Option[int | None](
-    name="runs",
-    default=None,
-    help=f"how many random runs ({DEFAULT_RUNS}; with --seconds, as many as there is time for)",
-    metavar="K",
-    parse=int,
-    least=0,
-)
-STEPS = Option(
-    name="steps", default=200, help="maximum length of a random run (default: 200)", metavar="K", parse=int, least=0
-)
-SEED = Option(name="seed", default=0, help="seed of the random runs (default: 0)", metavar="K", parse=int)
 
 _PROGRESS_SECONDS = 0.1
 _BYTES_PER_STEP = 16

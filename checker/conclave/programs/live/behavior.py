@@ -1,0 +1,175 @@
+"""The local states of a live run: a tree of histories, with one living process for each node and party."""
+
+from __future__ import annotations
+
+import gc
+import math
+from collections.abc import Hashable, Iterable, Sequence
+from contextlib import suppress
+from types import CoroutineType
+from typing import Any
+
+from conclave.actors.local import EventOutcomes, HiddenState, LocalState
+from conclave.actors.process import ActorEvent, ActorMove, CheckedProcess, EventKind
+from conclave.actors.sandbox import StepAborted, capture_output
+from conclave.language.tables import ROW_LOCK
+from conclave.programs.behavior import ProgramBehavior, new_modules
+from conclave.programs.config import ProgramConfig
+from conclave.programs.loading.modules import Modules
+from conclave.programs.process import ProgramProcess
+from conclave.programs.program import Program
+from conclave.programs.world import World
+
+MAX_TICKS = 1 << 30
+"""More than any run needs: twelve days, even if a tick is a millisecond."""
+_COLLECTION_THRESHOLD = 200_000
+"""After so many new objects, the garbage of earlier runs is collected."""
+
+
+class OverBudget(StepAborted):
+    """A block has taken more steps of programs than it may."""
+
+
+class LiveWorld(World):
+    """A world that forgets nothing, since its states need not repeat: clocks are exact, and ids are never reused."""
+
+    max_overshoots = math.inf
+
+    def __init__(self, values: dict[str, Any]) -> None:
+        super().__init__(values)
+        self.is_absolute = True
+        self.fresh_values = MAX_TICKS
+
+    @property
+    def horizon(self) -> int:
+        return 1 + int(self._last_tick or MAX_TICKS)
+
+
+class LiveProcess(ProgramProcess):
+    def _coroutines(self) -> Iterable[CoroutineType[Any, Any, Any]]:
+        """Ask ``asyncio`` for its tasks, since the objects of this process may be unreadable."""
+        tasks = getattr(self.modules.loaded.get("asyncio.tasks"), "__dict__", {})
+        known = tasks.get("_scheduled_tasks", tasks.get("_all_tasks", ()))  # the name depends on the version of Python
+        return [task.get_coro() for task in known if type(task.get_coro()) is CoroutineType]
+
+
+class LiveBehavior(ProgramBehavior):
+    """A step is a function of the history, the event and its seed, so the rules can look it up as in a search.
+
+    modules: for each node and party, the libraries that it runs on. Processes that share them take turns through the
+        journal, which costs several times as much as a step.
+    """
+
+    def __init__(self, config: ProgramConfig, may_crash: Sequence[bool], modules: Sequence[Modules]) -> None:
+        self.own_modules = modules
+        self._living: dict[int, tuple[LocalState, CheckedProcess]] = {}
+        self.moves = 0
+        """The number of moves that processes have taken, including those that restore a state."""
+        self.max_moves = math.inf
+        super().__init__(config, may_crash, modules[0])
+
+    def renewed(self) -> LiveBehavior:
+        return self if self._version == self.world.version else self.restarted()
+
+    def restarted(self) -> LiveBehavior:
+        """Return a behavior without any steps, in the same world and on the same libraries."""
+        self.close()
+        return LiveBehavior(self.config, self.may_crash, self.own_modules)
+
+    def with_new_libraries(self, world: World, are_separate: bool, keeps_first: bool = False) -> LiveBehavior:
+        """Return a behavior without any steps that shares no libraries with this one, except if it ``keeps_first``."""
+        config = ProgramConfig.of(self.config, world)
+        first = self.modules if keeps_first else new_modules(config)
+        modules = [first] * config.size
+        for me in range(1, config.size):
+            if are_separate and issubclass(config.classes[me], Program):
+                modules[me] = new_modules(config)
+        return LiveBehavior(config, self.may_crash, modules)
+
+    def close(self) -> None:
+        """End all processes. A later step brings them back by their histories."""
+        with ROW_LOCK, capture_output():
+            while self._living:
+                _, (_, process) = self._living.popitem()
+                process.close()
+            if gc.get_count()[0] > _COLLECTION_THRESHOLD:
+                gc.collect()
+
+    def new_process(self, me: int) -> CheckedProcess:
+        if issubclass(self.config.classes[me], Program):
+            return LiveProcess(self.config, me, self.own_modules[me])
+        return super().new_process(me)
+
+    def key(self, process: CheckedProcess) -> Hashable:
+        return object()
+
+    def live(self, local: LocalState) -> CheckedProcess:
+        """Return the one process of a node or party, brought into a state. It leaves the state that it was in."""
+        present, process = self._living.get(local.me, (None, None))
+        if present is local and process is not None and _is_resumable(process):
+            return process
+
+        self._living.pop(local.me, None)
+        with ROW_LOCK, capture_output(), self.running():
+            if process is not None and _is_resumable(process) and (moves := _moves_between(present, local)):
+                self._spend(len(moves))
+                self.repeat(local, process, moves)
+            else:
+                if process is not None:
+                    process.close()
+                self._spend(local.depth)
+                process = self.replay(local)
+        self._living[local.me] = local, process
+        return process
+
+    def _spend(self, moves: int) -> None:
+        self.moves += moves
+        if self.moves > self.max_moves:
+            raise OverBudget
+
+    def _execute(self, local: LocalState, event: ActorEvent, output: Any) -> EventOutcomes:
+        if event.kind is EventKind.CRASH and local in self._remains:
+            return super()._execute(local, event, output)  # only the files matter
+
+        self._spend(1)
+        process = self.live(local)
+        del self._living[local.me]
+        self._cuts = {}
+        after = None
+        try:
+            with self.running():
+                outcome = self.take(local, process, ActorMove(event), output)
+            after = outcome.after
+        finally:
+            if after is None:
+                process.close()
+            else:
+                self._living[local.me] = after, process
+        return EventOutcomes((outcome,), tuple(self._cuts.values()), process.reads_detector, reads_environment=True)
+
+    def _next_shown(self, local: LocalState) -> Any:
+        return self.live(local)
+
+    def parts(self, local: LocalState) -> dict[str, str]:
+        if not issubclass(self.config.classes[local.me], Program) and local not in self._parts:
+            self._parts[local] = self._format_state(self.live(local))
+        # A program that depends on addresses may not come back into a state. The run is shown without its variables.
+        with suppress(HiddenState):
+            return super().parts(local)
+        return {}
+
+
+def _is_resumable(process: CheckedProcess) -> bool:
+    return not isinstance(process, ProgramProcess) or not process.machine.threads or process.machine.is_resumable
+
+
+def _moves_between(earlier: LocalState | None, later: LocalState) -> list[ActorMove]:
+    """Return the moves from one state to another of the same life of a process; none if it does not lead there."""
+    moves = []
+    local = later
+    while local is not earlier:
+        if local.parent is None or local.move is None or not local.is_running:
+            return []
+        moves.append(local.move)
+        local = local.parent
+    return moves[::-1]

@@ -1,0 +1,102 @@
+"""Live runs in a process of their own, so that the search can go on beside them.
+
+The process is forked: it has the libraries that the programs' starts have imported, and begins at once.
+"""
+
+from __future__ import annotations
+
+import os
+import pickle
+import signal
+import threading
+import time
+import warnings
+from collections.abc import Sequence
+from contextlib import suppress
+from dataclasses import replace
+from typing import BinaryIO, NoReturn
+
+from conclave.base.cores import usable_cores
+from conclave.base.deadline import without_deadlines
+from conclave.base.errors import ModelMistake
+from conclave.base.parent import end_with_parent
+from conclave.language.properties import Property
+from conclave.programs.live.binding import LiveSystem
+from conclave.programs.live.simulation import MAX_LENGTH, Finding, LiveSimulation, Tally
+
+SEED = 0
+_NICENESS = 5
+"""If others need the core, the search gets three quarters of the time."""
+_REPORT_SECONDS = 0.2
+
+
+class RunsBeside:
+    """What the runs have found so far. A thread keeps the attributes up to date."""
+
+    def __init__(self, model: LiveSystem, properties: Sequence[Property], memory: int) -> None:
+        self.findings: list[Finding] = []
+        self.tally = Tally()
+        self.mistake: ModelMistake | None = None
+        """What has ended the runs: something that the virtual machine refuses."""
+
+        reading, writing = os.pipe()
+        parent = os.getpid()
+        with warnings.catch_warnings():
+            # Other threads only watch steps or show progress. If the child misses a lock of theirs, the search remains.
+            warnings.simplefilter("ignore", DeprecationWarning)
+            self._child = os.fork()
+        if self._child == 0:
+            os.close(reading)
+            _work(model, properties, os.fdopen(writing, "wb"), parent=parent, memory=memory)
+
+        os.close(writing)
+        self._listener = threading.Thread(target=self._listen, args=(os.fdopen(reading, "rb"),), daemon=True)
+        self._listener.start()
+
+    @property
+    def is_running(self) -> bool:
+        return self._listener.is_alive()
+
+    def stop(self) -> None:
+        if self._child:
+            os.kill(self._child, signal.SIGKILL)
+            with suppress(ChildProcessError):  # the caller ignores SIGCHLD
+                os.waitpid(self._child, 0)
+            self._child = 0
+            self._listener.join()
+
+    def _listen(self, pipe: BinaryIO) -> None:
+        with pipe, suppress(EOFError, pickle.UnpicklingError):
+            while True:
+                message = pickle.load(pipe)
+                if isinstance(message, Finding):
+                    self.findings.append(message)
+                elif isinstance(message, Tally):
+                    self.tally = message
+                else:
+                    self.mistake = ModelMistake(*message)
+
+
+def _work(model: LiveSystem, properties: Sequence[Property], pipe: BinaryIO, *, parent: int, memory: int) -> NoReturn:
+    def send(message: object) -> None:
+        pickle.dump(message, pipe)
+        pipe.flush()
+
+    try:
+        signal.signal(signal.SIGINT, signal.SIG_IGN)  # the parent handles Ctrl-C
+        end_with_parent(parent, memory)
+        if usable_cores() > 1:
+            os.nice(_NICENESS)
+        with without_deadlines():
+            simulation = LiveSimulation(model, properties, SEED, MAX_LENGTH)
+            reported = 0.0
+            for finding in simulation.findings():
+                if finding is not None:
+                    send(finding)
+                if finding is not None or time.monotonic() > reported + _REPORT_SECONDS:
+                    send(replace(simulation.tally))
+                    reported = time.monotonic()
+    except ModelMistake as mistake:
+        send((mistake.problem, mistake.remedy, mistake.position))
+    finally:
+        os._exit(0)  # without the parent's handlers and buffers

@@ -1,0 +1,60 @@
+"""Shortens a live run by leaving steps out, as in delta debugging.
+
+A program cannot skip its heartbeats: time passes only when nothing is due. So the rest of a run is followed
+loosely, and the urgent steps that it lacks are filled in. Steps vanish with the fault or the time that caused them.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterator, Sequence
+
+from conclave.programs.live.run import Choice, LiveRun
+from conclave.programs.live.swarm import take_any_urgent
+
+
+def shrink(choices: Sequence[Choice], name: str, new_run: Callable[[], LiveRun], budget: int) -> list[Choice]:
+    """Return a run that violates the property ``name`` and is no longer than the given one, within ``budget`` steps."""
+    best = list(choices)
+    size = len(best) // 2
+    while size and budget >= len(best):
+        improved = False
+        for candidate in _without_chunks(best, size):
+            run = new_run()
+            _follow_loosely(run, candidate, name, max_length=len(best) - 1)
+            budget -= len(run.steps) + 1
+            if name in run.violations:
+                best = run.choices[: run.violations[name]]
+                improved = True
+            if improved or budget < len(best):
+                break
+        size = min(size, len(best) // 2) if improved else size // 2
+    return best
+
+
+def _without_chunks(choices: list[Choice], size: int) -> Iterator[list[Choice]]:
+    for first in range(0, len(choices), size):
+        yield choices[:first] + choices[first + size :]
+
+
+def _follow_loosely(run: LiveRun, choices: Sequence[Choice], name: str, max_length: int) -> None:
+    def goes_on() -> bool:
+        return len(run.steps) < max_length and name not in run.violations and not run.is_over
+
+    def catch_up() -> None:
+        while goes_on() and take_any_urgent(run):
+            pass
+
+    for choice in choices:
+        is_tick = choice.rule == run.rules.tick.name
+        if is_tick:
+            catch_up()
+        if not goes_on():
+            break
+        if is_tick:
+            run.pass_time(choice.values[0])
+        else:
+            run.follow(choice)
+
+    catch_up()
+    if name not in run.violations:
+        run.end()

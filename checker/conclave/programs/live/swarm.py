@@ -1,0 +1,218 @@
+"""Chooses the steps of a live run. Each run draws its own weights, priorities and moments of faults.
+
+With fixed weights, all runs are alike: a fault is spent early and ends soon. (A. Groce et al., *Swarm Testing*, ISSTA
+2012; S. Burckhardt et al., *A Randomized Scheduler with Probabilistic Guarantees of Finding Bugs*, ASPLOS 2010.)
+"""
+
+from __future__ import annotations
+
+from dataclasses import dataclass, replace
+from random import Random
+
+from conclave.language.model import Rule
+from conclave.language.rules import RuleKind
+from conclave.language.steps import Step
+from conclave.programs.live.binding import SEEDS
+from conclave.programs.live.run import LiveRun, Rules
+from conclave.runs.scope_text import has_budget
+
+_CUTS = {
+    "on_start": "crash_in_start",
+    "on_message": "crash_in_message",
+    "on_segment": "crash_in_segment",
+    "on_timeout": "crash_in_timeout",
+}
+"""For each step of a process, the same with a crash within it."""
+_PRIORITIES = (1, 30, 1000)
+_ATTEMPTS = 12
+"""A fault that is due is tried after so many steps, since it may need a message in transit, for example."""
+_AIMED = 0.75
+"""The probability that a fault strikes the process that has just taken a step, if it can."""
+
+
+@dataclass
+class _Fault:
+    """A fault is due after the step ``moment``; if that is None, once leadership has changed ``changes`` more times."""
+
+    rule: Rule
+    moment: int | None
+    changes: int
+    attempts: int = _ATTEMPTS
+
+
+def possible_faults(rules: Rules) -> list[Rule]:
+    """Return the faults that the parameters allow, except for restarts and for crashes within a step."""
+    faults = (rule for rule in rules.optional if not _is_recovery(rule) and rule.name not in _CUTS.values())
+    return [rule for rule in faults if has_budget(rules.model, rule)]
+
+
+def _is_recovery(rule: Rule) -> bool:
+    return rule.kind is not RuleKind.FAULT or rule.name.startswith("restart")
+
+
+def run_plainly(run: LiveRun, length: int) -> None:
+    """Take no fault, the first option of each choice, and events in the order of the rules."""
+    while len(run.steps) < length and not run.is_over and not run.violations:
+        if not take_any_urgent(run) and not _idle(run):
+            run.end()
+
+
+def take_any_urgent(run: LiveRun) -> bool:
+    return any(run.take(step) for step in run.urgent_steps())
+
+
+def _idle(run: LiveRun) -> bool:
+    ticks = run.ticks_to_next_alarm()
+    return ticks is not None and run.pass_time(ticks)
+
+
+class Swarm:
+    """The habits of one run. ``span`` is about the number of steps in which something new happens."""
+
+    def __init__(self, run: LiveRun, random: Random, span: int) -> None:
+        self._run = run
+        self._random = random
+        self._span = span
+        self._world = run.rules.model._constants.world
+
+        self._priorities = [random.choice(_PRIORITIES) for _ in run.rules.model.Member]
+        self._unusual = random.choice((0.0, 0.2, 1.0, 1.0))
+        """The probability that a step makes its choices at random, and does not take the first options."""
+        self._burst = random.choice((0.0, 0.0, 0.9))
+        """The probability that a fault strikes again at once."""
+
+        faults = possible_faults(run.rules)
+        chosen = [rule for rule in faults if random.random() < 0.75] or faults
+        self._faults = [self._planned(rule) for rule in chosen]
+        has_crashes = any(rule.name.startswith("crash") for rule in chosen)
+        self._cuts = random.choice((0.0, 0.0, 0.3)) if has_crashes else 0.0
+        """The probability of a crash within a step that changes files."""
+
+        self._recoveries: dict[str, int] = {}
+        """For each rule that ends a fault, the tick from which it is taken."""
+        self._last_process: int | None = None
+        self._last_event = 0
+        """The last step that was a fault or its end."""
+
+    def run(self, max_length: int) -> None:
+        """Go on until the faults have had time to show their effects."""
+        run = self._run
+        aftermath = self._random.choice((1, 1, 2, 4)) * self._span
+        while len(run.steps) < max_length and not run.is_over and not run.violations:
+            if len(run.steps) > max(self._last_event, self._span) + aftermath and not self._recoveries:
+                return
+
+            before = run.leadership
+            if self._strike() or self._recover():
+                self._last_event = len(run.steps)
+            elif not self._take_urgent() and not self._pass_time():
+                run.end()
+            if run.leadership != before:
+                self._aim()
+
+    # Faults
+
+    def _planned(self, rule: Rule) -> _Fault:
+        """Half of the faults come just after a change of leader or term, where most mistakes are."""
+        random = self._random
+        if random.random() < 0.5:
+            return _Fault(rule, None, changes=random.choice((1, 1, 1, 2, 3)))
+        return _Fault(rule, len(self._run.steps) + random.randrange(2 * self._span), changes=0)
+
+    def _aim(self) -> None:
+        for fault in self._faults:
+            fault.changes -= 1
+            if fault.moment is None and fault.changes <= 0:
+                fault.moment = len(self._run.steps) + self._random.choice((0, 0, 0, 1, 2, 4))
+
+    def _strike(self, is_idle: bool = False) -> bool:
+        """Take a fault that is due. If the run ``is_idle``, it would never get to a later moment."""
+        length = len(self._run.steps)
+        for fault in list(self._faults):
+            if not is_idle and (fault.moment is None or fault.moment > length):
+                continue
+            if self._take_any(fault.rule):
+                self._faults.remove(fault)
+                is_repeated = self._random.random() < self._burst
+                self._faults.append(_Fault(fault.rule, length, 0) if is_repeated else self._planned(fault.rule))
+                self._plan_recoveries()
+                return True
+            fault.attempts -= 1
+            if fault.attempts == 0:
+                self._faults.remove(fault)
+        return False
+
+    def _take_any(self, rule: Rule) -> bool:
+        steps = self._run.steps_of(rule)
+        self._random.shuffle(steps)
+        if self._random.random() < _AIMED and rule.subject is not None:
+            place = rule.subject
+            steps.sort(key=lambda step: step.arguments[place].value != self._last_process)
+        return any(self._run.take(step) for step in steps)
+
+    def _plan_recoveries(self) -> None:
+        for rule in filter(_is_recovery, self._run.rules.optional):
+            self._recoveries.setdefault(rule.name, self._run.now + self._duration())
+
+    def _duration(self) -> int:
+        """Draw how long a fault lasts: hardly at all, or about as long as one of the programs' own waits."""
+        random = self._random
+        if random.random() < 0.25 or not self._world.durations:
+            return random.choice((0, 1))
+        durations = sorted(self._world.durations)
+        milliseconds = durations[-1] if random.random() < 0.5 else random.choice(durations)
+        return 1 + int(milliseconds * random.choice((0.5, 1, 1, 2, 3))) // self._world.tick
+
+    def _recover(self) -> bool:
+        for name, due in list(self._recoveries.items()):
+            if due <= self._run.now:
+                if self._take_any(self._run.rules.by_name[name]):
+                    return True
+                del self._recoveries[name]
+        return False
+
+    # The steps of processes, and time
+
+    def _take_urgent(self) -> bool:
+        random = self._random
+        steps = self._run.urgent_steps()
+        while steps:
+            weights = [self._priorities[step.arguments[0].value] for step in steps]
+            [index] = random.choices(range(len(steps)), weights)
+            step = self._seeded(steps.pop(index))
+            if self._take_with_crash(step) or self._run.take(step):
+                self._last_process = step.arguments[0].value
+                if random.random() * self._span < 3:  # a few times in each span
+                    self._priorities[step.arguments[0].value] = random.choice(_PRIORITIES)
+                return True
+        return False
+
+    def _seeded(self, step: Step) -> Step:
+        if self._random.random() >= self._unusual:
+            return step
+        seed = self._random.randrange(SEEDS)
+        arguments = (replace(one, value=seed) if one.name == "way" else one for one in step.arguments)
+        return Step(step.rule, tuple(arguments))
+
+    def _take_with_crash(self, step: Step) -> bool:
+        name = _CUTS.get(step.rule, "")
+        if name not in self._run.rules.by_name or self._random.random() >= self._cuts:
+            return False
+        if not self._run.take(Step(name, step.arguments)):
+            return False
+        self._last_event = len(self._run.steps)
+        self._plan_recoveries()
+        return True
+
+    def _pass_time(self) -> bool:
+        """Jump to the next deadline or recovery. If there is none, only a fault can make something happen."""
+        run = self._run
+        waits = [due - run.now for due in self._recoveries.values()]
+        waits += filter(None, [run.ticks_to_next_alarm()])
+        if waits and run.pass_time(min(waits)):
+            return True
+
+        if self._recoveries:  # time does not pass if nothing waits for it
+            self._recoveries = dict.fromkeys(self._recoveries, run.now)
+            return True
+        return self._strike(is_idle=True)
