@@ -83,6 +83,8 @@ def contradictions(result: Run, cross_checks: Sequence[Verdict]) -> Iterator[Con
 def _contradict(a: Verdict, b: Verdict, scope: Scope | None) -> bool:
     if a.outcome not in DEFINITE or b.outcome not in DEFINITE:
         return False
+    if Outcome.MODEL_ERROR in (a.outcome, b.outcome) and (a.extent.excludes_errors or b.extent.excludes_errors):
+        return False
     if (a.outcome is Outcome.HOLDS) != (b.outcome is Outcome.HOLDS):
         return True
 

@@ -31,6 +31,9 @@ class PortfolioRole:
     max_idle_seconds: it never works longer than this without showing progress.
     outlasts_search: whether it is still of use when the explorer has all states.
     keeps_trial: whether its trial goes on while another engine shows progress.
+    pauses_others: whether other engines pause while it shows progress. A proof from lemmas may still fail in its last
+        step, and then the others are needed to find the violation.
+    max_promising_seconds: after this much work, its reports of progress count for nothing.
     """
 
     trial_seconds: float
@@ -40,6 +43,8 @@ class PortfolioRole:
     outlasts_search: bool = False
     options: Mapping[str, Any] = field(default_factory=dict)
     keeps_trial: bool = False
+    pauses_others: bool = True
+    max_promising_seconds: float = math.inf
 
 
 class Engine(ABC):

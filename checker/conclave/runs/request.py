@@ -1,7 +1,7 @@
 """The input of an engine: a model, the properties to check, and resource limits."""
 
 from collections.abc import Callable, Mapping, Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from functools import cached_property
 from typing import Any, Generic, TypeVar
 
@@ -11,7 +11,7 @@ from conclave.language.model import Model
 from conclave.language.parameter_text import title_of
 from conclave.runs.forecast import Budget
 from conclave.runs.memory_limit import default_memory
-from conclave.runs.progress import ProgressCallback
+from conclave.runs.progress import Progress, ProgressCallback
 from conclave.runs.property_selection import PropertySelection, select_properties
 from conclave.runs.verdict import Run, Verdict
 
@@ -80,6 +80,8 @@ class Request:
     """Receives the verdicts of a finished phase, which stand even if the time ends in a later one."""
     has_company: bool = False
     """Whether other concurrent requests already keep all cores busy."""
+    is_beside_explorer: bool = False
+    """Whether the default engine asks. Then only what reaches ``on_verdict`` counts, and it must be about this n."""
 
     known_depth: int | None = None
     """The depth of the state space, if an exhaustive search has determined it."""
@@ -100,6 +102,14 @@ class Request:
     def selection(self) -> PropertySelection:
         """The properties to check. Raises ``UsageError`` for an unknown name."""
         return select_properties(self.model, self.properties)
+
+    def report_activity(self, activity: str, is_promising: bool) -> None:
+        """Report the progress of an engine that counts no states."""
+        if self.on_progress is None:
+            return
+
+        nothing = Progress(self.title, 0, 0, 0, 0, memory=0, limit=self.memory, rate=0, seconds=self.deadline.elapsed)
+        self.on_progress(replace(nothing, activity=activity, is_promising=is_promising))
 
     @property
     def title(self) -> str:

@@ -34,6 +34,7 @@ class Extent:
     steps: the maximum length of a random run.
     is_confirmed: False if Z3 did not finish checking a proof with decision diagrams.
     details: further phrases for the reader, such as "by Z3".
+    excludes_errors: whether a proof of a state property leaves out runs with some model errors, such as a full link.
     """
 
     method: Method
@@ -41,6 +42,7 @@ class Extent:
     steps: int | None = None
     is_confirmed: bool = True
     details: tuple[str, ...] = ()
+    excludes_errors: bool = False
 
 
 _FAULTS = {

@@ -14,7 +14,9 @@ from conclave.runs.forecast import SLOWDOWN, Forecast
 from conclave.runs.progress import Progress
 
 TICK, MEMORY = 0.1, 16 << 30
-ROLES = {name: engine.role for name, engine in engines().items() if engine.role}
+ALL_ROLES = {name: engine.role for name, engine in engines().items() if engine.role}
+ROLES = {name: role for name, role in ALL_ROLES.items() if role.pauses_others}
+"""The proofs from lemmas are in ``test_provers.py``."""
 
 # Thousands of states and of frontier states, recorded from the explorer, which finds two million states a second.
 BULLY = [(38, 19), (146, 58), (301, 115), (559, 197), (810, 261), (1129, 332), (1489, 401), (2022, 480), (2594, 534),

@@ -37,6 +37,7 @@ from conclave.runs.engine_names import AUTO, BDD, EXPLORER, POR
 from conclave.runs.progress import Progress
 from conclave.runs.property_selection import state_properties
 from conclave.runs.request import Request
+from conclave.runs.scope_text import Method
 from conclave.runs.verdict import Outcome, Run, Stop, Verdict
 from conclave.smt.effort import BOUNDED, INDUCTION
 
@@ -283,11 +284,13 @@ class Portfolio:
         """Fill the explorer's open verdicts from the workers'. Raise ``ConclaveError`` if engines disagree."""
         others = list(map(_reassign_model_error, self._worker_verdicts()))
         if any(v.overflow is not None for v in (*result.verdicts, *others)):  # some proofs ignore a full link
-            others = [v for v in others if v.engine not in _PROVERS or v.outcome is not Outcome.HOLDS]
+            others = [v for v in others if not _is_partial_proof(v)]
+        if any(v.outcome is Outcome.MODEL_ERROR for v in (*result.verdicts, *others)):
+            others = [v for v in others if not v.extent.excludes_errors]
         _require_agreement(result, others)
 
-        # Later entries win, so each property gets its shortest counterexample.
-        best = {v.property: v for v in sorted(others, key=lambda v: -len(v.trace or ()))}
+        # Later entries win, so each property gets its shortest counterexample, or the proof that says most.
+        best = {v.property: v for v in sorted(others, key=_merit)}
         decided = [v.property for v in result.verdicts if not v.is_final and v.property in best]
         if not decided and self._stop is ALL_DECIDED:
             return result
@@ -302,7 +305,7 @@ class Portfolio:
         verdicts = [v if v.is_final else best.get(v.property, stopped(v)) for v in result.verdicts]
 
         requested = [v for v in verdicts if v.property != NO_MODEL_ERROR.name]
-        is_proved = all(v.outcome is Outcome.HOLDS for v in requested) and any(v.engine in _PROVERS for v in requested)
+        is_proved = all(v.outcome is Outcome.HOLDS for v in requested) and any(map(_is_partial_proof, requested))
         if is_proved and not self._request.selection.errors:  # then an unknown about model errors is no failure
             verdicts = [v for v in verdicts if v.outcome is not Outcome.UNKNOWN]
 
@@ -328,9 +331,24 @@ def _require_agreement(result: Run, others: list[Verdict]) -> None:
 def _credit(verdict: Verdict) -> str:
     """Describe which engine decided a property and, for a proof, its scope."""
     credit = f"decided by {verdict.engine}, which searched beside the explorer"
-    if verdict.engine in _PROVERS and verdict.outcome is Outcome.HOLDS:
-        return f"{credit}: {', '.join(verdict.extent.details)}"
-    return credit
+    if not _is_partial_proof(verdict):
+        return credit
+
+    details = [*verdict.extent.details]
+    if verdict.extent.method is Method.EVERY_N:
+        details.insert(0, "for every n")
+    return f"{credit}: {', '.join(details)}"
+
+
+def _is_partial_proof(verdict: Verdict) -> bool:
+    """Return whether the verdict is a proof that may leave a model error open."""
+    return verdict.outcome is Outcome.HOLDS and (verdict.engine in _PROVERS or verdict.extent.excludes_errors)
+
+
+def _merit(verdict: Verdict) -> tuple[int, bool, bool, bool]:
+    """Order the verdicts on one property, so that the most informative is the greatest."""
+    is_vacuous = verdict.vacuous is not None
+    return -len(verdict.trace or ()), is_vacuous, not verdict.horizon, not verdict.extent.excludes_errors
 
 
 def _reassign_model_error(verdict: Verdict) -> Verdict:

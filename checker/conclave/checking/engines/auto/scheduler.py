@@ -33,6 +33,12 @@ class EngineStatus:
     is_promising: bool = False
     idle_seconds: float = 0.0
     can_finish: bool = True
+    work_seconds: float = 0.0
+
+    @property
+    def is_trusted(self) -> bool:
+        """Whether it reports a proof as likely, and has not done so for too long."""
+        return self.is_promising and self.work_seconds < self.role.max_promising_seconds
 
 
 @dataclass(frozen=True)
@@ -57,13 +63,15 @@ def schedule(explorer: Progress, engines: Mapping[str, EngineStatus], last: Sche
 
     live = {name: status for name, status in engines.items() if not status.is_finished and name not in last.stopped}
     crowded = {name for name, status in live.items() if _is_in_the_way(explorer, status.role)}
-    promising = frozenset(name for name, status in live.items() if status.is_promising)
+    promising = frozenset(name for name, status in live.items() if status.is_trusted)
     stopped = last.stopped | (crowded - promising)
     trying = {name for name, status in live.items() if _may_try(explorer, status, credit)}
 
     if promising and (credit > 0 or promising & crowded):
         on_trial = {name for name in trying if live[name].idle_seconds < live[name].role.trial_seconds}
         kept = {name for name in on_trial if live[name].role.keeps_trial}
+        if not any(live[name].role.pauses_others for name in promising):
+            kept = trying
         return Schedule(promising | (kept - stopped), stopped, explorer_waits=True, delay=delay)
     return Schedule((promising | trying) - stopped, stopped, explorer_waits=False, delay=delay)
 
@@ -71,11 +79,13 @@ def schedule(explorer: Progress, engines: Mapping[str, EngineStatus], last: Sche
 def advanced(status: EngineStatus, is_running: bool, interval: float) -> EngineStatus:
     """Return the status of an engine after ``interval`` seconds in which it worked or paused."""
     idle_seconds = status.idle_seconds
-    if status.is_promising:
+    if status.is_trusted:
         idle_seconds = 0.0
     elif is_running:
         idle_seconds += interval
-    return replace(status, is_running=is_running, idle_seconds=idle_seconds)
+
+    work_seconds = status.work_seconds + interval * is_running
+    return replace(status, is_running=is_running, idle_seconds=idle_seconds, work_seconds=work_seconds)
 
 
 def _is_in_the_way(explorer: Progress, role: PortfolioRole) -> bool:

@@ -180,6 +180,7 @@ class WorkerProcess:
             properties=job.properties,
             memory=job.memory,
             deadline=Deadline(job.seconds),
+            is_beside_explorer=True,
         )
         run_engine(
             replace(request, options=options, on_verdict=on_verdict, on_progress=on_progress, finds_sizes=False),

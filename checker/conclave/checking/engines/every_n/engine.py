@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING, Any
 
 from conclave.base.deadline import Cause, GaveUp, interruptible
 from conclave.base.errors import ConclaveError, ModelMistake, UsageError
-from conclave.checking.engine import Engine, timed_run
+from conclave.checking.engine import Engine, PortfolioRole, timed_run
 from conclave.checking.engines.every_n.small_instances import small_counterexamples, small_violations
 from conclave.checking.engines.every_n.termination import TerminationVerdicts
 from conclave.checking.engines.symbolic.engine import CERTIFICATE
@@ -40,11 +40,54 @@ class EveryNEngine(Engine):
     name = EVERY_N
     summary = "proofs for every number of nodes (ignores n=)"
     options = (CERTIFICATE,)
+    role = PortfolioRole(
+        trial_seconds=30,
+        memory_share=0.25,
+        max_idle_seconds=120,
+        outlasts_search=True,
+        keeps_trial=True,
+        pauses_others=False,
+        max_promising_seconds=60,
+    )
 
     def supports(self, formula: Formula | None) -> bool:
         return formula is None
 
+    def can_finish(self, request: Request) -> bool:
+        """Return whether the model states lemmas, and the explorer need not go on to look for model errors."""
+        return bool(request.model.lemma_names) and not request.selection.errors
+
     def check(self, request: Request) -> Run:
+        if request.is_beside_explorer:
+            return self._prove_in_turn(request)
+        return self._check(request)
+
+    def _prove_in_turn(self, request: Request) -> Run:
+        """Report each proof as soon as it is tested. A counterexample would be about another number of nodes."""
+        model = request.model
+        chosen = request.selection
+        states = [prop for prop in chosen.states if prop.is_plain]
+        invariants = [prop.name for prop in states if prop.scope is Scope.ALWAYS]
+        liveness = [prop.name for prop, _ in chosen.temporal] + [p.name for p in states if p.name not in invariants]
+
+        verdicts = []
+        is_promising = bool(model.lemma_names)
+        for name in [*invariants, *liveness]:
+            request.report_activity(f"a proof of {name} for every n", is_promising)
+            try:
+                if any(prop.name == name and _is_vacuous(model, prop) for prop in states):
+                    continue  # the other engines say so
+                verdict = self._check(replace(request, properties=(name,))).verdict(name)
+            except (ModelMistake, UsageError, KeyError):  # it cannot be translated, or is left out
+                continue
+
+            verdicts.append(verdict)
+            is_promising &= verdict.cause is not Cause.INCONCLUSIVE
+            if verdict.outcome is Outcome.HOLDS and request.on_verdict is not None:
+                request.on_verdict(verdict)
+        return timed_run(request, model, verdicts, ())
+
+    def _check(self, request: Request) -> Run:
         from conclave.every_n.prover import InvariantProver, with_all_obstacles
         from conclave.smt.solvers import session
 
@@ -78,6 +121,8 @@ class EveryNEngine(Engine):
                     verdicts.append(verdict)
                     notes += proof_notes
         except ModelMistake as mistake:
+            if request.is_beside_explorer:
+                raise
             _check_predicates(request)
             with session():
                 raise with_all_obstacles(mistake, request.model, [prop.function for prop in invariants]) from None
@@ -88,10 +133,11 @@ class EveryNEngine(Engine):
             undecided = [*invariants, *liveness][len(verdicts) :]
             verdicts += [builder.unknown(prop, stop) for prop in undecided]
 
-        if any(verdict.cause is Cause.INCONCLUSIVE for verdict in verdicts):
-            _check_predicates(request)
-        if not interrupted:
-            verdicts = _refute_unproved(request, verdicts)
+        if not request.is_beside_explorer:
+            if any(verdict.cause is Cause.INCONCLUSIVE for verdict in verdicts):
+                _check_predicates(request)
+            if not interrupted:
+                verdicts = _refute_unproved(request, verdicts)
         verdicts = _test_proofs(request, verdicts)
 
         given = request.model.parameters.get("n")
@@ -117,7 +163,20 @@ def translation_error(model: Model) -> str | None:
 
 def proof_extent(model: Model) -> Extent:
     files = " in which no client has a second file" if FILES in open_sizes(model) else ""
-    return Extent(Method.EVERY_N, details=(f"runs without a model error{files}",))
+    return Extent(Method.EVERY_N, details=(f"runs without a model error{files}",), excludes_errors=True)
+
+
+def _is_vacuous(model: Model, prop: Property) -> bool:
+    from conclave.compiler.compile import compile_model
+
+    return prop.lacking is not None and compile_model(_with_few_nodes(model), [prop]).predicates[0].is_always_true
+
+
+def _with_few_nodes(model: Model) -> Model:
+    """Return the model with at most three nodes, which compile quickly."""
+    if model.parameters.get("n", 0) <= 3:
+        return model
+    return type(model)(**{**model.parameters, "n": 3})
 
 
 def _check_predicates(request: Request) -> None:
@@ -125,13 +184,9 @@ def _check_predicates(request: Request) -> None:
     from conclave.compiler.compile import compile_model
     from conclave.compiler.truth_tests import NoTruthValue
 
-    model = request.model
     try:
         with interruptible(request.deadline):
-            # Three nodes compile quickly, and the error does not depend on their number.
-            small = model
-            if model.parameters.get("n", 0) > 3:
-                small = type(model)(**{**model.parameters, "n": 3})
+            small = _with_few_nodes(request.model)  # the error does not depend on their number
             compile_model(small, [prop for prop in request.selection.states if prop.is_plain])
     except (GaveUp, ConclaveError) as problem:  # any other error may be due to this number of nodes
         if isinstance(problem, NoTruthValue):
@@ -196,7 +251,7 @@ def _prove_invariant(
     try:
         proof = prover.prove(prop.function)
     except LemmasNeeded:
-        if refuted := _counterexamples(request, [prop.name]):
+        if not request.is_beside_explorer and (refuted := _counterexamples(request, [prop.name])):
             return refuted[prop.name], []
         raise
     evidence: dict[str, Any] = {"seconds": time.perf_counter() - started}

@@ -1,0 +1,48 @@
+"""Proofs from lemmas as a part of the default engine."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+from pathlib import Path
+
+import pytest
+
+from conclave.base.deadline import Deadline
+from conclave.checking.engines.auto.engine import Portfolio
+from conclave.checking.loading.find_model import find_model
+from conclave.checking.run_engine import run_engine
+from conclave.runs.progress import Progress
+from conclave.runs.request import Request
+from conclave.runs.verdict import Outcome, Verdict
+from tests.checking.engines.test_auto import MUCH, Patient, only
+from tests.checking.portfolio.test_scheduler import ALL_ROLES, TICK, play, steady
+
+
+Token = find_model(str(Path(__file__).parents[2] / "examples" / "one_token.py"))
+"""A worker reports proofs only about a model whose file it can compare."""
+
+
+def test_a_proof_for_every_n_ends_the_search_and_says_what_it_leaves_open(monkeypatch: pytest.MonkeyPatch) -> None:
+    only(monkeypatch, "every-n")
+    run = Portfolio(Request(Token(n=7), "token", ["one works"], MUCH, Deadline(100))).check(Patient())
+    verdict = run.verdict("one works")
+    assert (verdict.outcome, verdict.engine) == (Outcome.HOLDS, "every-n")
+    assert run.notes[-1].endswith("beside the explorer: for every n, runs without a model error")
+    assert run.holds
+
+
+def test_a_violation_with_another_number_of_nodes_is_not_reported() -> None:
+    told: list[Verdict] = []
+    reports: list[Progress] = []
+    request = Request(Token(n=2), properties=["only the low work"], on_verdict=told.append, on_progress=reports.append)
+    run = run_engine(replace(request, is_beside_explorer=True), "every-n")
+    assert (told, run.violated) == ([], {})
+    assert reports[0].is_promising
+    assert run_engine(request, "every-n").violated
+
+
+def test_a_prover_makes_the_explorer_wait_for_a_while_and_pauses_no_other_engine() -> None:
+    ticks = play(steady(1e6, will_fit=False), 20, lambda name, worked: name == "every-n", roles=ALL_ROLES)
+    waiting = [tick for tick in ticks if "explorer" not in tick]
+    assert all({"every-n", "bmc"} <= tick for tick in waiting)
+    assert TICK * len(waiting) == pytest.approx(ALL_ROLES["every-n"].max_promising_seconds, abs=1)
