@@ -9,6 +9,7 @@ from typing import Any
 
 from conclave.actors.actor import state_of
 from conclave.actors.runtime import Reply, Request, Runtime
+from conclave.actors.sandbox import StepAborted
 from conclave.actors.snapshot import attributes_of
 from conclave.language.diagnostics.source_positions import is_checker_file
 
@@ -44,7 +45,7 @@ def format_value(value: Any, depth: int = _MAX_DEPTH, is_own: _Filter = _every) 
     if not is_record and not is_collection:
         try:
             return re.sub(r" at 0x[0-9a-f]+", "", repr(value))
-        except Exception:
+        except (Exception, StepAborted):  # an object of a program may need its machine
             return f"<{cls.__name__}>"
 
     if depth == 0:

@@ -31,12 +31,13 @@ from conclave.language.diagnostics.mistakes import raise_all
 from conclave.language.diagnostics.source_positions import class_position, position_of
 from conclave.language.tables import ROW_LOCK
 from conclave.programs.config import ProgramConfig
+from conclave.programs.directory import DirectoryProcess, private_path_notes, sharing_mistakes
 from conclave.programs.formatting import format_packet, format_program
 from conclave.programs.loading.modules import Modules
 from conclave.programs.machine.packets import Alarm, Reset
 from conclave.programs.machine.scheduler import Machine, Unshown
 from conclave.programs.process import ProgramProcess, Remains, ServerProcess, as_guest
-from conclave.programs.program import Program
+from conclave.programs.program import Program, SharedDirectory
 from conclave.programs.servers.server import Server
 from conclave.programs.walks import ProgramWalk
 
@@ -55,6 +56,7 @@ class ProgramBehavior(Behavior):
     config: ProgramConfig
 
     def __init__(self, config: ProgramConfig, may_crash: Sequence[bool], modules: Modules | None = None) -> None:
+        raise_all(sharing_mistakes(config))
         self.world = config.world
         self.modules = modules or new_modules(config)
 
@@ -89,6 +91,8 @@ class ProgramBehavior(Behavior):
         cls = self.config.classes[me]
         if issubclass(cls, Program):
             return ProgramProcess(self.config, me, self.modules)
+        if cls is SharedDirectory:
+            return DirectoryProcess(self.config, me)
         if issubclass(cls, Server):
             return ServerProcess(self.config, me)
         return CheckedProcess(self.config, me)
@@ -125,7 +129,7 @@ class ProgramBehavior(Behavior):
         return self.world.describe_assumptions()
 
     def portability_notes(self) -> Sequence[str]:
-        return ()
+        return private_path_notes(self.world)
 
     def _is_sandboxed(self, cls: type[Actor]) -> bool:
         return not issubclass(cls, Program)

@@ -10,7 +10,8 @@ from collections import defaultdict
 from typing import TYPE_CHECKING
 
 from conclave.actors.formatting import election_parts, flatten, format_message, format_value
-from conclave.programs.machine.packets import Datagram, Reset, Segment
+from conclave.programs.machine.packets import Datagram, FileCall, FileResult, Reset, Segment
+from conclave.programs.machine.volume import Opened
 
 if TYPE_CHECKING:
     from conclave.programs.process import ProgramProcess
@@ -28,7 +29,37 @@ def format_packet(message: object) -> str:
         return _format_segment(message)
     if isinstance(message, Reset):
         return "[connection reset]"
+    if isinstance(message, FileCall):
+        return _format_call(message)
+    if isinstance(message, FileResult):
+        return _format_result(message)
     return format_message(message)
+
+
+def _format_call(call: FileCall) -> str:
+    target = call.arguments[0] if call.arguments else ""
+    words = [call.name.replace("_", " "), f"file {target}" if isinstance(target, int) else target]
+    if call.name == "open":
+        words += [name for name in ("O_CREAT", "O_EXCL", "O_TRUNC") if call.arguments[1] & getattr(os, name)]
+    elif call.name in ("link", "rename"):
+        words += ["to", call.arguments[1]]
+    elif call.name == "write":
+        words.append(format_bytes(call.arguments[2]))
+    elif call.name in ("lock", "wait_for_lock") and not call.arguments[1][-1]:
+        words.append("(shared)")
+    return " ".join(filter(None, words))
+
+
+def _format_result(result: FileResult) -> str:
+    if result.error:
+        return os.strerror(result.error).lower()
+    if isinstance(result.value, bool):
+        return "locked" if result.value else "not locked"
+    if isinstance(result.value, bytes):
+        return format_bytes(result.value)
+    if isinstance(result.value, Opened):
+        return f"opened as file {result.value.handle}"
+    return "done"
 
 
 def _format_segment(segment: Segment) -> str:

@@ -19,9 +19,11 @@ from conclave.programs.config import ProgramConfig
 from conclave.programs.identity.fingerprint import Fingerprint, live_variables
 from conclave.programs.identity.journal import Change
 from conclave.programs.loading.modules import Modules, NotVirtual
-from conclave.programs.machine.files import FileSystem
+from conclave.programs.local_variables import Locals
+from conclave.programs.machine.file_system import FileSystem
+from conclave.programs.machine.gaps import refusal_for
 from conclave.programs.machine.network import ANY_HOST, Endpoint, Network
-from conclave.programs.machine.packets import Alarm, Datagram, Reset, Segment
+from conclave.programs.machine.packets import Alarm, Datagram, FileResult, Reset, Segment
 from conclave.programs.machine.scheduler import (
     Machine,
     Phrase,
@@ -149,11 +151,13 @@ class ServerProcess(VirtualProcess):
 
 
 class ProgramProcess(VirtualProcess):
+    disk: Any
+
     def __init__(self, config: ProgramConfig, me: int, modules: Modules) -> None:
         super().__init__(config, me)
         self.modules = modules
         self._file = inspect.getfile(config.classes[me])
-        self.files = FileSystem(os.path.dirname(self._file))
+        self.files = FileSystem(config.classes[me], config.values)
         self._rounds: dict[Hashable, int] = {}
         """For each place that draws random values, the number of the last step that did, modulo ``fresh_values``."""
         self._draws: dict[Hashable, int] = {}
@@ -221,7 +225,7 @@ class ProgramProcess(VirtualProcess):
         if isinstance(machine.error, NotVirtual):
             raise _not_virtual(machine.error)
         if machine.error is not None:
-            raise machine.error
+            raise refusal_for(machine.error) or machine.error
 
         self.disk = self.files.contents()
         if event.kind is EventKind.CRASH or (move.cut and machine.is_halted):
@@ -263,6 +267,8 @@ class ProgramProcess(VirtualProcess):
             self.machine.spawn(self._main, is_daemon=False)
         elif kind is EventKind.TIMEOUT:
             self.machine.wake_one()
+        elif isinstance(packet, FileResult):
+            self.files.receive(packet)
         elif isinstance(packet, Datagram):
             self.network.receive_datagram(packet)
         elif isinstance(packet, Segment):
@@ -326,6 +332,7 @@ class ProgramProcess(VirtualProcess):
             if isinstance(resource, Endpoint):
                 self.network.close(resource)
         self.machine.descriptors = {}
+        self.files.exit(self)
 
     def close(self) -> None:
         with as_guest(self.machine):
@@ -396,7 +403,7 @@ class ProgramProcess(VirtualProcess):
 
             walk = Fingerprint(self.modules.journal.shared, self.modules.journal.readers, machine, ignored)
             kernel = machine.descriptors, sorted(network.bound.items()), sorted(network.connections.items())
-            lasting = self.files.entries, sorted(self._rounds.items()), self.has_started
+            lasting = self.files.state(), sorted(self._rounds.items()), self.has_started
             settings = machine.exit_handlers, machine.default_timeout
             roots = self.actor, self.globals, machine.threads, kernel, lasting, *settings
 
@@ -440,6 +447,10 @@ class ProgramProcess(VirtualProcess):
         return MachineView(span, listens, peers, awaited.pop(), max(span - due, 0))
 
     # For invariants and reports
+
+    @property
+    def locals(self) -> Locals:
+        return Locals(self)
 
     def version_of(self, function: Any, sees_all: bool) -> Any:
         """Return this process's copy of an invariant, whose globals are the libraries that the processes use."""

@@ -1,14 +1,42 @@
 """The public base class ``Program``."""
 
-from collections.abc import Iterable
+import os
+from collections.abc import Iterable, Mapping
 from importlib import import_module
 from types import MappingProxyType
 from typing import TYPE_CHECKING, Any, ClassVar
 
 from conclave.actors.actor import Actor
+from conclave.language.party import Party
 
 if TYPE_CHECKING:
     from conclave.actors.subject import ActorSubject
+
+
+SHARED_PARTY = "shared_directory"
+"""The name under which a class with ``shared`` declares the party that holds the directory."""
+
+
+class SharedDirectory(Actor):
+    """The party that holds the shared directory. ``locked_by`` has the processes that lock each file."""
+
+    __is_virtual__ = True
+
+
+class _LocalVariables:
+    """Unlike a property, this gives way to an attribute of the same name."""
+
+    def __get__(self, program: Any, owner: type) -> Mapping[str, Any]:
+        variables: Mapping[str, Any] = self if program is None else program._runtime.locals
+        return variables
+
+
+def shared_directory(cls: type) -> str | None:
+    """Return the ``shared`` of a class if it is a path. Anything else is an attribute of the user's own."""
+    path = getattr(cls, "shared", None)
+    if not issubclass(cls, Program) or not (isinstance(path, str) or hasattr(type(path), "__fspath__")):
+        return None
+    return os.fsdecode(path) or None  # type: ignore[arg-type]
 
 
 class Program(Actor):
@@ -21,7 +49,20 @@ class Program(Actor):
     script: ClassVar[str | None] = None
     """The file that each process runs as ``__main__``, relative to the file of the class."""
 
+    shared: ClassVar[Any] = None
+    """The path of a directory that all nodes see, absolute or relative to the file of the class."""
+
+    locals = _LocalVariables()
+    """The variables of the program's own functions that have not returned, by ``"name"`` or ``"function.name"``."""
+
     __is_virtual__ = True
+
+    def __init_subclass__(cls, **keywords: Any) -> None:
+        if shared_directory(cls) is not None:
+            setattr(cls, SHARED_PARTY, Party("shared directory", actor=SharedDirectory))
+        elif "shared" in vars(cls) and hasattr(cls, SHARED_PARTY):
+            setattr(cls, SHARED_PARTY, None)
+        super().__init_subclass__(**keywords)
 
     @staticmethod
     def __subject__() -> "type[ActorSubject]":

@@ -10,7 +10,7 @@ from conclave.actors.local import LocalState, MoveOutcome
 from conclave.actors.process import ActorEvent, InternedMessage
 from conclave.actors.walks import ActorWalk
 from conclave.language.party import party_argument
-from conclave.programs.machine.packets import Alarm, Reset, Segment
+from conclave.programs.machine.packets import Alarm, FileCall, FileResult, Reset, Segment
 
 if TYPE_CHECKING:
     from conclave.programs.behavior import ProgramBehavior
@@ -42,7 +42,7 @@ class ProgramWalk(ActorWalk):
         return min((left for (_, timer), left in self._ticks.items() if left and timer is Alarm.wait), default=1)
 
     def _is_reliable(self, message: InternedMessage) -> bool:
-        return isinstance(message.value, Segment | Reset)
+        return isinstance(message.value, Segment | Reset | FileCall | FileResult)
 
     def _set_timers(self, after: LocalState, outcome: MoveOutcome) -> None:
         super()._set_timers(after, outcome)

@@ -38,6 +38,8 @@ class World:
         self._looked_up: set[tuple[str, int]] = set()
         self.assumptions: set[str] = set()
         """What a verdict assumes of the features that the programs use."""
+        self.private_paths: defaultdict[str, set[int]] = defaultdict(set)
+        """The processes that create or lock each path outside of the shared directory."""
         self.version = 0
 
     @property

@@ -27,7 +27,7 @@ from conclave.actors.snapshot import CONTENTS, DESCRIPTORS, HEAP_TYPE, WRAPPERS,
 from conclave.base.annotations import ANNOTATION_ATTRIBUTES
 from conclave.language.diagnostics.source_positions import is_checker_file
 from conclave.programs.loading import library
-from conclave.programs.machine import clock, entropy, files, network, sockets, threads
+from conclave.programs.machine import clock, descriptors, entropy, file_status, network, sockets, threads, volume
 from conclave.programs.machine.clock import NANOSECONDS, Age, Instant
 from conclave.programs.machine.scheduler import Machine, Thread, frames_of, position_in
 from conclave.programs.machine.sockets import Socket
@@ -41,13 +41,17 @@ _WARNING_REGISTRY = "__warningregistry__"
 """A warning from C adds this global to a module. It counts the changes of the checker's own warning filters."""
 _TRANSPARENT_ITERATORS = (chain, compress, filterfalse, starmap)
 """Their state is exactly the objects that they refer to. From Python 3.14 on, they cannot be pickled."""
-_DEVICES = {module.__name__ for module in (clock, entropy, files, network, rewriting, sockets, threads, library)}
+_DEVICES = {module.__name__ for module in (clock, entropy, network, rewriting, sockets, threads, library)}
+_DEVICES |= {module.__name__ for module in (descriptors, file_status, volume)}
 """The modules of Conclave whose objects are part of a program's state."""
 _OPAQUE = ("conclave.", "importlib.", "_frozen_importlib")
 _IMMUTABLE_TYPE = 1 << 8
 """``Py_TPFLAGS_IMMUTABLETYPE``."""
 _MARSHAL_VERSION = 2
 """Later versions write back references, with which equal tokens could give different bytes."""
+LOCAL = "reads the local "
+EVERY_LOCAL = "reads every local"
+"""Features of the world: the variables that a property asks for are part of the state."""
 _codes: dict[tuple[CodeType, str], int] = {}
 _known_codes: dict[int, tuple[int, CodeType]] = {}
 
@@ -78,7 +82,8 @@ def _is_inert(value: Any, depth: int = 4) -> bool:
 
 def live_variables(frame: FrameType) -> dict[str, Any]:
     """Return the variables of a frame, without data that it never reads again."""
-    dead = place_of(frame)[1]
+    features = Machine.current.world.features if Machine.current else ()
+    dead = [name for name in place_of(frame)[1] if LOCAL + name not in features and EVERY_LOCAL not in features]
     return {name: value for name, value in variables_of(frame).items() if name not in dead or not _is_inert(value)}
 
 

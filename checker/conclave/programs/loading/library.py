@@ -14,9 +14,10 @@ from typing import Any
 
 from conclave.actors.import_draws import is_stdlib
 from conclave.actors.rewriting import HIDDEN
-from conclave.programs.machine import entropy
+from conclave.programs.machine import entropy, gaps, users
 from conclave.programs.machine.clock import TIME
-from conclave.programs.machine.files import FILES
+from conclave.programs.machine.file_control import FCNTL, lock_section
+from conclave.programs.machine.files import FILES, adjust_streams
 from conclave.programs.machine.scheduler import Unshown, current, of_process, quiet, refuse, shown
 from conclave.programs.machine.sockets import SELECT, SOCKET
 from conclave.programs.machine.threads import THREAD
@@ -37,7 +38,7 @@ _SYSTEM = "calls the system"
 _SYSTEM_MODULES = ("_signal", "_multiprocessing", "pwd", "grp", "resource", "termios", "time")
 REFUSALS = {
     **dict.fromkeys(("_posixsubprocess", "concurrent.futures.process"), _SUBPROCESS),
-    "fcntl": ("locks or controls a file", "files are private to each process: leave the call out"),
+    "fcntl": ("controls a device", "leave the call out"),
     "posix": (_SYSTEM, "files, sockets, threads and clocks are virtual: use these, or replace the call in main"),
     **dict.fromkeys(_SYSTEM_MODULES, (_SYSTEM, "replace the call in main")),
 }
@@ -173,11 +174,16 @@ VIRTUAL: dict[str, dict[str, Any]] = {
     "_socket": SOCKET,
     "_thread": THREAD,
     "atexit": {"register": _at_exit, "unregister": _nothing},
+    "fcntl": FCNTL,
+    "grp": users.GRP,
+    "pwd": users.PWD,
     "posix": {
         **FILES,
-        **{name: getattr(os, name) for name in ("fspath", "strerror", "stat_result", "terminal_size")},
+        **users.IDENTITY,
+        "lockf": lock_section,
+        **{name: getattr(os, name) for name in ("fspath", "strerror", "terminal_size")},
         **dict.fromkeys(("putenv", "unsetenv", "register_at_fork"), _nothing),
-        **dict.fromkeys(("getuid", "geteuid", "getgid", "getppid", "cpu_count"), lambda: 1),
+        **dict.fromkeys(("getppid", "cpu_count"), lambda: 1),
         "_exit": lambda status: of_process().process.exit(status),
         "_have_functions": [],
         "confstr": lambda name: "",
@@ -194,6 +200,7 @@ VIRTUAL: dict[str, dict[str, Any]] = {
     "time": TIME,
 }
 """The functions and classes of virtual modules. Their constants are the real ones."""
+gaps.register(VIRTUAL)
 
 
 class _TlsContext:
@@ -314,6 +321,7 @@ def _adjust_backoff(retry: Any) -> None:
 
 
 ADJUSTMENTS: dict[str, Callable[[Any], None]] = {
+    "_pyio": adjust_streams,
     "asyncio.base_events": _adjust_event_loop,
     "concurrent.futures._base": lambda module: setattr(module.Future, "__hash__", lambda self: 0),
     "concurrent.futures.thread": lambda module: setattr(module.ThreadPoolExecutor, "_counter", int),

@@ -27,6 +27,7 @@ from conclave.actors.sandbox import restart_watchdog, without_collector
 from conclave.base.cache import cache_directory, read_cached, write_cached
 from conclave.programs.identity.journal import Change, Journal
 from conclave.programs.loading import library
+from conclave.programs.machine import gaps
 from conclave.programs.machine.scheduler import Impure, Machine, caught, fatal, is_alive, is_users, quiet, shown, using
 from conclave.programs.world import World
 
@@ -53,6 +54,7 @@ class Modules:
         self._is_sharing = False
 
         helpers = rewriting.HELPERS | {one.__name__: one for one in (caught, fatal, is_alive, quiet, shown)}
+        helpers |= gaps.GUARDS
         self.builtins = vars(builtins) | _unbound(library.BUILTINS)
         self.builtins |= {HIDDEN + name: helper for name, helper in helpers.items()}
         self.builtins["__import__"] = self._import

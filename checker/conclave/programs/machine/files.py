@@ -1,6 +1,6 @@
-"""The private files of a process, and the module ``posix`` on which the real ``os`` and ``io`` stand.
+"""The calls on files of the module ``posix``, on which the real ``os`` and ``io`` stand.
 
-A change of a directory is durable at once. The content of a file is durable once it is synced.
+A call on the shared directory waits. So no expression here holds a value of its own while it makes one.
 """
 
 from __future__ import annotations
@@ -9,279 +9,407 @@ import errno
 import os
 import posixpath
 import stat
-from collections.abc import Callable
-from dataclasses import dataclass
 from typing import Any
 
-from conclave.programs.machine.scheduler import current, of_process
+from conclave.programs.machine.descriptors import (
+    STANDARD_STREAMS,
+    Naming,
+    OpenFile,
+    as_path,
+    call_on,
+    claim,
+    descriptor_of,
+    integer,
+    is_opening_stream,
+    known,
+    opened,
+    place_of,
+    resource_of,
+    system,
+)
+from conclave.programs.machine.file_status import USER, DirEntry, Scan, StatResult, status_of, status_of_open
+from conclave.programs.machine.file_system import TIMES
+from conclave.programs.machine.scheduler import caller, current, is_users, of_process, refuse
+from conclave.programs.machine.volume import Unread
+from conclave.programs.machine.volume import os_error as os_error
+
+_O_PATH = getattr(os, "O_PATH", 0)
+_O_TMPFILE = getattr(os, "O_TMPFILE", 0) & ~os.O_DIRECTORY
+_LOG_BUFFER = 128
+"""A stream that has buffered so many bytes at once is taken for a log. One that appends is from the beginning."""
+
+# Open files
 
 
-def os_error(number: int, *path: Any) -> OSError:
-    return OSError(number, os.strerror(number), *path)
+def _open(path: Any, flags: int, mode: int = 0o777, *, dir_fd: int | None = None) -> int:
+    flags = integer(flags)
+    if flags & _O_PATH:
+        refuse("the program opens a file with O_PATH, which is not virtual", "use O_RDONLY")
+    is_exclusive = flags & os.O_CREAT and flags & os.O_EXCL
+    with Naming(as_path(path)):
+        if flags & _O_TMPFILE:  # as on the file systems that lack it; tempfile then unlinks a named file
+            raise os_error(errno.EOPNOTSUPP)
+        place = place_of(path, dir_fd, follows=not (is_exclusive or flags & os.O_NOFOLLOW))
+        handle, kind, source = system().call(place, "open", flags, _masked(mode))
+
+    if source and kind == stat.S_IFREG and is_users(source):
+        name = source.removeprefix(f"{system().home}/")
+        current().world.assumptions.add(f"programs begin with the real {name}, and change only their copy")
+    if flags & os.O_CREAT and not flags & os.O_APPEND and kind == stat.S_IFREG:
+        claim(place)
+
+    is_log = flags & os.O_ACCMODE == os.O_WRONLY and kind == stat.S_IFREG
+    log = f"the log of {caller()}" if is_log else None
+    descriptor = current().open(OpenFile((place[0], handle), flags, kind, place[1], log))
+    system().inheritable.pop(descriptor, None)
+    return descriptor
 
 
-@dataclass(eq=False)
-class File:
-    """``older`` has the other contents that a crash may leave: the synced one, and the one after a truncation."""
-
-    content: bytes = b""
-    older: tuple[bytes, ...] = ()
+def _masked(mode: int) -> int:
+    return stat.S_IMODE(integer(mode) & 0o7777) & ~system().umask
 
 
-@dataclass(eq=False)
-class OpenFile:
-    file: File | None
-    flags: int
-    offset: int = 0
+def _close(fd: int) -> None:
+    resource = resource_of(fd)
+    machine = current()
+    machine.descriptors.pop(fd, None)
+    system().inheritable.pop(fd, None)
+    remaining = [other for other in machine.descriptors.values() if isinstance(other, OpenFile)]
+
+    if isinstance(resource, OpenFile):
+        # Only through a lock can others tell when a file is closed.
+        has_locks = any(file.has_locked for file in (resource, *remaining))
+        is_last = resource not in remaining
+        del machine, remaining
+        system().call(resource.place, "close", is_last, waits=has_locks)
+    elif resource is not None:
+        machine.process.network.close(resource)
 
 
-class FileSystem:
-    """Maps absolute paths to files, and to None for directories."""
-
-    def __init__(self, home: str) -> None:
-        self.home = home
-        self.entries = dict[str, File | None]({"/": None, "/tmp": None})
-        while home not in self.entries:
-            self.entries[home] = None
-            home = posixpath.dirname(home)
-
-    def contents(self) -> dict[str, bytes]:
-        return {path.removeprefix(f"{self.home}/"): file.content for path, file in self.entries.items() if file}
-
-    def frozen(self) -> tuple[Any, ...]:
-        return tuple((path, file and (file.content, file.older)) for path, file in self.entries.items())
-
-    def thaw(self, frozen: tuple[Any, ...]) -> None:
-        self.entries = {path: file and File(*file) for path, file in frozen}
-
-    def recover(self, choose: Callable[[list[str]], int]) -> None:
-        """Choose what a crash has left of each file that was not synced."""
-        for path, file in self.entries.items():
-            if file and file.older:
-                versions = list(dict.fromkeys((file.content, *file.older)))
-                options = [f"that the crash has left {data!r} in {posixpath.basename(path)}" for data in versions]
-                file.content = versions[choose(options)]
-                file.older = ()
+def _close_range(fd_low: int, fd_high: int, /) -> None:
+    for descriptor in [number for number in of_process().descriptors if fd_low <= number < fd_high]:
+        _close(descriptor)
 
 
-def _system() -> FileSystem:
-    system: FileSystem = of_process().process.files
-    return system
+def _duplicate(fd: int, /) -> int:
+    return current().open(opened(fd))
 
 
-def _resolve(path: Any) -> str:
-    return posixpath.normpath(posixpath.join(_system().home, os.fsdecode(path)))
-
-
-def _look_up(path: Any) -> File | None:
-    if isinstance(path, int):
-        return _opened(path).file
-    if _resolve(path) not in _system().entries:
-        raise os_error(errno.ENOENT, path)
-    return _system().entries[_resolve(path)]
-
-
-def _opened(descriptor: int) -> OpenFile:
-    opened = of_process().descriptors.get(descriptor)
-    if not isinstance(opened, OpenFile):
+def _duplicate_to(fd: int, fd2: int, inheritable: bool = True) -> int:
+    file = opened(fd)
+    if integer(fd2) < 0:
         raise os_error(errno.EBADF)
-    return opened
+    if fd2 in STANDARD_STREAMS:
+        refuse("the program redirects a standard stream with os.dup2", "assign to sys.stdout, or leave that out")
+    if fd != fd2:
+        if fd2 in current().descriptors:
+            _close(fd2)
+        current().descriptors = dict(sorted((current().descriptors | {fd2: file}).items()))
+        set_inheritable(fd2, inheritable)
+    return fd2
 
 
-def _regular(file: File | None, *path: Any) -> File:
-    if file is None:
-        raise os_error(errno.EISDIR, *path)
-    return file
-
-
-def _link(path: Any, entry: File | None, may_exist: bool = False, instead_of: Any = None) -> None:
-    system = _system()
-    target = _resolve(path)
-    if target in system.entries and not may_exist:
-        raise os_error(errno.EEXIST, path)
-    # The parent must be a directory. The default makes a missing one count as a file.
-    if system.entries.get(posixpath.dirname(target), File()) is not None:
-        raise os_error(errno.ENOENT, path)
-    current().process.may_crash_here()
-
-    entries = system.entries
-    if instead_of is not None:
-        old = _resolve(instead_of)
-        # What is below a renamed directory moves with it.
-        entries = {target + p[len(old) :] if f"{p}/".startswith(f"{old}/") else p: e for p, e in entries.items()}
-    # Sorted, so that the order in which files were made is no part of the state.
-    system.entries = dict(sorted((entries | {target: entry}).items()))
-
-
-def _change(file: File, content: bytes, is_synced: bool = False) -> None:
-    if content == file.content:
-        return
-    current().process.may_crash_here()
-
-    if is_synced:
-        file.older = ()
-    else:
-        synced = file.older[0] if file.older else file.content
-        truncated = (content,) if len(content) < len(file.content) else file.older[1:]
-        file.older = (synced, *truncated)
-    file.content = content
-
-
-def _open(path: Any, flags: int, mode: int = 0o777, *, dir_fd: None = None) -> int:
-    if flags & os.O_CREAT and (flags & os.O_EXCL or _resolve(path) not in _system().entries):
-        _link(path, File())
-    file = _look_up(path)
-    if flags & (os.O_WRONLY | os.O_RDWR):
-        regular = _regular(file, path)
-        if flags & os.O_TRUNC:
-            _change(regular, b"")
-    return current().open(OpenFile(file, flags))
-
-
-def _close(descriptor: int) -> None:
-    _opened(descriptor)
-    del current().descriptors[descriptor]
-
-
-def _read(descriptor: int, size: int) -> bytes:
-    opened = _opened(descriptor)
-    data = _regular(opened.file).content[opened.offset : opened.offset + size]
-    opened.offset += len(data)
+def _read_at(fd: int, length: int, offset: int, /) -> bytes:
+    if integer(length) < 0 or integer(offset) < 0:
+        raise os_error(errno.EINVAL)
+    file = opened(fd)
+    if not file.is_readable:
+        raise os_error(errno.EBADF)
+    data: bytes = known(system().call(file.place, "read", offset, length))
     return data
 
 
-def _read_into(descriptor: int, buffer: Any) -> int:
-    data = _read(descriptor, len(buffer))
-    buffer[: len(data)] = data
+def _read(fd: int, length: int, /) -> bytes:
+    file = opened(fd)
+    offset = known(file.offset) if file.is_readable else 0
+    data = _read_at(fd, length, offset)
+    if data:
+        file.offset = offset + len(data)
+    return data
+
+
+def _read_into(fd: int, buffer: Any, /) -> int:
+    data = _read(fd, memoryview(buffer).nbytes)
+    memoryview(buffer).cast("B")[: len(data)] = data
     return len(data)
 
 
-def _write(descriptor: int, buffer: Any) -> int:
-    data = bytes(buffer)
-    if descriptor in (1, 2):  # standard output and error
-        print(data.decode(errors="replace"), end="")
-        return len(data)
+def _bytes_of(buffer: Any) -> bytes:
+    try:
+        return bytes(memoryview(buffer))
+    except TypeError:
+        raise TypeError(f"a bytes-like object is required, not '{type(buffer).__name__}'") from None
 
-    opened = _opened(descriptor)
-    if not opened.flags & (os.O_WRONLY | os.O_RDWR):
+
+def _put(file: OpenFile, data: bytes, offset: Any) -> Any:
+    """Write, and return the offset after that."""
+    if not file.is_writable:
         raise os_error(errno.EBADF)
+    if not data or file.kind == stat.S_IFCHR:
+        return offset
 
-    file = _regular(opened.file)
-    start = len(file.content) if opened.flags & os.O_APPEND else opened.offset
-    opened.offset = start + len(data)
-    content = file.content[:start].ljust(start, b"\0") + data + file.content[opened.offset :]
-    _change(file, content, is_synced=bool(opened.flags & os.O_DSYNC))
+    log = None if file.log in current().world.features else file.log
+    start = None if file.flags & os.O_APPEND else offset
+    end = system().call(file.place, "write", start, data, log, bool(file.flags & os.O_DSYNC))
+    if end is None:  # a finalizer does not wait for the result
+        return offset if isinstance(offset, Unread) else offset + len(data)
+    return end
+
+
+def _write(fd: int, data: Any, /) -> int:
+    data = _bytes_of(data)
+    if fd in (1, 2):  # standard output and error
+        print(data.decode(errors="replace"), end="")
+    else:
+        file = opened(fd)
+        file.offset = _put(file, data, file.offset)
     return len(data)
 
 
-def _seek(descriptor: int, offset: int, whence: int) -> int:
-    opened = _opened(descriptor)
-    size = len(opened.file.content) if opened.file else 0
-    origins = (0, opened.offset, size)  # for SEEK_SET, SEEK_CUR and SEEK_END
-    opened.offset = origins[whence] + offset
-    return opened.offset
+def _write_at(fd: int, data: Any, offset: int, /) -> int:
+    data = _bytes_of(data)
+    if integer(offset) < 0:
+        raise os_error(errno.EINVAL)
+    _put(opened(fd), data, offset)
+    return len(data)
 
 
-def _truncate(path: Any, size: int) -> None:
-    file = _regular(_look_up(path), path)
-    _change(file, file.content[:size].ljust(size, b"\0"))
+def _seek(fd: int, position: int, whence: int, /) -> int:
+    position = integer(position)
+    if not isinstance(resource_of(fd), OpenFile):
+        raise os_error(errno.ESPIPE)
+    file = opened(fd)
+    if whence in (getattr(os, name, None) for name in ("SEEK_DATA", "SEEK_HOLE")):
+        refuse("the program looks for holes in a file, which is not virtual", "read the file")
+    if whence not in (os.SEEK_SET, os.SEEK_CUR, os.SEEK_END):
+        raise os_error(errno.EINVAL)
+    if file.kind == stat.S_IFCHR:
+        return 0
+
+    origin = file.offset if whence == os.SEEK_CUR else 0
+    if whence == os.SEEK_END:
+        origin = system().call(file.place, "stat").size
+    if isinstance(origin, Unread) and is_opening_stream():
+        file.offset = origin
+        return 1
+
+    offset: int = known(origin) + position
+    if offset < 0:
+        raise os_error(errno.EINVAL)
+    file.offset = offset
+    return offset
 
 
-def _sync(descriptor: Any) -> None:
-    file = _opened(descriptor if isinstance(descriptor, int) else descriptor.fileno()).file
-    if file and file.older:
-        current().process.may_crash_here()
-        file.older = ()
+def _truncate(path: Any, length: int) -> None:
+    if integer(length) < 0 or (isinstance(path, int) and not opened(path).is_writable):
+        raise os_error(errno.EINVAL)
+    known(call_on(path, "truncate", length))
 
 
-def _stat(path: Any, **options: Any) -> os.stat_result:
-    file = _look_up(path)
-    mode, size = (stat.S_IFREG | 0o644, len(file.content)) if file else (stat.S_IFDIR | 0o755, 0)
-    return os.stat_result((mode, 0, 0, 1, 0, 0, size, 0, 0, 0), {"st_blksize": 4096})
+def _sync(fd: Any) -> None:
+    file = resource_of(descriptor_of(fd))
+    if not isinstance(file, OpenFile) or file.kind == stat.S_IFCHR:
+        raise os_error(errno.EINVAL)
+    if not file.place[0]:  # no crash loses anything of the shared directory
+        system().call(file.place, "sync")
 
 
-def _list(path: Any = ".") -> list[str]:
-    if _look_up(path) is not None:
-        raise os_error(errno.ENOTDIR, path)
-    return [posixpath.basename(p) for p in _system().entries if posixpath.dirname(p) == _resolve(path) and p != "/"]
+def is_inheritable(fd: int, /) -> bool:
+    resource = resource_of(fd)
+    return resource is None or system().inheritable.get(fd) is resource
 
 
-class _Entry:
-    """An ``os.DirEntry``."""
-
-    def __init__(self, directory: Any, name: str) -> None:
-        self.name = name
-        self.path = posixpath.join(directory, name)
-
-    def is_file(self, **options: Any) -> bool:
-        return _look_up(self.path) is not None
-
-    def is_dir(self, **options: Any) -> bool:
-        return not self.is_file()
-
-    def stat(self, **options: Any) -> os.stat_result:
-        return _stat(self.path)
-
-    def __fspath__(self) -> str:
-        return str(self.path)
-
-    is_symlink = is_junction = staticmethod(bool)
+def set_inheritable(fd: int, inheritable: bool, /) -> None:
+    """It means nothing without ``exec``, but can be read back."""
+    resource = resource_of(fd)
+    system().inheritable.pop(fd, None)
+    if inheritable and resource is not None:
+        system().inheritable[fd] = resource
 
 
-class _Scan:
-    def __init__(self, path: Any = ".") -> None:
-        self._entries = [_Entry(path, name) for name in _list(path)]
-
-    def __next__(self) -> _Entry:
-        if not self._entries:
-            raise StopIteration
-        return self._entries.pop(0)
-
-    def close(self, *details: object) -> None:
-        pass
-
-    def __iter__(self) -> _Scan:
-        return self
-
-    __enter__ = __iter__
-    __exit__ = close
+def _set_blocking(fd: int, blocking: bool, /) -> None:
+    file = opened(fd)
+    file.flags = file.flags & ~os.O_NONBLOCK | (0 if blocking else os.O_NONBLOCK)
 
 
-def _unlink(path: Any, *, dir_fd: None = None, is_directory: bool = False) -> None:
-    if not is_directory:
-        _regular(_look_up(path), path)
-    elif _list(path):
-        raise os_error(errno.ENOTEMPTY, path)
-    current().process.may_crash_here()
-    del _system().entries[_resolve(path)]
+def adjust_streams(streams: Any) -> None:
+    """Keep the buffer of a log that nobody reads empty. It would be different after each line."""
+    buffered = streams.BufferedWriter.write
+
+    def write(self: Any, data: Any) -> Any:
+        has_lines = bool(self._write_buf)
+        count = buffered(self, data)
+        file = current().descriptors.get(self.raw._fd) if type(self.raw) is streams.FileIO else None
+        if not isinstance(file, OpenFile) or not file.log or {file.log, TIMES} & current().world.features:
+            return count
+
+        is_growing = has_lines and (file.flags & os.O_APPEND or len(self._write_buf) > _LOG_BUFFER)
+        if is_growing and not isinstance(file.offset, Unread):
+            file.offset = file.log
+            system().call(file.place, "write", file.log, b"", file.log, True)
+        if file.offset == file.log:
+            self._write_buf.clear()
+        return count
+
+    streams.BufferedWriter.write = write
 
 
-def _readlink(path: Any) -> str:
-    _look_up(path)
-    raise os_error(errno.EINVAL, path)
+# Names
+
+
+def _create(path: Any, name: str, argument: Any, dir_fd: int | None) -> None:
+    place = place_of(path, dir_fd, follows=False)
+    if place == (True, system().mount):  # filelock asks at each attempt, and the answer never changes
+        raise os_error(errno.EEXIST)
+    system().call(place, name, argument)
+    claim(place)
+
+
+def _make_directory(path: Any, mode: int = 0o777, *, dir_fd: int | None = None) -> None:
+    with Naming(as_path(path)):
+        _create(path, "mkdir", _masked(mode), dir_fd)
+
+
+def _symlink(src: Any, dst: Any, target_is_directory: bool = False, *, dir_fd: int | None = None) -> None:
+    with Naming(as_path(src), as_path(dst)):
+        _create(dst, "symlink", os.fsencode(as_path(src)), dir_fd)
+
+
+def _read_link(path: Any, *, dir_fd: int | None = None) -> Any:
+    path = as_path(path)
+    target = call_on(path, "readlink", dir_fd=dir_fd, follows=False)
+    return target if isinstance(path, bytes) else os.fsdecode(target)
+
+
+def _link(
+    src: Any, dst: Any, *, src_dir_fd: int | None = None, dst_dir_fd: int | None = None, follow_symlinks: Any = None
+) -> None:
+    with Naming(as_path(src), as_path(dst)):
+        source = place_of(src, src_dir_fd, follows=False)
+        if stat.S_ISLNK(_private_mode(source)) and follow_symlinks is not False:
+            refuse("the program links to a symbolic link, which versions of Python do differently", "name its target")
+        target = place_of(dst, dst_dir_fd, follows=False)
+        if source[0] != target[0]:
+            raise os_error(errno.EXDEV)
+        system().call(source, "link", target[1], False)
+    claim(target)
+
+
+def _private_mode(place: Any) -> int:
+    return 0 if place[0] else int(system().call(place, "stat", False).mode)
+
+
+def _rename(src: Any, dst: Any, *, src_dir_fd: int | None = None, dst_dir_fd: int | None = None) -> None:
+    with Naming(as_path(src), as_path(dst)):
+        source = place_of(src, src_dir_fd, follows=False)
+        target = place_of(dst, dst_dir_fd, follows=False)
+        if source[0] != target[0]:
+            raise os_error(errno.EXDEV)
+        if f"{system().directory}/".startswith(f"{posixpath.normpath(source[1])}/"):
+            refuse("the program renames its working directory, which is not virtual", "leave the directory first")
+        system().call(source, "rename", target[1])
+    claim(target)
+
+
+def _unlink(path: Any, *, dir_fd: int | None = None) -> None:
+    call_on(as_path(path), "unlink", dir_fd=dir_fd, follows=False)
+
+
+def _remove_directory(path: Any, *, dir_fd: int | None = None) -> None:
+    call_on(as_path(path), "rmdir", dir_fd=dir_fd, follows=False)
+
+
+def _change_directory(path: Any) -> None:
+    directory = call_on(path, "path_of")
+    system().directory = directory
+
+
+def _access(
+    path: Any, mode: int, *, dir_fd: int | None = None, effective_ids: bool = False, follow_symlinks: bool = True
+) -> bool:
+    try:
+        status = status_of(as_path(path), dir_fd=dir_fd, follow_symlinks=follow_symlinks)
+    except OSError:
+        return False
+    return status.st_mode >> 6 & mode == mode  # the owner's bits
+
+
+def _chmod(path: Any, mode: int, *, dir_fd: int | None = None, follow_symlinks: bool = True) -> None:
+    if not follow_symlinks and stat.S_ISLNK(status_of(path, dir_fd=dir_fd, follow_symlinks=False).st_mode):
+        raise os_error(errno.EOPNOTSUPP, as_path(path))
+    call_on(path, "chmod", integer(mode) & 0o7777, dir_fd=dir_fd)
+
+
+def _chown(path: Any, uid: int, gid: int, *, dir_fd: int | None = None, follow_symlinks: bool = True) -> None:
+    status_of(path, dir_fd=dir_fd, follow_symlinks=follow_symlinks)
+    if not {integer(uid), integer(gid)} <= {-1, USER}:
+        refuse("the program gives a file to another user, who is not virtual", "leave the call out")
+
+
+def _set_times(
+    path: Any, times: Any = None, *, ns: Any = None, dir_fd: int | None = None, follow_symlinks: bool = True
+) -> None:
+    if times is not None and ns is not None:
+        raise ValueError("utime: you may specify either 'times' or 'ns' but not both")
+    if any(pair is not None and (type(pair) is not tuple or len(pair) != 2) for pair in (times, ns)):
+        raise TypeError("utime: 'times' must be either a tuple of two ints or None")
+
+    world = of_process().world
+    if TIMES not in world.features or not world.is_absolute:
+        ns = None
+    elif times is not None:
+        ns = tuple(round(float(seconds) * 1e6) * 1000 for seconds in times)
+    del world
+    call_on(path, "utime", follow_symlinks, ns, dir_fd=dir_fd, follows=follow_symlinks)
+
+
+def _umask(mask: int, /) -> int:
+    before = system().umask
+    system().umask = integer(mask) & 0o777
+    return before
 
 
 FILES: dict[str, Any] = {
-    **dict.fromkeys(("stat", "lstat", "fstat"), _stat),
     **dict.fromkeys(("fsync", "fdatasync"), _sync),
     **dict.fromkeys(("truncate", "ftruncate"), _truncate),
     **dict.fromkeys(("unlink", "remove"), _unlink),
-    **dict.fromkeys(("rename", "replace"), lambda old, new: _link(new, _look_up(old), True, old)),
-    **dict.fromkeys(("chmod", "fchmod", "utime"), lambda path, *_, **__: _stat(path) and None),
-    **dict.fromkeys(("isatty", "get_inheritable", "set_inheritable", "device_encoding", "umask"), lambda *_: False),
-    "open": _open,
+    **dict.fromkeys(("rename", "replace"), _rename),
+    **dict.fromkeys(("chmod", "fchmod"), _chmod),
+    **dict.fromkeys(("chown", "fchown"), _chown),
+    **dict.fromkeys(("chdir", "fchdir"), _change_directory),
+    "DirEntry": DirEntry,
+    "access": _access,
     "close": _close,
+    "closerange": _close_range,
+    "device_encoding": lambda fd: None,
+    "dup": _duplicate,
+    "dup2": _duplicate_to,
+    "fstat": status_of_open,
+    "get_blocking": lambda fd: not opened(fd).flags & os.O_NONBLOCK,
+    "get_inheritable": is_inheritable,
+    "getcwd": lambda: system().directory,
+    "getcwdb": lambda: os.fsencode(system().directory),
+    "isatty": lambda fd: False,
+    "link": _link,
+    "listdir": lambda path=None: [entry.name for entry in Scan(path)],
+    "lseek": _seek,
+    "lstat": lambda path, *, dir_fd=None: status_of(as_path(path), dir_fd=dir_fd, follow_symlinks=False),
+    "mkdir": _make_directory,
+    "open": _open,
+    "pread": _read_at,
+    "pwrite": _write_at,
     "read": _read,
     "readinto": _read_into,
+    "readlink": _read_link,
+    "rmdir": _remove_directory,
+    "scandir": Scan,
+    "set_blocking": _set_blocking,
+    "set_inheritable": set_inheritable,
+    "stat": status_of,
+    "stat_result": StatResult,
+    "symlink": _symlink,
+    "sync": lambda: system().call((False, None), "sync"),
+    "umask": _umask,
+    "utime": _set_times,
     "write": _write,
-    "lseek": _seek,
-    "access": lambda path, *_, **__: _resolve(path) in _system().entries,
-    "getcwd": lambda: _system().home,
-    "link": lambda old, new: _link(new, _regular(_look_up(old), old)),
-    "listdir": _list,
-    "mkdir": lambda path, mode=0o777: _link(path, None),
-    "scandir": _Scan,
-    "DirEntry": _Entry,
-    "readlink": _readlink,
-    "rmdir": lambda path: _unlink(path, is_directory=True),
 }

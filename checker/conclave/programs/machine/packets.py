@@ -2,6 +2,7 @@
 
 from dataclasses import dataclass
 from enum import Enum
+from typing import Any
 
 
 class Alarm(Enum):
@@ -39,3 +40,23 @@ class Segment:
 @dataclass(frozen=True)
 class Reset:
     """All connections with the sender have broken, in a crash or a partition."""
+
+
+@dataclass(frozen=True)
+class FileCall:
+    """A call of a method of the shared ``Volume``. ``thread`` waits for the result; None if nobody does."""
+
+    thread: int | None
+    caller: tuple[Any, ...]
+    name: str
+    arguments: tuple[Any, ...]
+
+
+@dataclass(frozen=True)
+class FileResult:
+    """The value of a ``FileCall``, or the number of its error, or the problem and the remedy of a refusal."""
+
+    thread: int
+    value: Any = None
+    error: int = 0
+    refusal: tuple[str, ...] = ()

@@ -1,0 +1,53 @@
+"""``self.locals``: the variables of the program's own functions that have not returned."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping
+from types import CoroutineType, FrameType
+from typing import Any
+
+from conclave.actors.frames import variables_of
+from conclave.programs.identity.fingerprint import EVERY_LOCAL, LOCAL
+from conclave.programs.machine.scheduler import frames_of, is_users
+
+
+class Locals(Mapping[str, Any]):
+    """``"leader"`` is the variable of the outermost function that has one, and ``"elect.leader"`` that of ``elect``.
+
+    A state leaves out the variables that the code never reads again. So the world learns each name that is asked for.
+    """
+
+    def __init__(self, process: Any) -> None:
+        self._process = process
+
+    def _frames(self) -> Iterator[FrameType]:
+        stacks = [frames_of(thread.greenlet.gr_frame)[::-1] for thread in self._process.machine.threads]
+        tasks = getattr(self._process.modules.loaded.get("asyncio.tasks"), "__dict__", {})
+        known = tasks.get("_scheduled_tasks", tasks.get("_all_tasks", ()))  # the name depends on the version of Python
+        chains = filter(None, (list(_awaited_frames(task.get_coro())) for task in known))
+        stacks += sorted(chains, key=lambda chain: [(frame.f_code.co_filename, frame.f_lineno) for frame in chain])
+        return (frame for stack in stacks for frame in stack if is_users(frame.f_code.co_filename))
+
+    def __getitem__(self, key: str) -> Any:
+        function, _, name = str(key).rpartition(".")
+        self._process.world.use(LOCAL + name)
+        for frame in self._frames():
+            if function in ("", frame.f_code.co_name, frame.f_code.co_qualname):
+                variables = variables_of(frame)
+                if name in variables:
+                    return variables[name]
+        raise KeyError(key)
+
+    def __iter__(self) -> Iterator[str]:
+        self._process.world.use(EVERY_LOCAL)
+        names = (name for frame in self._frames() for name in variables_of(frame))
+        return iter(dict.fromkeys(filter(str.isidentifier, names)))
+
+    def __len__(self) -> int:
+        return sum(1 for _ in self)
+
+
+def _awaited_frames(coroutine: Any) -> Iterator[FrameType]:
+    while type(coroutine) is CoroutineType and coroutine.cr_frame is not None:
+        yield coroutine.cr_frame
+        coroutine = coroutine.cr_await

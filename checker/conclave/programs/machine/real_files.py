@@ -1,0 +1,54 @@
+"""What a volume has before any process writes: the usual directories, and real files, which are only ever read."""
+
+from __future__ import annotations
+
+import os
+import posixpath
+import stat
+from collections.abc import Iterable
+
+NULL = "/dev/null"
+USUAL = ("/dev", "/run/lock", "/tmp", "/var/lib", "/var/lock", "/var/log", "/var/run", "/var/tmp")
+_DIRECTORY = stat.S_IFDIR | 0o755
+
+
+def is_below(path: str, directory: str) -> bool:
+    """Return whether a normalized path is a directory, or lies in it."""
+    return path == directory or path.startswith(directory.rstrip("/") + "/")
+
+
+class RealFiles:
+    """Shows what is below ``roots``. ``empty`` directories exist, like the parents of all, whatever is on the disk."""
+
+    def __init__(self, roots: Iterable[str], empty: Iterable[str]) -> None:
+        self._roots = tuple(root.rstrip("/") + "/" for root in roots)
+        self._directories = {"/"}
+        for path in (*map(posixpath.normpath, self._roots), *empty):
+            while path not in self._directories:
+                self._directories.add(path)
+                path = posixpath.dirname(path)
+
+    def mode_of(self, path: str) -> int | None:
+        """Return the type and the permissions of a path; None if there is neither a file nor a directory."""
+        if path in self._directories:
+            return _DIRECTORY
+        if path == NULL:
+            return stat.S_IFCHR | 0o666
+        if not path.startswith(self._roots):
+            return None
+
+        if os.path.isdir(path):
+            return _DIRECTORY
+        return stat.S_IFREG | 0o644 if os.path.isfile(path) and os.access(path, os.R_OK) else None
+
+    def names_in(self, directory: str) -> set[str]:
+        known = (path for path in (*self._directories, NULL) if path != "/")
+        names = {posixpath.basename(path) for path in known if posixpath.dirname(path) == directory}
+        if f"{directory}/".startswith(self._roots) and os.access(directory, os.R_OK) and os.path.isdir(directory):
+            names.update(os.listdir(directory))
+        return names
+
+    @staticmethod
+    def read(path: str) -> bytes:
+        with open(path, "rb") as file:
+            return file.read()
