@@ -51,10 +51,10 @@ _INTERRUPT_GRACE_SECONDS = 1.0
 
 
 class ActorCheck:
-    """One check of actors. ``describe_assumptions`` returns the note for a model whose properties hold."""
+    """One check of actors. ``describe_assumptions`` says what is assumed of a model whose properties hold."""
 
     def __init__(
-        self, call: EngineCall, describe_assumptions: Callable[[ActorSystem], str], has_live_runs: bool = False
+        self, call: EngineCall, describe_assumptions: Callable[[ActorSystem], list[str]], has_live_runs: bool = False
     ) -> None:
         self._has_live_runs = has_live_runs
         self._call = call
@@ -133,7 +133,7 @@ class ActorCheck:
             verdicts = (replace(v, **changes) if v.outcome is Outcome.HOLDS else v for v in result.verdicts)
             return replace(result, verdicts=tuple(verdicts))
         stats = result.figures and replace(result.figures, total=request.deadline.elapsed)
-        return replace(result, figures=stats, notes=(*result.notes, self._describe_assumptions(result.model)))
+        return replace(result, figures=stats).assuming(self._describe_assumptions(result.model))
 
 
 def tabulate_all_steps(subject: Subject, properties: Sequence[str], call: EngineCall) -> Model:

@@ -53,8 +53,8 @@ class ActorSubject(Subject):
         return {}
 
     @classmethod
-    def describe_assumptions(cls, model: ActorSystem) -> str:
-        """Return the note on what a verdict "holds" assumes."""
+    def describe_assumptions(cls, model: ActorSystem) -> list[str]:
+        """Return what a verdict "holds" assumes, one line each."""
         behavior = model._tables.behavior
         classes = dict.fromkeys(behavior.config.classes)
         parts = behavior.describe_assumptions()
@@ -68,7 +68,7 @@ class ActorSubject(Subject):
                 parts.append(f"timers wait as {hook} says")
         if behavior.makes_requests:
             parts.append(f"no reply is {REQUEST_NUMBERS} requests late")
-        return f"assumed: {'; '.join(parts)}"
+        return parts
 
     def for_single_runs(self, fit_sizes: Callable[[Model], Model]) -> Model:
         # Tables cannot simply be large: their shape follows from the steps that a search has taken.

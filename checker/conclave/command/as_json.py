@@ -34,6 +34,7 @@ def run_as_dict(result: Run) -> dict[str, Any]:
         for lines in result.unreached
     ]
     data["notes"] = list(result.remarks)
+    data["assumptions"] = list(result.assumptions)
     data["warnings"] = [warning_as_dict(warning) for warning in result.warnings]
     data["not_claimed"] = unclaimed_among(type(result.model), [*data["properties"]])
     data["version"] = VERSION

@@ -126,7 +126,8 @@ class ProgramBehavior(Behavior):
         return {"disk": dict(process.disk), "globals": variables}, 4
 
     def describe_assumptions(self) -> list[str]:
-        return self.world.describe_assumptions()
+        hidden = "a process depends only on the objects that it can reach (tested with live objects, not proved)"
+        return [hidden, *self.world.describe_assumptions()]
 
     def portability_notes(self) -> Sequence[str]:
         return private_path_notes(self.world)

@@ -1,10 +1,21 @@
 """One configuration of programs: that of actors, with the world that their processes share."""
 
 from dataclasses import dataclass, fields
+from functools import lru_cache
 
-from conclave.actors.config import ActorConfig
+from conclave.actors.actor import Actor
+from conclave.actors.config import ActorConfig, declarations
 from conclave.programs.program import Program
 from conclave.programs.world import World
+
+ADDED_SETTINGS = {"preemptions": 0, "skew": 0, "hash_seeds": 4}
+"""The defaults of the parameters whose names a program may use for parameters of its own."""
+
+
+@lru_cache(maxsize=16)
+def own_names(cls: type[Actor]) -> frozenset[str]:
+    """Return the names of the parameters and parties that a class declares."""
+    return frozenset(declarations(cls))
 
 
 @dataclass(frozen=True)

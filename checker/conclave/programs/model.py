@@ -13,6 +13,7 @@ from conclave.language.params import Param
 from conclave.language.rules import fault, receive, within
 from conclave.language.tables import look_up
 from conclave.language.timers import Ticks
+from conclave.programs.config import ADDED_SETTINGS
 from conclave.programs.constants import AWAITED, LATE, LEADER, LISTENS, PEERS, SPAN, TERM, ProgramConstants
 
 RESET = 0
@@ -27,6 +28,8 @@ class ProgramSystem(ActorSystem):
     )
     tick_ms = Param(0, "milliseconds to which waits are rounded up (0: the tick that divides all)", least=0)
     fresh_values = Param(3, "random ids that a line draws before they repeat", least=1)
+    hash_seeds = Param(ADDED_SETTINGS["hash_seeds"], "seeds with which each process tries hash() of strings", least=1)
+    skew = Param(0, "ticks by which the wall clocks of two processes may differ", least=0, most=1000)
 
     tcp = Network(ActorSystem.Member, carries=ActorSystem.Message)
     stopwatch = Map(Election.Node, Ticks(lambda m: m._tables.shape.ticks), initial=lambda m: m._constants.spans[: m.n])

@@ -15,7 +15,7 @@ from conclave.actors.rewriting import HIDDEN
 from conclave.actors.sandbox import Retuned, StepAborted, without_collector
 from conclave.actors.snapshot import Snapshot
 from conclave.base.errors import ModelMistake, Position
-from conclave.programs.config import ProgramConfig
+from conclave.programs.config import ADDED_SETTINGS, ProgramConfig, own_names
 from conclave.programs.identity.fingerprint import Fingerprint, live_variables
 from conclave.programs.identity.journal import Change
 from conclave.programs.loading.modules import Modules, NotVirtual
@@ -34,6 +34,7 @@ from conclave.programs.machine.scheduler import (
     refuse,
     using,
 )
+from conclave.programs.machine.traits import choose_traits
 from conclave.programs.servers.server import Connection
 
 _TOKENS_PER_WORK = 2
@@ -262,6 +263,7 @@ class ProgramProcess(VirtualProcess):
 
     def _handle(self, kind: EventKind, sender: int, packet: Any) -> None:
         if kind is EventKind.START:
+            choose_traits(self.machine, is_restart=self.has_started)
             self.has_started = True
             self.files.recover(lambda options: self.choose([*map(Phrase, options)], False))
             self.machine.spawn(self._main, is_daemon=False)
@@ -349,11 +351,23 @@ class ProgramProcess(VirtualProcess):
             self._switches += 1
         is_new = len(self.chosen) >= len(self._move.choices) and self._explored_from is None
         if count > 1 and self._switches > 1 and is_new and self.schedules is not None and not self._move.cut:
-            state = self._digest(())[0], tuple(sorted(self.sent, key=lambda item: item[0])), tuple(self._draws.items())
-            self.modules.resume()
+            state = self.state_in_step()
             self._explored_from = len(self.chosen) if state in self.schedules else None
             self.schedules.add(state)
         return self.choose([Unshown] * count, False)
+
+    def state_in_step(self) -> Hashable:
+        """Identify the state of a process in the middle of a step, while none of its threads runs."""
+        try:
+            return self._digest(())[0], tuple(sorted(self.sent, key=lambda item: item[0])), tuple(self._draws.items())
+        finally:
+            self.modules.resume()
+
+    def setting(self, name: str) -> int:
+        """Return a parameter of ``ADDED_SETTINGS``; its default if the program has a parameter of that name."""
+        if name in own_names(self.config.classes[0]):
+            return ADDED_SETTINGS[name]
+        return int(self.config.values.get(name, ADDED_SETTINGS[name]))
 
     def open_choices(self) -> int:
         return len(self.chosen) if self._explored_from is None else self._explored_from
@@ -368,9 +382,6 @@ class ProgramProcess(VirtualProcess):
 
     def count_draw(self, site: Hashable) -> tuple[int, int]:
         fresh = self.world.fresh_values
-        assumption = f"a random id is out of use when its line has drawn {fresh} more (see fresh_values=)"
-        self.world.assumptions.add(assumption)
-
         if site not in self._draws:
             self._rounds[site] = (self._rounds.get(site, -1) + 1) % fresh
         self._draws[site] = self._draws.get(site, 0) + 1
@@ -404,7 +415,7 @@ class ProgramProcess(VirtualProcess):
             walk = Fingerprint(self.modules.journal.shared, self.modules.journal.readers, machine, ignored)
             kernel = machine.descriptors, sorted(network.bound.items()), sorted(network.connections.items())
             lasting = self.files.state(), sorted(self._rounds.items()), self.has_started
-            settings = machine.exit_handlers, machine.default_timeout
+            settings = machine.exit_handlers, machine.default_timeout, sorted(machine.traits.items())
             roots = self.actor, self.globals, machine.threads, kernel, lasting, *settings
 
             try:

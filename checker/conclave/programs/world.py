@@ -37,7 +37,9 @@ class World:
         self._binders: defaultdict[tuple[str, int], set[tuple[int, str]]] = defaultdict(set)
         self._looked_up: set[tuple[str, int]] = set()
         self.assumptions: set[str] = set()
-        """What a verdict assumes of the features that the programs use."""
+        """What a verdict assumes of the features in use: one line each, which ends with "(see parameter=)" if any."""
+        self.has_plain_times = False
+        """Whether clocks return exact floats, which cannot tell with what they are compared."""
         self.private_paths: defaultdict[str, set[int]] = defaultdict(set)
         """The processes that create or lock each path outside of the shared directory."""
         self.version = 0
@@ -53,7 +55,7 @@ class World:
         return 1 + int(self._last_tick or default)
 
     def describe_assumptions(self) -> list[str]:
-        parts = ["threads switch only where they wait", *sorted(self.assumptions)]
+        parts = sorted(self.assumptions)
         if "tcp" in self.features:
             parts.append("TCP neither loses nor splits what a step writes, and connects without a wait")
         if self.is_absolute:
@@ -61,7 +63,9 @@ class World:
             if self.absolute_at:
                 place = f" ({os.path.basename(self.absolute_at.file)}:{self.absolute_at.line})"
             parts.append(f"a program needs the exact time{place}, so runs end at last_tick={self.horizon - 1}")
-        return [*parts, f"a tick is {self.tick / 1000:g} s"]
+        if self._divisor:
+            parts.append(f"a step takes no time, and time passes in ticks of {self.tick / 1000:g} s (see tick_ms=)")
+        return parts
 
     def _retune(self) -> NoReturn:
         self.version += 1
@@ -81,6 +85,13 @@ class World:
             self._retune()
         return milliseconds
 
+    def refine(self, milliseconds: int) -> None:
+        """Let the tick divide a duration that a program only compares, unless the tick is given."""
+        divisor = math.gcd(self._divisor, milliseconds)
+        if divisor != self._divisor and not self._given_tick:
+            self._divisor = divisor
+            self._retune()
+
     def remember(self, more: float | None, position: Position | None) -> NoReturn:
         """Tell ``more`` of the past apart. None stands for an exact age, which only absolute time always has."""
         if more is None and self.memory > 2 * max(self._longest, self.tick):
@@ -95,6 +106,17 @@ class World:
         self.is_absolute = True
         self.absolute_at = position
         self._retune()
+
+    def make_plain(self, is_exact: bool, position: Position | None) -> None:
+        """Give floats to code that has rejected a time. This does not raise, since a finalizer may be the caller."""
+        if not self.is_absolute and not is_exact:
+            self.is_absolute = True
+            self.absolute_at = position
+            self.version += 1
+        elif not self.has_plain_times:
+            self.has_plain_times = True
+            self.assumptions.add("a duration that is only compared is a multiple of the tick (see tick_ms=)")
+            self.version += 1
 
     def use(self, feature: str) -> None:
         if feature not in self.features:

@@ -5,7 +5,7 @@ from __future__ import annotations
 import builtins
 from collections import Counter
 from collections.abc import Mapping
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from enum import Enum
 from functools import cached_property
 from pathlib import Path
@@ -309,6 +309,12 @@ class Run:
     """Signs that the model may not mean what its author intended."""
     unreached: tuple[UnreachedLines, ...] = ()
     """After a complete search, the lines of the model's rules that no reachable step executed."""
+    assumptions: tuple[str, ...] = ()
+    """What the verdicts "holds" assume of actors or programs, one line each. The notes repeat them."""
+
+    def assuming(self, assumptions: list[str]) -> Run:
+        notes = (*self.notes, *(f"assumed: {line}" for line in assumptions))
+        return replace(self, notes=notes, assumptions=(*self.assumptions, *assumptions))
 
     @property
     def holds(self) -> bool:

@@ -27,8 +27,18 @@ from conclave.actors.snapshot import CONTENTS, DESCRIPTORS, HEAP_TYPE, WRAPPERS,
 from conclave.base.annotations import ANNOTATION_ATTRIBUTES
 from conclave.language.diagnostics.source_positions import is_checker_file
 from conclave.programs.loading import library
-from conclave.programs.machine import clock, descriptors, entropy, file_status, network, sockets, threads, volume
-from conclave.programs.machine.clock import NANOSECONDS, Age, Instant
+from conclave.programs.machine import (
+    clock,
+    descriptors,
+    entropy,
+    file_status,
+    network,
+    set_order,
+    sockets,
+    threads,
+    volume,
+)
+from conclave.programs.machine.clock import NANOSECONDS, Age, Instant, Seconds
 from conclave.programs.machine.scheduler import Machine, Thread, frames_of, position_in
 from conclave.programs.machine.sockets import Socket
 
@@ -42,7 +52,7 @@ _WARNING_REGISTRY = "__warningregistry__"
 _TRANSPARENT_ITERATORS = (chain, compress, filterfalse, starmap)
 """Their state is exactly the objects that they refer to. From Python 3.14 on, they cannot be pickled."""
 _DEVICES = {module.__name__ for module in (clock, entropy, network, rewriting, sockets, threads, library)}
-_DEVICES |= {module.__name__ for module in (descriptors, file_status, volume)}
+_DEVICES |= {module.__name__ for module in (descriptors, file_status, set_order, volume)}
 """The modules of Conclave whose objects are part of a program's state."""
 _OPAQUE = ("conclave.", "importlib.", "_frozen_importlib")
 _IMMUTABLE_TYPE = 1 << 8
@@ -77,7 +87,9 @@ def _is_inert(value: Any, depth: int = 4) -> bool:
     cls = type(value)
     if cls in (tuple, list, set, dict) and depth:
         return all(_is_inert(item, depth - 1) for item in (value.items() if cls is dict else value))
-    return cls in PLAIN or cls in (Instant, Age, bytearray) or (issubclass(cls, Socket) and value.fileno() == -1)
+    return (
+        cls in PLAIN or cls in (Instant, Age, Seconds, bytearray) or (issubclass(cls, Socket) and value.fileno() == -1)
+    )
 
 
 def live_variables(frame: FrameType) -> dict[str, Any]:
@@ -317,6 +329,8 @@ class Fingerprint:
         return "entries", items
 
     def _set(self, value: set[Any]) -> Parts:
+        if all(map(set_order.is_numeric, value)):  # the order of others is a choice
+            return "set", [*value]
         if PLAIN.issuperset(map(type, value)):
             return "set", sorted(value, key=repr)
         return self._defer(True, [(member,) for member in value])

@@ -5,7 +5,6 @@ A module in Python that is not listed here is imported anew, on top of these. On
 
 from __future__ import annotations
 
-import bisect
 import os
 import sys
 from collections.abc import Callable
@@ -14,13 +13,15 @@ from typing import Any
 
 from conclave.actors.import_draws import is_stdlib
 from conclave.actors.rewriting import HIDDEN
-from conclave.programs.machine import entropy, gaps, users
+from conclave.programs.machine import entropy, gaps, traits, users
 from conclave.programs.machine.clock import TIME
+from conclave.programs.machine.event_loop import adjust_timers
 from conclave.programs.machine.file_control import FCNTL, lock_section
 from conclave.programs.machine.files import FILES, adjust_streams
-from conclave.programs.machine.scheduler import Unshown, current, of_process, quiet, refuse, shown
+from conclave.programs.machine.observed import OBSERVERS
+from conclave.programs.machine.scheduler import current, of_process, quiet, refuse, shown
 from conclave.programs.machine.sockets import SELECT, SOCKET
-from conclave.programs.machine.threads import THREAD
+from conclave.programs.machine.threads import THREAD, set_generator_hooks
 
 _SHARED = """
 __future__ _abc _ast _bisect _blake2 _bz2 _codecs _collections _collections_abc _colorize _contextvars _csv _hashlib
@@ -160,6 +161,7 @@ def _let_others_run(hook: Any) -> None:
 
 _INPUT = refusal("input", "reads from the terminal", "give it arguments, or a thread that calls what the user would")
 BUILTINS: dict[str, Any] = {"print": _print, "locals": _locals, "input": _INPUT, "exit": sys.exit, "quit": sys.exit}
+BUILTINS |= {"hash": traits.salted_hash, **OBSERVERS}
 
 VIRTUAL: dict[str, dict[str, Any]] = {
     "_functools": {**vars(sys.modules["_functools"]), "_lru_cache_wrapper": _cached},
@@ -188,7 +190,7 @@ VIRTUAL: dict[str, dict[str, Any]] = {
         "_have_functions": [],
         "confstr": lambda name: "",
         "get_terminal_size": lambda *_: os.terminal_size((80, 24)),
-        "getpid": lambda: 1000 + of_process().process.me,
+        "getpid": traits.getpid,
         "sched_getaffinity": lambda pid: {0},
         "sysconf": lambda name: 1024,
         "uname": lambda: os.uname_result(
@@ -223,8 +225,9 @@ REPLACED: dict[str, dict[str, Any]] = {
     },
     "sys": {
         **dict.fromkeys(("stdout", "stderr", "__stdout__", "__stderr__"), CONSOLE),
-        **dict.fromkeys(("setprofile", "set_asyncgen_hooks", "setrecursionlimit", "setswitchinterval"), _nothing),
+        **dict.fromkeys(("setprofile", "setrecursionlimit", "setswitchinterval"), _nothing),
         **dict.fromkeys(("stdin", "__stdin__"), SimpleNamespace(read=_INPUT, readline=_INPUT, isatty=_nothing)),
+        "set_asyncgen_hooks": set_generator_hooks,
         "settrace": _let_others_run,
     },
     "warnings": dict.fromkeys(("warn", "simplefilter", "filterwarnings", "_deprecated"), _nothing),
@@ -265,23 +268,11 @@ def _adjust_logging(logging: Any) -> None:
     logging.Logger.isEnabledFor = lambda self, level: level >= min(logging.INFO, self.getEffectiveLevel())
 
 
-def _pop_timer(timers: list[Any]) -> Any:
-    """Take one of the earliest timers of an event loop. Among those of the same moment, the order is a choice."""
-    first = timers[0]._when
-    ties = [t for t in timers if (abs(t._when - first) < 5e-4 if type(first) is float else t._when == first)]
-    return timers.pop(current().process.choose([Unshown] * len(ties), False))
-
-
 def _adjust_event_loop(events: Any) -> None:
-    def drop(loop: Any, timer: Any) -> None:
-        # asyncio only marks a cancelled timer, which would stay in the state until its time.
-        loop._scheduled[:] = [other for other in loop._scheduled if other is not timer]
-
     async def resolve(loop: Any, host: Any, port: Any, **options: Any) -> Any:
         return events.socket.getaddrinfo(host, port, **options)
 
-    events.heapq = SimpleNamespace(heappush=bisect.insort, heappop=_pop_timer)
-    events.BaseEventLoop._timer_handle_cancelled = drop
+    adjust_timers(events)
     events.BaseEventLoop.getaddrinfo = resolve
     events.BaseEventLoop.default_exception_handler = lambda loop, context: _uncaught(context.get("exception"))
     events.math = SimpleNamespace(ulp=lambda now: 0)  # from Python 3.15 on, it asks how exact the time is
@@ -298,7 +289,9 @@ def _adjust_random(random: Any) -> None:
         return weighted(self, population, weights, cum_weights=cum_weights, k=k)
 
     random.uniform = lambda a, b: a if a == b else random._inst.uniform(a, b)
-    random.Random._randbelow = entropy.below
+    random.Random._randbelow = random.SystemRandom._randbelow = entropy.below
+    random.SystemRandom.random = entropy.Random.random
+    random.SystemRandom.getrandbits = entropy.Random.getrandbits
     random.Random.choices = choices
     random.choices = random._inst.choices
 

@@ -27,7 +27,7 @@ from conclave.actors.sandbox import restart_watchdog, without_collector
 from conclave.base.cache import cache_directory, read_cached, write_cached
 from conclave.programs.identity.journal import Change, Journal
 from conclave.programs.loading import library
-from conclave.programs.machine import gaps
+from conclave.programs.machine import gaps, observed
 from conclave.programs.machine.scheduler import Impure, Machine, caught, fatal, is_alive, is_users, quiet, shown, using
 from conclave.programs.world import World
 
@@ -297,7 +297,7 @@ def _has_record(home: Path, package: str) -> bool:
 
 @cache
 def _rewriter_version() -> bytes:
-    return Path(rewriting.__file__).read_bytes() + sys.version.encode()
+    return Path(rewriting.__file__).read_bytes() + Path(observed.__file__).read_bytes() + sys.version.encode()
 
 
 def _compile(file: str, is_library: bool) -> CodeType:
@@ -309,7 +309,8 @@ def _compile(file: str, is_library: bool) -> CodeType:
         code: CodeType = marshal.loads(cached)
         return code
 
-    code = compile(rewriting.rewrite(ast.parse(source, file), is_library), file, "exec", dont_inherit=True)
+    tree = observed.observe(ast.parse(source, file), is_own=not is_library and is_users(file))
+    code = compile(rewriting.rewrite(tree, is_library), file, "exec", dont_inherit=True)
     if is_library:
         write_cached(path, marshal.dumps(code))
     return code

@@ -3,6 +3,9 @@
 A clock returns an ``Instant``, which is no number: the state holds only its distance from now, and not even that once
 it is older than ``World.memory``. Any use that needs more retunes the world: to a longer memory, or to absolute time,
 in which clocks return floats and the search has a horizon. So nothing is forgotten on which a step depends.
+
+The tick also divides each duration that the program's own code adds to a time or compares with one. For that, the
+floats that this code gets are ``Seconds``.
 """
 
 from __future__ import annotations
@@ -14,7 +17,9 @@ import time
 from collections.abc import Callable
 from typing import Any, NoReturn
 
-from conclave.programs.machine.scheduler import Machine, caller, current, of_process
+from conclave.programs.machine import traits
+from conclave.programs.machine.scheduler import Machine, caller, current, is_own_code, of_process
+from conclave.programs.machine.spinning import note_reading, yield_processor
 
 WALL = 1_700_000_000
 UPTIME = 1_000_000
@@ -23,11 +28,15 @@ NANOSECONDS = 1_000_000
 """In a millisecond."""
 _OVERSHOOT = 500
 """Nanoseconds by which a real sleep is longer at least, so that ``now > deadline`` holds after it."""
+_STAGGER = 1000
+"""Nanoseconds by which the wall clock of each process is ahead of the previous one's. ``datetime`` can tell that."""
+_FAR = 3000
+"""Seconds. A time that is further from what it is compared with belongs to another clock, or stands for "never"."""
 
 _COMPARISONS = ("lt", "le", "gt", "ge", "eq", "ne")
 _OTHER_USES = (
     *("abs", "ceil", "divmod", "floor", "floordiv", "hash", "int", "mod", "mul", "neg", "pos", "pow"),
-    *("rdivmod", "reduce_ex", "rfloordiv", "rmod", "rmul", "round", "rsub", "rtruediv", "truediv", "trunc"),
+    *("rdivmod", "reduce_ex", "rpow", "rfloordiv", "rmod", "rmul", "round", "rsub", "rtruediv", "truediv", "trunc"),
 )
 
 
@@ -55,6 +64,11 @@ class _Reading:
     def __float__(self) -> float:
         return self._estimate() if _is_quiet() else self._needs_number()
 
+    def __getattr__(self, name: str) -> Any:
+        if name.startswith("_") or not hasattr(float, name):
+            raise AttributeError(f"'float' object has no attribute {name!r}")
+        return getattr(_Reading.__float__(self), name)
+
     def __repr__(self) -> str:
         return self.__format__()
 
@@ -74,6 +88,21 @@ def _is_quiet() -> bool:
 
 def _is_number(value: Any) -> bool:
     return issubclass(type(value), int | float)
+
+
+def as_number(value: Any) -> Any:
+    """Stands around the argument of ``type``, which has to answer ``float`` for a time."""
+    return float(value) if type(value) in (Instant, Age, Seconds) else value
+
+
+def _refine(seconds: float) -> None:
+    """Let a tick fall on the moment that is so far from now, if the program's own code asks for it."""
+    machine = Machine.current
+    if machine is None or machine.process is None or machine.is_quiet or machine.is_halted:
+        return
+    is_invariant = machine.running is None and not machine.process.shows_leader
+    if abs(seconds) < _FAR and not is_invariant and is_own_code(sys._getframe()):
+        machine.world.refine(round(seconds * 1000))
 
 
 def _comparison(compare: Callable[[Any, Any], bool]) -> Any:
@@ -118,6 +147,7 @@ class Instant(_Reading):
             return self._needs_number() if type(seconds) in (Instant, Age) else NotImplemented
         if not math.isfinite(seconds):
             return seconds
+        _refine(seconds)
         value, is_blurred = self.known(current())
         if abs(seconds) < 1e-5:  # rounding to milliseconds would erase it
             shift = round(seconds * 1e9)
@@ -143,7 +173,7 @@ class Instant(_Reading):
         difference = mine - theirs + overshoot * ((self.read == machine.now) - (other.read == machine.now))
         if is_blurred or is_theirs_blurred:
             return Age(difference / 1e9, -1 if is_blurred else 1)
-        return difference / 1e9
+        return _watched(difference / 1e9, is_own_code(sys._getframe()))
 
     def _sign(self, other: Any) -> Any:
         if type(other) is Instant:
@@ -212,7 +242,10 @@ class Age(_Reading):
             self._needs_number()
         if not math.isfinite(other):
             return -other
-        if (gap := (other - self.bound) / self.scale) > 0:
+
+        gap = (float(other) - self.bound) / self.scale
+        _refine(gap + current().world.memory / 1000)  # the bound includes the memory, which need not be whole ticks
+        if gap > 0:
             current().world.remember(gap * 1000, caller())
         return self.scale
 
@@ -226,16 +259,116 @@ class Age(_Reading):
         return f"{'more' if self.scale > 0 else 'less'} than {round(self.bound, 3):g}"
 
 
+class Seconds(float):
+    """A time or a duration, in units of which a second has ``scale``. A comparison refines the tick."""
+
+    __slots__ = ("scale",)
+
+    def __new__(cls, value: float, scale: float = 1) -> Seconds:
+        self = float.__new__(cls, value)
+        self.scale = scale
+        return self
+
+    def __reduce_ex__(self, protocol: Any) -> Any:
+        return float, (float(self),)
+
+    def __neg__(self) -> Seconds:
+        return Seconds(-float(self), self.scale)
+
+    def __abs__(self) -> Seconds:
+        return Seconds(abs(float(self)), self.scale)
+
+    __hash__ = float.__hash__
+    scale: float
+
+
+def _watched_comparison(name: str) -> Any:
+    def method(self: Seconds, other: Any) -> Any:
+        if _is_number(other) and abs(other) < 1e30:
+            _refine((float(other) - float(self)) / self.scale)
+        return getattr(float, name)(self, other)
+
+    return method
+
+
+def _watched_operation(name: str, power: int) -> Any:
+    """Return an operator that multiplies the scale by so high a power of its operand."""
+
+    def method(self: Seconds, other: Any) -> Any:
+        result = getattr(float, name)(self, other)
+        if result is NotImplemented or (power and (type(other) is Seconds or not 0 < abs(other) < math.inf)):
+            return result
+        return Seconds(result, self.scale * abs(float(other)) ** power)
+
+    return method
+
+
+for _name in ("__lt__", "__le__", "__gt__", "__ge__"):
+    setattr(Seconds, _name, _watched_comparison(_name))
+for _name, _power in {"add": 0, "radd": 0, "sub": 0, "rsub": 0, "mul": 1, "rmul": 1, "truediv": -1}.items():
+    setattr(Seconds, f"__{_name}__", _watched_operation(f"__{_name}__", _power))
+
+
+def _watched(seconds: float, is_own: bool) -> float:
+    return Seconds(seconds) if is_own and not current().world.has_plain_times else seconds
+
+
+def _is_read_by_user() -> bool:
+    frame: Any = sys._getframe()
+    while frame.f_globals is globals() or frame.f_code.co_qualname == "BaseEventLoop.time":
+        frame = frame.f_back
+    return is_own_code(frame)
+
+
 def _read(epoch: int) -> Any:
     if current().process is None and sys._getframe(2).f_globals["__name__"] == "logging":
         return epoch  # its start, for the output only
     machine = of_process()
     machine.process.note_clock()
+    note_reading(machine)
 
     if not machine.world.is_absolute:
         return Instant(epoch, machine.now * NANOSECONDS, machine.now)
-    overshoots = -2 if machine.is_early else min(machine.now // machine.world.tick, machine.world.max_overshoots)
-    return epoch + machine.now / 1000 + overshoots * _OVERSHOOT / 1e9
+    is_own = _is_read_by_user()
+    return _watched(epoch + _elapsed(machine, epoch, is_own) / 1e9, is_own)
+
+
+def _elapsed(machine: Machine, epoch: int, is_own: bool) -> int:
+    """Return the nanoseconds that a clock shows beyond its epoch, in absolute time."""
+    world = machine.world
+    process = machine.process
+    overshoots = -2 if machine.is_early else min(machine.now // world.tick, world.max_overshoots)
+    elapsed = machine.now * NANOSECONDS + int(overshoots) * _OVERSHOOT
+
+    if epoch == UPTIME:
+        if is_own and not machine.is_quiet:
+            world.use(traits.OWN_UPTIME)
+        return elapsed + traits.uptime_offset(machine) * 1000 * NANOSECONDS
+
+    if not machine.is_quiet and process.setting("skew"):
+        world.use(traits.SKEWED)
+        if process.config.parties:
+            world.assumptions.add("no wall clock is behind that of a server")
+    elif not machine.is_quiet and process.config.size > 1:
+        world.assumptions.add("wall clocks agree within microseconds, and that of node 0 is the earliest (see skew=)")
+    return int(elapsed + machine.traits.get("skew", 0) * world.tick * NANOSECONDS + process.me * _STAGGER)
+
+
+def _read_nanoseconds(epoch: int) -> int:
+    float(_read(epoch))  # whole numbers need absolute time
+    machine = of_process()
+    reading = epoch * 1000 * NANOSECONDS + _elapsed(machine, epoch, _is_read_by_user())
+
+    # Each reading is later than the last, as far as there is room before the next tick.
+    tick, earlier = machine.traits.get("readings", (None, 0))
+    count = min(earlier + 1, _OVERSHOOT - 1) if tick == machine.now else 0
+    if machine.running is not None and not machine.is_quiet:
+        machine.traits["readings"] = machine.now, count
+    return reading + count
+
+
+def _epoch_of(clock: int) -> int:
+    return WALL if clock == time.CLOCK_REALTIME else UPTIME
 
 
 def _calendar(seconds: Any = None) -> time.struct_time:
@@ -249,14 +382,14 @@ def _sleep(seconds: Any) -> None:
         raise ValueError("sleep length must be non-negative")
     machine = of_process()
     if machine.is_no_time(seconds):
-        machine.suspend(None)
+        yield_processor()
     else:
         machine.suspend(bool, seconds)  # ``bool()`` is false, so only the deadline ends this wait
 
 
 TIME: dict[str, Any] = {
     **dict.fromkeys(("monotonic", "perf_counter"), lambda: _read(UPTIME)),
-    **dict.fromkeys(("monotonic_ns", "perf_counter_ns"), lambda: round(_read(UPTIME) * 1e9)),
+    **dict.fromkeys(("monotonic_ns", "perf_counter_ns"), lambda: _read_nanoseconds(UPTIME)),
     **dict.fromkeys(("gmtime", "localtime"), _calendar),
     **{name: getattr(time, name) for name in ("get_clock_info", "struct_time")},
     "timezone": 0,
@@ -264,8 +397,9 @@ TIME: dict[str, Any] = {
     "daylight": 0,
     "tzname": ("UTC", "UTC"),
     "time": lambda: _read(WALL),
-    "time_ns": lambda: round(_read(WALL) * 1e6) * 1000,
-    "clock_gettime": lambda clock: _read(WALL if clock == time.CLOCK_REALTIME else UPTIME),
+    "time_ns": lambda: _read_nanoseconds(WALL),
+    "clock_gettime": lambda clock: _read(_epoch_of(clock)),
+    "clock_gettime_ns": lambda clock: _read_nanoseconds(_epoch_of(clock)),
     "sleep": _sleep,
     "asctime": lambda moment=None: time.asctime(moment or _calendar()),
     "ctime": lambda seconds=None: time.asctime(_calendar(seconds)),

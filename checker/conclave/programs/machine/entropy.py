@@ -1,24 +1,74 @@
-"""The random numbers of a program: a choice where there are few, and otherwise a value that no other draw has."""
+"""The random numbers of a program: a choice where there are few, and otherwise a value that no other draw has.
+
+A draw of up to 32 bits may also tie with that of another process.
+"""
 
 import _random
 import hashlib
 import sys
 from typing import Any
 
-from conclave.programs.machine.scheduler import frames_of, of_process
+from conclave.actors.import_draws import is_stdlib
+from conclave.language.diagnostics.source_positions import is_checker_file
+from conclave.programs.machine.scheduler import Phrase, frames_of, of_process
 
 FEW = 8
 """Up to this many options, each is tried."""
 _WIDEST_RANGE = 5000
 """Up to this many, ``randint`` is taken for a timeout, of which both ends are tried; beyond, for an id."""
-_ENDS = "a random number from a range is its least or its greatest"
+_MOST_TIES = 1 << 32
+"""If the draws of a line in one step have more outcomes than this, they are taken never to tie."""
+_ENDS = "a random number from a range is its least or its greatest (self.choose tries each)"
+_SAMPLE = f"of more than {FEW} random options, one is tried that differs among processes, and one that ties"
+_RANGES = ("randrange", "randint", "randbelow")
+
+Site = tuple[tuple[str, int], ...]
+
+
+def _site() -> Site:
+    """Return the calling lines. Those of Conclave and of the standard library differ between versions."""
+    frames = (frame for frame in frames_of(sys._getframe()) if not is_checker_file(frame.f_code.co_filename))
+    own = (frame for frame in frames if not is_stdlib(frame.f_globals.get("__name__")))
+    return tuple((frame.f_code.co_name, frame.f_lineno) for frame in own)
+
+
+def _draw(limit: int) -> int:
+    """Return a number that depends on the process, the calling lines, and how often they have drawn; or a tie."""
+    machine = of_process()
+    process = machine.process
+    site = _site()
+    rounds, count = process.count_draw(site)
+    fresh = machine.world.fresh_values
+    machine.world.assumptions.add(f"a random id is out of use when its line has drawn {fresh} more (see fresh_values=)")
+
+    if _ties(site, limit, count):
+        return (count - 1) % limit  # a loop that draws until it has different values has to end
+    # Eight more bytes than the limit needs make the bias of the remainder negligible.
+    data = hashlib.shake_128(repr((process.me, site, rounds, count)).encode()).digest(limit.bit_length() // 8 + 8)
+    return int.from_bytes(data) % limit
+
+
+def _ties(site: Site, limit: int, count: int) -> bool:
+    """Choose once for all draws of a line in a step, which may be the letters of one id."""
+    machine = of_process()
+    world = machine.world
+    is_id = f"id at {site[:1]}"
+    if limit > _MOST_TIES or is_id in world.features or machine.running is None:
+        world.assumptions.add("random ids of more than 32 bits differ, and only one order of them is tried")
+        return False
+    if limit**count > _MOST_TIES:
+        world.use(is_id)
+
+    if count == 1:
+        options = [Phrase("a random number of its own"), Phrase("the same random number as others")]
+        machine.ties[site] = _choose(options, _SAMPLE) is options[1]
+    return machine.ties.get(site, False)
 
 
 def urandom(size: int) -> bytes:
-    """Return bytes that depend on the process, the calling lines, and how often they have drawn."""
-    process = of_process().process
-    site = tuple((frame.f_code.co_name, frame.f_lineno) for frame in frames_of(sys._getframe(1)))
-    return hashlib.shake_128(repr((process.me, site, process.count_draw(site))).encode()).digest(size)
+    if size < 0:
+        raise ValueError("negative argument not allowed")
+    return _draw(1 << 8 * size).to_bytes(size) if size else b""
 
 
 def _choose(options: list[Any], assumption: str = "") -> Any:
@@ -47,7 +97,7 @@ class Random:
             return int(self._generator.getrandbits(bits))
         if 1 << bits <= FEW:
             return below(self, 1 << bits)
-        return int.from_bytes(urandom(bits // 8 + 1)) % (1 << bits)
+        return _draw(1 << bits)
 
 
 def below(self: Any, limit: int) -> int:
@@ -56,7 +106,6 @@ def below(self: Any, limit: int) -> int:
         return int(self._randbelow_with_getrandbits(limit))
     if limit <= FEW:
         return int(_choose(list(range(limit))))
-    if limit <= _WIDEST_RANGE and sys._getframe(1).f_code.co_name in ("randrange", "randint"):
+    if limit <= _WIDEST_RANGE and sys._getframe(1).f_code.co_name in _RANGES:
         return int(_choose([0, limit - 1], _ENDS))
-    # Eight more bytes than the limit needs make the bias of the remainder negligible.
-    return int.from_bytes(urandom(limit.bit_length() // 8 + 8)) % limit
+    return _draw(limit)

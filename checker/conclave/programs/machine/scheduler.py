@@ -3,10 +3,14 @@
 from __future__ import annotations
 
 import math
+import re
 import sys
 from bisect import insort
-from collections.abc import Callable, Iterable, Iterator, Sequence
+from collections.abc import Callable, Hashable, Iterable, Iterator, Sequence
 from contextlib import contextmanager
+from dataclasses import dataclass, field
+from functools import cache
+from inspect import CO_OPTIMIZED
 from itertools import count
 from operator import attrgetter
 from threading import get_ident
@@ -17,6 +21,7 @@ from typing import Any, NoReturn
 from greenlet import GreenletExit, getcurrent, greenlet
 from greenlet import error as GreenletError
 
+from conclave.actors.rewriting import HIDDEN
 from conclave.actors.sandbox import StepAborted
 from conclave.base.errors import ModelMistake, Position
 from conclave.language.diagnostics.source_positions import LIBRARY_DIRS, is_checker_file
@@ -28,10 +33,29 @@ _FIRST_DESCRIPTOR = 3
 """The lower ones are the standard streams."""
 _NOISE = 1e-5
 """Seconds that count as none, since clocks show a little more than their tick."""
+_REJECTED_TIME = re.compile(r"\b(Instant|Age|Seconds)\b|unmarshallable")
+"""How an exception says that some code has not taken a value of ``clock.py`` for a float."""
 
 
 class Impure(StepAborted):
     """A library uses the machine while it is imported, so that each process has to import it for itself."""
+
+
+@dataclass
+class Spin:
+    """What a thread has done since it last waited, by which ``spinning.py`` recognizes a busy loop. It is no state.
+
+    states: those in which the thread was seen, each with the count of its readings of a clock by then.
+    is_news: whether it has done anything that another spinning thread has not seen.
+    """
+
+    rounds: int = 0
+    looks: int = 0
+    readings: int = 0
+    states: dict[Hashable, int] = field(default_factory=dict)
+    has_read_clock: bool = False
+    is_asleep: bool = False
+    is_news: bool = True
 
 
 class Thread:
@@ -43,6 +67,9 @@ class Thread:
         self.greenlet = greenlet(run)
         self.is_ready: Callable[[], object] | None = None
         self.deadline: int | None = None
+        self.spin = Spin()
+        self.generator_hooks: tuple[Any, Any] = (None, None)
+        """Python keeps the hooks of asynchronous generators for each thread of the system, which greenlets share."""
 
 
 class Machine:
@@ -67,6 +94,13 @@ class Machine:
         """While quiet, the machine formats output, on which nothing depends."""
         self.is_early = False
         """Whether a message has come in the tick of a deadline. Clocks then show a moment just before that."""
+        self.traits: dict[str, Any] = {}
+        """Plain data in which this process differs from others: see ``traits.py``."""
+        self.has_hashed_text = False
+        self.ties: dict[Hashable, bool] = {}
+        """For each line that has drawn random numbers in this step, whether they tie with those of others."""
+        self.spun: set[Hashable] = set()
+        """The states of this step in which a thread was found to spin."""
         self._scheduler: Any = None
         self._os_thread = get_ident()
 
@@ -78,6 +112,7 @@ class Machine:
                 return
             except BaseException as error:
                 if not self.is_halted:
+                    notice_exception()
                     self.error = error
                     self.is_halted = True
 
@@ -89,6 +124,16 @@ class Machine:
     def run(self) -> None:
         """Run the threads until all of them wait. Which of several ready ones goes on is a choice."""
         self._scheduler = getcurrent()
+        self.spun.clear()
+        self._stir()
+
+        hooks = sys.get_asyncgen_hooks()
+        try:
+            self._switch_threads()
+        finally:
+            sys.set_asyncgen_hooks(*hooks)
+
+    def _switch_threads(self) -> None:
         for _ in range(_MAX_SWITCHES):
             ready = [thread for thread in self.threads if thread.is_ready is None or thread.is_ready()]
             if self.is_halted or not (ready or self.caught):
@@ -100,13 +145,22 @@ class Machine:
             thread = self.running = ready[self.process.schedule(len(ready))]
             # When the thread ends, control goes to its parent.
             thread.greenlet.parent = self._scheduler
+            sys.set_asyncgen_hooks(*thread.generator_hooks)
             thread.greenlet.switch()
             self.running = None
+            if thread.spin.is_news:
+                self._stir(thread)
             if thread.greenlet.dead:
                 self.threads.remove(thread)
 
         problem = "threads keep waking each other, so that a step does not end"
         raise ModelMistake(problem, "let time pass: time.sleep(0.1)", position_in(frames_of(thread.greenlet.gr_frame)))
+
+    def _stir(self, cause: Thread | None = None) -> None:
+        """Let the threads in busy loops look again, since an event or another thread may have changed something."""
+        for thread in self.threads:
+            if thread.spin.is_asleep and thread is not cause:
+                thread.is_ready = None
 
     def _drop_tracebacks(self) -> None:
         """They are no part of a state, but keep objects alive, often in cycles, and so would delay finalizers."""
@@ -135,6 +189,8 @@ class Machine:
             thread.deadline = self.now + self.world.duration(max(round(float(timeout) * 1000), not self.is_early))
         self._scheduler.switch()
         thread.is_ready = thread.deadline = None
+        if is_ready is not None:
+            thread.spin = Spin()
 
     def wake_one(self) -> None:
         """End one of the waits whose time is over."""
@@ -214,6 +270,16 @@ def caught(held: list[Any], depth: int) -> None:
     if error is not None and Machine.current is not None:
         Machine.current.caught.append(error)
         Machine.current.is_quiet = False
+        notice_exception()
+
+
+def notice_exception() -> None:
+    """If the present exception rejects a time, have the step taken again with clocks that return plain floats."""
+    error = sys.exception()
+    if Machine.current is not None and isinstance(error, Exception):
+        texts = (getattr(part, "__name__", part) for part in error.args if type(part) in (str, type))
+        if rejection := _REJECTED_TIME.search(" ".join(map(str, texts))):
+            Machine.current.world.make_plain(rejection[0] == "Seconds", caller())
 
 
 def quiet() -> bool:
@@ -256,6 +322,33 @@ def frames_of(frame: FrameType | None) -> list[FrameType]:
     return [outer for outer, _ in walk_stack(frame)] if frame else []
 
 
+def is_own_code(frame: FrameType | None) -> bool:
+    """Return whether the first frame outside of the machine runs the user's own code."""
+    while frame is not None and _is_machines(frame.f_code.co_filename):
+        frame = frame.f_back
+    return frame is not None and is_users(frame.f_code.co_filename)
+
+
+def is_suspendable(innermost: FrameType) -> bool:
+    """Return whether a thread may be stopped where it does not ask to wait: all its pending values are visible."""
+    if current().is_quiet:
+        return False
+
+    for frame in frames_of(innermost):
+        code = frame.f_code
+        if _is_machines(code.co_filename):
+            continue
+        is_rewritten = f"{HIDDEN}rewritten" in frame.f_globals and code.co_filename[0] != "<"
+        is_class_body = not code.co_flags & CO_OPTIMIZED and frame.f_locals is not frame.f_globals
+        if not is_rewritten or is_class_body or code.co_name == "__del__":
+            return False
+    return True
+
+
+_is_machines = cache(is_checker_file)
+
+
+@cache
 def is_users(file: str) -> bool:
     return not file.startswith((*LIBRARY_DIRS, "<")) and not is_checker_file(file)
 

@@ -2,11 +2,12 @@
 
 from __future__ import annotations
 
+import sys
 import weakref
 from collections.abc import Callable
 from typing import Any
 
-from conclave.programs.machine.scheduler import MAIN_THREAD, Machine, current, is_alive, of_process
+from conclave.programs.machine.scheduler import MAIN_THREAD, Machine, current, is_alive, of_process, refuse
 
 
 class Lock:
@@ -181,6 +182,37 @@ def _join_all() -> None:
     machine.wait(lambda: all(thread.is_daemon or thread.ident == MAIN_THREAD for thread in machine.threads))
 
 
+def set_generator_hooks(firstiter: Any = ..., finalizer: Any = ...) -> None:
+    """``sys.set_asyncgen_hooks``, by which asyncio closes the generators that a program leaves unfinished."""
+    machine = of_process()
+    if machine.running is None:
+        return
+
+    old_firstiter, old_finalizer = machine.running.generator_hooks
+    if finalizer is ...:
+        finalizer = old_finalizer
+    elif finalizer is not None and not isinstance(finalizer, _Finalizer):
+        finalizer = _Finalizer(finalizer, machine)
+    machine.running.generator_hooks = (old_firstiter if firstiter is ... else firstiter), finalizer
+    sys.set_asyncgen_hooks(*machine.running.generator_hooks)
+
+
+class _Finalizer:
+    """A generator may be freed while another process runs, or when its own is thrown away."""
+
+    def __init__(self, function: Callable[[Any], None], machine: Machine) -> None:
+        self._function = function
+        self._machine = machine
+
+    def __call__(self, generator: Any) -> None:
+        if is_alive() and Machine.current is self._machine:
+            self._function(generator)
+
+
+def _interrupt_main(number: int = 2) -> None:
+    refuse("the program interrupts its main thread with a signal, which is not virtual", "set a threading.Event")
+
+
 THREAD: dict[str, Any] = {
     **dict.fromkeys(("allocate_lock", "LockType", "lock"), Lock),
     **dict.fromkeys(("get_ident", "get_native_id"), get_ident),
@@ -192,6 +224,7 @@ THREAD: dict[str, Any] = {
     "_local": Local,
     "_set_sentinel": Lock,
     "_shutdown": _join_all,
+    "interrupt_main": _interrupt_main,
     "start_joinable_thread": _start,
     "start_new_thread": _start_new,
 }

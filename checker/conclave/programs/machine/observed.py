@@ -1,0 +1,89 @@
+"""Adds calls of the machine to the code of a program, where Python itself would not ask it.
+
+All code tells it of ``type(x)`` and of exceptions that a ``with`` may swallow, in which a time could be taken for no
+number. The program's own code also tells it of the rounds of ``while`` loops, and of where it reads sets in order.
+"""
+
+from __future__ import annotations
+
+import ast
+from copy import deepcopy
+from typing import Any
+
+from conclave.actors.rewriting import HIDDEN
+from conclave.programs.machine.clock import as_number
+from conclave.programs.machine.scheduler import notice_exception
+from conclave.programs.machine.set_order import READER_NAMES, ordered, ordered_for, popping
+from conclave.programs.machine.spinning import next_round
+
+OBSERVERS: dict[str, Any] = {
+    HIDDEN + helper.__name__: helper
+    for helper in (as_number, next_round, notice_exception, ordered, ordered_for, popping)
+}
+"""Built-in names of the observed code."""
+_SELECTORS = ("max", "min", "sorted")
+"""The order matters to them only among members with the same ``key``."""
+
+
+def observe(tree: ast.Module, is_own: bool) -> ast.Module:
+    """Change a module in place."""
+    for node in list(ast.walk(tree)):
+        _observe_times(node)
+        if is_own:
+            _observe_sets(node)
+        if is_own and isinstance(node, ast.While):
+            # At the head of the body, the call is reached by ``continue``, too.
+            node.body.insert(0, ast.copy_location(ast.Expr(_call("next_round", node)), node))
+    return ast.fix_missing_locations(tree)
+
+
+def _call(helper: str, place: ast.AST, *arguments: ast.expr) -> ast.Call:
+    return ast.copy_location(ast.Call(ast.Name(HIDDEN + helper, ast.Load()), list(arguments), []), place)
+
+
+def _observe_times(node: ast.AST) -> None:
+    match node:
+        case ast.Call(ast.Name("type"), [value], []) if not isinstance(value, ast.Starred):
+            if getattr(value, "id", "") != "self":
+                node.args[0] = _call("as_number", value, value)
+        case ast.FunctionDef("__exit__") | ast.AsyncFunctionDef("__aexit__"):
+            start = int(ast.get_docstring(node) is not None)
+            node.body.insert(start, ast.copy_location(ast.Expr(_call("notice_exception", node)), node))
+
+
+def _observe_sets(node: ast.AST) -> None:
+    match node:
+        case ast.For():
+            node.iter = _ordered(node.iter)
+        case ast.ListComp() | ast.DictComp() | ast.GeneratorExp():
+            for clause in node.generators:
+                if not clause.is_async:
+                    clause.iter = _ordered(clause.iter)
+        case ast.Starred(_, ast.Load()) | ast.YieldFrom() | ast.Assign([ast.Tuple() | ast.List()]):
+            node.value = _ordered(node.value)
+        case ast.Call(ast.Attribute(owner, "pop") as method, [], []):
+            method.value = _call("popping", owner, owner)
+        case ast.Call(ast.Name(name) | ast.Attribute(_, name)) if name in READER_NAMES:
+            has_key = any(keyword.arg == "key" for keyword in node.keywords)
+            is_order_free = name in _SELECTORS and not (has_key and len(node.args) == 1)
+            if _is_dotted(node.func) and not is_order_free:
+                node.args = [_ordered_for(node.func, argument) for argument in node.args]
+
+
+def _is_dotted(node: ast.expr) -> bool:
+    """Return whether an expression may be evaluated twice."""
+    if isinstance(node, ast.Attribute):
+        return _is_dotted(node.value)
+    return isinstance(node, ast.Name | ast.Constant)
+
+
+def _is_no_set(value: ast.expr) -> bool:
+    return isinstance(value, ast.Tuple | ast.List | ast.Constant | ast.GeneratorExp | ast.ListComp | ast.Starred)
+
+
+def _ordered(value: ast.expr) -> ast.expr:
+    return value if _is_no_set(value) else _call("ordered", value, value)
+
+
+def _ordered_for(function: ast.expr, value: ast.expr) -> ast.expr:
+    return value if _is_no_set(value) else _call("ordered_for", value, deepcopy(function), value)

@@ -1,0 +1,153 @@
+"""The order in which the program's own code sees the members of a set.
+
+The order of numbers follows from the history of the set, and is part of the state. That of strings depends on the hash
+seed of the process, so it is a choice. A process remembers each pair that it has seen, and sees it in that order again.
+"""
+
+from __future__ import annotations
+
+import dataclasses
+from itertools import combinations
+from typing import Any
+
+from conclave.programs.machine.scheduler import Machine, Phrase
+
+_ALL_ORDERS = 4
+"""Up to this many members, each order is tried."""
+_READERS = {
+    *("chain", "cycle", "deque", "dict", "dict.fromkeys", "deque.extend", "enumerate", "filter", "islice", "iter"),
+    *("list", "list.extend", "map", "max", "min", "sorted", "str.join", "bytes.join", "tuple", "zip", "zip_longest"),
+}
+"""The functions in C that read their argument in its order. ``cycle`` is replaced by ``_Cycle``."""
+_READER_MODULES = (None, "builtins", "collections", "itertools")
+READER_NAMES = frozenset(name.rpartition(".")[2] for name in _READERS)
+
+
+def is_numeric(value: Any) -> bool:
+    """Return whether the hash of a value is the same in all processes."""
+    if issubclass(type(value), tuple | frozenset):
+        return all(map(is_numeric, value))
+    return issubclass(type(value), int | float)
+
+
+def _name(value: Any) -> str | None:
+    """Return a text that identifies a member of a set; None for an object that is only itself."""
+    cls = type(value)
+    for base in (str, bytes, int, float, type(None)):
+        if issubclass(cls, base):
+            return base.__repr__(value)  # type: ignore[call-arg]
+
+    if issubclass(cls, tuple | frozenset):
+        parts = list(value)
+    elif hasattr(cls, "__members__"):  # an enum
+        parts = [value.name]
+    elif dataclasses.is_dataclass(cls) and cls.__hash__ is not object.__hash__:
+        parts = [getattr(value, field.name) for field in dataclasses.fields(cls) if field.compare]
+    else:
+        return None
+
+    names = [name for name in map(_name, parts) if name is not None]
+    if len(names) < len(parts):
+        return None
+    if issubclass(cls, frozenset):
+        names.sort()
+    return f"({', '.join(names)})"
+
+
+def _in_order(members: Any) -> list[Any] | None:
+    """Return the members of a set in the order of this process; None if that is the order that Python has."""
+    machine = Machine.current
+    cls = type(members)
+    is_set = issubclass(cls, set | frozenset) and cls.__iter__ in (set.__iter__, frozenset.__iter__)
+    if not is_set or len(members) < 2 or machine is None or machine.process is None or machine.is_halted:
+        return None
+    if machine.is_quiet or all(map(is_numeric, members)):
+        return None
+
+    by_name: dict[Any, Any] = {_name(member): member for member in members}
+    if None in by_name or len(by_name) < len(members):
+        machine.world.assumptions.add("nothing depends on the order of a set of objects (loop over sorted(...))")
+        return None
+    return [by_name[name] for name in _arrange(machine, sorted(by_name))]
+
+
+def _arrange(machine: Machine, names: list[str]) -> list[str]:
+    process = machine.process
+    seen: frozenset[str] = machine.traits.get("set order", frozenset())
+    is_free = machine.running is not None and len(names) <= _ALL_ORDERS
+    is_backwards = None
+
+    order = []
+    while names:
+        firsts = [name for name in names if not any(f"{other} {name}" in seen for other in names)] or names
+        if len(firsts) == 1:
+            first = firsts[0]
+        elif is_free:
+            first = firsts[process.choose([Phrase(f"{name} as next in a set") for name in firsts], False)]
+        else:
+            if is_backwards is None:
+                is_backwards = _is_backwards(machine)
+            first = firsts[-1 if is_backwards else 0]
+        order.append(first)
+        names = [name for name in names if name != first]
+
+    if machine.running is not None:
+        pairs = combinations(order, 2)
+        machine.traits["set order"] = seen | {f"{a} {b}" for a, b in pairs if f"{b} {a}" not in seen}
+    return order
+
+
+def _is_backwards(machine: Machine) -> bool:
+    if machine.running is None:  # a property cannot choose, but processes can still differ
+        return bool(machine.process.me % 2)
+
+    limit = f"a set of more than {_ALL_ORDERS} strings is in ascending or descending order (loop over sorted(...))"
+    machine.world.assumptions.add(limit)
+    return bool(
+        machine.process.choose([Phrase("a set in ascending order"), Phrase("a set in descending order")], False)
+    )
+
+
+class _SetIterator:
+    def __init__(self, members: Any, order: list[Any]) -> None:
+        self._members = members
+        self._size = len(members)
+        self._left = order
+
+    def __iter__(self) -> _SetIterator:
+        return self
+
+    def __next__(self) -> Any:
+        if len(self._members) != self._size:
+            raise RuntimeError("Set changed size during iteration")
+        if not self._left:
+            raise StopIteration
+        return self._left.pop(0)
+
+    def pop(self) -> Any:
+        self._members.remove(self._left[0])
+        return self._left[0]
+
+
+def ordered(value: Any) -> Any:
+    """Stands around what a loop, a comprehension or an unpacking reads."""
+    order = _in_order(value)
+    return value if order is None else _SetIterator(value, order)
+
+
+def ordered_for(function: Any, value: Any) -> Any:
+    """Stands around an argument of a function that has the name of a reader."""
+    if not issubclass(type(value), set | frozenset):
+        return value
+
+    name = getattr(function, "__qualname__", "")
+    if name == "_Cycle" or (name in _READERS and getattr(function, "__module__", None) in _READER_MODULES):
+        return ordered(value)
+    return value
+
+
+def popping(value: Any) -> Any:
+    """Stands around the object of which ``pop()`` is called."""
+    if issubclass(type(value), set) and type(value).pop is set.pop:
+        return ordered(value)
+    return value

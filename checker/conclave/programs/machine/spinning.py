@@ -1,0 +1,95 @@
+"""Busy loops. A thread that comes back to the same state can only wait: for another thread, an event or the clock."""
+
+from __future__ import annotations
+
+import sys
+from collections.abc import Hashable
+
+from greenlet import greenlet
+
+from conclave.actors.frames import UnreadableState
+from conclave.programs.machine.scheduler import Machine, Thread, current, is_suspendable
+
+_FIRST_LOOK = 64
+"""The rounds after which the state is read. For a loop that makes progress, the next look comes ever later."""
+_BACKOFF = 8
+_LONGEST_CYCLE = 4
+_READINGS_PER_TICK = 20_000
+"""A thread that reads the clock so often without a wait is polling it, even if it counts its rounds."""
+
+
+def next_round() -> None:
+    """Called in each round of a ``while`` loop in the program's own code."""
+    machine = Machine.current
+    if machine is None or machine.running is None or machine.process is None:
+        return
+
+    spin = machine.running.spin
+    spin.rounds += 1
+    is_due = spin.rounds >= _FIRST_LOOK * _BACKOFF**spin.looks
+    if is_due and is_suspendable(sys._getframe(1)) and _has_come_back(machine, machine.running):
+        _wait_for_change(machine)
+
+
+def yield_processor() -> None:
+    """``sleep(0)``. It is a sign of a busy loop, and each one is a choice among threads, so the look comes at once."""
+    machine = current()
+    if machine.running is not None:
+        machine.running.spin.rounds += _FIRST_LOOK // 2
+    machine.suspend(None)
+
+
+def note_reading(machine: Machine) -> None:
+    """Called before a clock is read."""
+    if machine.running is None:
+        return
+
+    machine.running.spin.readings += 1
+    if machine.running.spin.readings > _READINGS_PER_TICK and is_suspendable(sys._getframe(1)):
+        machine.world.assumptions.add(f"{_READINGS_PER_TICK} readings of a clock without a wait take a tick")
+        machine.suspend(bool, _tick(machine))
+
+
+def _tick(machine: Machine) -> float:
+    """Return the seconds until the clocks show a later time."""
+    return 0 if machine.is_early else machine.world.tick / 1000
+
+
+def _has_come_back(machine: Machine, thread: Thread) -> bool:
+    spin = thread.spin
+    # Only from another greenlet can the frames of this one be read.
+    state = greenlet(_state).switch(machine)
+
+    if state is not None and state in spin.states:
+        spin.has_read_clock = spin.readings > spin.states[state]
+        spin.is_news = state not in machine.spun
+        machine.spun.add(state)
+        return True
+
+    spin.states[state] = spin.readings
+    if state is None or len(spin.states) > _LONGEST_CYCLE:
+        spin.states.clear()
+        spin.looks += 1
+    return False
+
+
+def _state(machine: Machine) -> Hashable:
+    try:
+        state: Hashable = machine.process.state_in_step()
+    except (UnreadableState, RecursionError):
+        return None
+    return state
+
+
+def _is_stirred() -> bool:
+    """The condition for which a spinning thread waits. ``Machine.run`` ends the wait."""
+    return False
+
+
+def _wait_for_change(machine: Machine) -> None:
+    thread = machine.running
+    assert thread is not None
+
+    thread.spin.is_asleep = True
+    machine.suspend(_is_stirred, _tick(machine) if thread.spin.has_read_clock else None)
+    thread.spin.rounds = _FIRST_LOOK  # most likely, it goes on spinning
