@@ -19,8 +19,8 @@ from conclave.command.main import build_parser
 PAGE = Path(__file__).parent.parent / "docs" / "reference.md"
 
 TOPICS = {
-    "Base classes": "Model Election Actor Program RedisServer Crashes FailureDetector "
-    "Clocks UnreliableLinks Coordination override",
+    "Base classes": "Model Election Actor Program Crashes FailureDetector Clocks UnreliableLinks Coordination override",
+    "Servers for programs": "RedisServer ZooKeeperServer KubernetesServer Server HttpServer",
     "Parameters and variables": "Param UNLIMITED Var Map Timer Party Among Anything Permutations",
     "Types": "Bool Range Optional Record Set Bag Fifo Counter",
     "Networks": "Network Order FIFO ANY",
@@ -34,7 +34,7 @@ TOPICS = {
 }
 DECORATORS = {"rule", "receive", "fault", "initial", "invariant", "reachable", "step_property", "temporal", "refines"}
 DECORATORS |= {"lemma", "measure", "override"}
-NOT_CALLED = {"Actor", "Program", "RedisServer", "Formula", "Order"}
+NOT_CALLED = {"Actor", "Program", "Formula", "Order", *TOPICS["Servers for programs"].split()}
 
 WITHOUT_WORDS = {
     "ANY": "For a network: messages of a link may be reordered.",

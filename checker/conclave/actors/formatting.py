@@ -77,7 +77,8 @@ def format_state(runtime: Runtime, hides_private: bool = False) -> dict[str, str
             parts = {name: text for name, text in parts.items() if not name.startswith("_")}
         parts |= election_parts(actor)
         parts |= _suspended_frames(runtime)
-    return parts | {f"disk[{format_value(key)}]": format_value(value) for key, value in runtime.disk.items()}
+    shown = [key for key in runtime.disk if not (hides_private and isinstance(key, str) and key.startswith("_"))]
+    return parts | {f"disk[{format_value(key)}]": format_value(runtime.disk[key]) for key in shown}
 
 
 def format_all_attributes(runtime: Runtime) -> dict[str, str]:

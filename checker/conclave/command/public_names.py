@@ -1,5 +1,8 @@
 """The public names of the package ``conclave``."""
 
+from importlib import import_module
+from typing import TYPE_CHECKING
+
 from conclave.actors.actor import Actor
 from conclave.command.api import assert_holds, check, conformance, explore, replay
 from conclave.language.classes.overriding import override
@@ -59,7 +62,28 @@ from conclave.language.properties import LeftOut, left_out, reachable, refines, 
 from conclave.language.rules import fault, initial, invariant, receive, rule, when, within
 from conclave.language.timers import Timer
 from conclave.programs.program import Program
-from conclave.programs.servers.redis_server import RedisServer
+
+if TYPE_CHECKING:
+    from conclave.programs.servers.http_server import HttpServer
+    from conclave.programs.servers.kubernetes_server import KubernetesServer
+    from conclave.programs.servers.redis_server import RedisServer
+    from conclave.programs.servers.server import Server
+    from conclave.programs.servers.zookeeper_server import ZooKeeperServer
+else:
+    _SERVERS = {
+        "HttpServer": "http_server",
+        "KubernetesServer": "kubernetes_server",
+        "RedisServer": "redis_server",
+        "Server": "server",
+        "ZooKeeperServer": "zookeeper_server",
+    }
+
+    def __getattr__(name):
+        """Import a server when it is asked for: most models have none."""
+        if name not in _SERVERS:
+            raise AttributeError(f"module 'conclave' has no attribute {name!r}")
+        return getattr(import_module(f"conclave.programs.servers.{_SERVERS[name]}"), name)
+
 
 __all__ = [
     "AF",
@@ -86,6 +110,8 @@ __all__ = [
     "FailureDetector",
     "Fifo",
     "Formula",
+    "HttpServer",
+    "KubernetesServer",
     "LeftOut",
     "Map",
     "Model",
@@ -99,12 +125,14 @@ __all__ = [
     "Range",
     "Record",
     "RedisServer",
+    "Server",
     "Set",
     "Timer",
     "Uniform",
     "UnreliableLinks",
     "Var",
     "Weighted",
+    "ZooKeeperServer",
     "all_but",
     "always",
     "always_eventually",

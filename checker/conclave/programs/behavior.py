@@ -38,6 +38,7 @@ from conclave.programs.machine.packets import Alarm, Reset
 from conclave.programs.machine.scheduler import Machine, Unshown
 from conclave.programs.process import ProgramProcess, Remains, ServerProcess, as_guest
 from conclave.programs.program import Program, SharedDirectory
+from conclave.programs.servers.parties import servers_of
 from conclave.programs.servers.server import Server
 from conclave.programs.walks import ProgramWalk
 
@@ -113,7 +114,7 @@ class ProgramBehavior(Behavior):
         return local.machine.span - reading
 
     def format_message(self, message: object) -> str:
-        return format_packet(message)
+        return format_packet(message, servers_of(self.config))
 
     def growth_roots(self, process: CheckedProcess) -> tuple[dict[str, Any], int]:
         if not isinstance(process, ProgramProcess):

@@ -7,6 +7,7 @@ import os
 import re
 import textwrap
 from collections import defaultdict
+from collections.abc import Iterable
 from typing import TYPE_CHECKING
 
 from conclave.actors.formatting import election_parts, flatten, format_message, format_value
@@ -15,18 +16,19 @@ from conclave.programs.machine.volume import Opened
 
 if TYPE_CHECKING:
     from conclave.programs.process import ProgramProcess
+    from conclave.programs.servers.server import Server
 
 _MAX_WORD = 36
 _MAX_PAYLOAD = 160
 _RESP = re.compile(rb"([*$%>:]-?\d+|_|[+-][A-Z].*?)\r\n(.*\r\n)?", re.DOTALL)
 
 
-def format_packet(message: object) -> str:
+def format_packet(message: object, servers: Iterable[type[Server]] = ()) -> str:
     """Format a packet, or the message of an actor that is no program."""
     if isinstance(message, Datagram):
         return format_bytes(message.data)
     if isinstance(message, Segment):
-        return _format_segment(message)
+        return _format_segment(message, servers)
     if isinstance(message, Reset):
         return "[connection reset]"
     if isinstance(message, FileCall):
@@ -62,12 +64,13 @@ def _format_result(result: FileResult) -> str:
     return "done"
 
 
-def _format_segment(segment: Segment) -> str:
+def _format_segment(segment: Segment, servers: Iterable[type[Server]]) -> str:
     parts = []
     if segment.opens:
         parts.append(f"[connect to {segment.opens}]")
     if segment.data:
-        parts.append(format_bytes(segment.data))
+        texts = (server.describe(segment.data, segment.from_client) for server in servers)
+        parts.append(next(filter(None, texts), None) or format_bytes(segment.data))
     if segment.closes:
         parts.append("[close]")
     elif segment.ends:

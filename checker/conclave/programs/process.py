@@ -10,7 +10,15 @@ from traceback import walk_tb
 from types import CoroutineType, FrameType, ModuleType
 from typing import Any, NamedTuple, NoReturn
 
-from conclave.actors.process import ActorEvent, ActorMove, CheckedProcess, EventKind, MachineView
+from conclave.actors.process import (
+    ActorEvent,
+    ActorMove,
+    CheckedProcess,
+    EventKind,
+    MachineView,
+    disk_snapshot,
+    unwatched,
+)
 from conclave.actors.rewriting import HIDDEN
 from conclave.actors.sandbox import Retuned, StepAborted, without_collector
 from conclave.actors.snapshot import Snapshot
@@ -35,6 +43,7 @@ from conclave.programs.machine.scheduler import (
     using,
 )
 from conclave.programs.machine.traits import choose_traits
+from conclave.programs.servers.parties import addresses_of, environment_of
 from conclave.programs.servers.server import Connection
 
 _TOKENS_PER_WORK = 2
@@ -93,16 +102,20 @@ class ServerProcess(VirtualProcess):
         super().__init__(config, me)
         self._connections: set[Connection] = set()
         self._span = 0
-        # The k-th server of a group listens on the port of its class plus k.
-        groups = (config.values[name] for name in config.parties)
-        first = next((group[0] for group in groups if isinstance(group, range) and me in group), me)
-        self.world.bind("tcp", config.classes[me].port + me - first, me, ANY_HOST)  # type: ignore[attr-defined]
+        self._has_written = False
+        for host, port in addresses_of(config, me, ANY_HOST):
+            self.world.bind("tcp", port, me, host)
 
     def take(self, move: ActorMove, records_disk: bool = False) -> None:
         server: Any = self.actor
         if server is not None and move.event.now:
             server.on_elapsed(move.event.now * self.world.tick)
+        before = unwatched(disk_snapshot, self.disk) if records_disk else None
         super().take(move)
+        self._has_written = records_disk and unwatched(disk_snapshot, self.disk) != before
+        if move.cut:
+            self.sent = []
+            self._crash(self.disk, 0)
 
         server = self.actor
         if server is None:
@@ -113,6 +126,16 @@ class ServerProcess(VirtualProcess):
         deadlines = [self.world.duration(left) for left in server.deadlines()]
         self._span = max(deadlines, default=0) // self.world.tick
         self._set_alarm(deadlines)
+
+    def crash_points(self) -> Sequence[int]:
+        """A server may crash when a write is durable, and before its replies leave."""
+        return [1] if self._has_written and self.sent else []
+
+    def send(self, target: int, message: Any) -> None:
+        raise ModelMistake("a Server has no self.send", "use self.write(connection, data)")
+
+    def set_timer(self, name: Hashable, ticks: int | None) -> None:
+        raise ModelMistake("a Server has no timers of actors", "define deadlines, on_elapsed and on_deadline")
 
     def deliver(self, sender: int, message: Any) -> None:
         server: Any = self.actor
@@ -279,6 +302,8 @@ class ProgramProcess(VirtualProcess):
             self.network.reset(sender)
 
     def _main(self) -> None:
+        if variables := environment_of(self.config, self.me):
+            self.modules.import_module("os").environ.update(variables)
         actor = self._instantiate()
         try:
             if actor.script is not None:

@@ -27,6 +27,7 @@ from conclave.programs.live.behavior import OverBudget
 from conclave.programs.live.binding import LiveBinder, LiveSystem, can_run_live
 from conclave.programs.live.simulation import live_behavior
 from conclave.programs.model import ProgramSystem
+from conclave.programs.servers.parties import missing_servers
 from conclave.programs.world import World
 from conclave.runs.engine_names import AUTO, EXPLORER, POR, SIMULATE
 from conclave.runs.subject import EngineCall
@@ -58,6 +59,13 @@ class ProgramSubject(ActorSubject):
         return LiveBinder() if can_run_live(config) else ProgramBinder()
 
     def check(self, request: Request, engine: str, call: EngineCall) -> Run:
+        result = self._check(request, engine, call)
+        # The search and the live runs each have a world, and either may have met the closed port.
+        worlds = [model._constants.world for model in (self.model, result.model) if isinstance(model, ProgramSystem)]
+        missing = missing_servers(self.model._tables.behavior.config, worlds)
+        return replace(result, warnings=(*result.warnings, *missing))
+
+    def _check(self, request: Request, engine: str, call: EngineCall) -> Run:
         return search_alone(request, partial(self._search, engine=engine, call=call))
 
     def _search(self, request: Request, engine: str, call: EngineCall, has_live_runs: bool = False) -> Run:
@@ -108,13 +116,13 @@ class LiveSubject(ProgramSubject):
 
     model: LiveSystem
 
-    def check(self, request: Request, engine: str, call: EngineCall) -> Run:
+    def _check(self, request: Request, engine: str, call: EngineCall) -> Run:
         reject_unsupported(request, EXPLORER if engine == AUTO else engine)
         if engine == SIMULATE:
             with without_collector():
                 return simulate(request, self.model)
         if engine != AUTO or request.options:  # the options of the default engine are those of the search
-            return super().check(request, engine, call)
+            return super()._check(request, engine, call)
 
         search = partial(self._search, engine=AUTO, call=call, has_live_runs=True)
         with without_collector():

@@ -135,3 +135,7 @@ class World:
         """Return each process that ever binds a port, with the host that it names."""
         self._looked_up.add((protocol, port))
         return sorted(self._binders[protocol, port])
+
+    def is_unanswered(self, protocol: str, port: int) -> bool:
+        """Return whether a program has looked for a port that no process ever binds."""
+        return (protocol, port) in self._looked_up and not self._binders[protocol, port]

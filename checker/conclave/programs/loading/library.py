@@ -13,6 +13,7 @@ from typing import Any
 
 from conclave.actors.import_draws import is_stdlib
 from conclave.actors.rewriting import HIDDEN
+from conclave.programs.loading.kazoo import KAZOO
 from conclave.programs.machine import entropy, gaps, traits, users
 from conclave.programs.machine.clock import TIME
 from conclave.programs.machine.event_loop import adjust_timers
@@ -22,6 +23,7 @@ from conclave.programs.machine.observed import OBSERVERS
 from conclave.programs.machine.scheduler import current, of_process, quiet, refuse, shown
 from conclave.programs.machine.sockets import SELECT, SOCKET
 from conclave.programs.machine.threads import THREAD, set_generator_hooks
+from conclave.programs.machine.tls import SSL
 
 _SHARED = """
 __future__ _abc _ast _bisect _blake2 _bz2 _codecs _collections _collections_abc _colorize _contextvars _csv _hashlib
@@ -205,24 +207,13 @@ VIRTUAL: dict[str, dict[str, Any]] = {
 gaps.register(VIRTUAL)
 
 
-class _TlsContext:
-    """Libraries prepare TLS even if they do not use it."""
-
-    __init__ = load_default_certs = load_verify_locations = set_alpn_protocols = _nothing
-    wrap_socket = wrap_bio = refusal("ssl", "encrypts a connection", "connect without TLS")
-    post_handshake_auth = verify_mode = check_hostname = None
-
-
 _OPEN = refusal("this call", "reads a real file", "use open(), or an import statement")
 REPLACED: dict[str, dict[str, Any]] = {
     "codecs": {"open": _OPEN},
     "gc": {"collect": lambda *_: 0, "enable": _nothing, "disable": _nothing},
     "importlib.util": {"spec_from_file_location": _OPEN},
     "itertools": {"count": _Count, "cycle": _Cycle},
-    "ssl": {
-        **dict.fromkeys(("SSLContext", "create_default_context", "_create_default_https_context"), _TlsContext),
-        **dict.fromkeys(("get_server_certificate", "wrap_socket", "create_connection"), _TlsContext.wrap_socket),
-    },
+    "ssl": SSL,
     "sys": {
         **dict.fromkeys(("stdout", "stderr", "__stdout__", "__stderr__"), CONSOLE),
         **dict.fromkeys(("setprofile", "setrecursionlimit", "setswitchinterval"), _nothing),
@@ -318,6 +309,7 @@ ADJUSTMENTS: dict[str, Callable[[Any], None]] = {
     "asyncio.base_events": _adjust_event_loop,
     "concurrent.futures._base": lambda module: setattr(module.Future, "__hash__", lambda self: 0),
     "concurrent.futures.thread": lambda module: setattr(module.ThreadPoolExecutor, "_counter", int),
+    **KAZOO,
     "logging": _adjust_logging,
     "random": _adjust_random,
     "redis.backoff": lambda module: setattr(module, "random", SimpleNamespace(random=lambda: 1, uniform=max)),

@@ -1,20 +1,43 @@
 """``Server``: an actor with handlers that programs reach over the virtual TCP."""
 
-from collections.abc import Iterable
-from typing import Any, ClassVar
+from collections.abc import Iterable, Mapping
+from typing import Any, ClassVar, NoReturn
 
 from conclave.actors.actor import Actor
+from conclave.base.errors import ModelMistake
 
 Connection = tuple[int, int]
 """The client's process, and its number of the connection."""
 
 
 class Server(Actor):
-    """A party that listens on ``port``; the k-th member of a group, on ``port + k``. Durations are milliseconds."""
+    """A party that programs reach over TCP, on ``port``. The k-th member of a group listens on ``port + k``.
+
+    Each call of a handler is one step. A crash loses all attributes and connections; only the dict ``disk`` survives.
+    Durations are milliseconds. Counterexamples leave out attributes and keys of ``disk`` that begin with ``_``.
+    """
 
     port: ClassVar[int]
+    addresses: ClassVar[tuple[tuple[str, int], ...]] = ()
+    """Further hosts and ports at which the server, or the first of a group, is reached."""
+    is_replicated: ClassVar[bool] = False
+    """Whether several real servers form one service. One party models all of them, and a group is refused."""
+    client_files: ClassVar[Mapping[str, bytes]] = {}
+    """Files that each program finds, by their absolute paths."""
 
     __is_virtual__ = True
+
+    @classmethod
+    def client_environment(cls, node: int) -> Mapping[str, str]:
+        """Return environment variables that the program of a node finds."""
+        return {}
+
+    @staticmethod
+    def describe(data: bytes, is_request: bool) -> str | None:
+        """Return how a counterexample shows the bytes of a step, or None if they are not of this protocol."""
+        return None
+
+    # Handlers
 
     def on_data(self, connection: Connection, data: bytes) -> None:
         """Called with all that a client has written in one step."""
@@ -32,10 +55,23 @@ class Server(Actor):
     def on_deadline(self) -> None:
         """Called as a step of its own while a deadline is 0."""
 
+    # Actions
+
     def write(self, connection: Connection, data: bytes) -> None:
+        """Send bytes, unless the connection is closed."""
         process: Any = self._runtime
         process.write(connection, data)
 
     def hang_up(self, connection: Connection) -> None:
+        """Close a connection. This does not call ``on_close``."""
         process: Any = self._runtime
         process.hang_up(connection)
+
+    def refuse(self, what: str, remedy: str = "") -> NoReturn:
+        """End the check, because a program asks for something that this server does not model."""
+        raise ModelMistake(f"{type(self).__name__} does not support {what}", remedy)
+
+    def assume(self, assumption: str) -> None:
+        """Add a sentence to the assumptions that the verdicts name."""
+        process: Any = self._runtime
+        process.world.assumptions.add(assumption)
