@@ -91,11 +91,13 @@ def shared_volume(cls: type) -> Volume:
 
 
 class FileSystem:
-    def __init__(self, cls: type, values: Mapping[str, Any]) -> None:
+    def __init__(self, cls: type, values: Mapping[str, Any], given: Mapping[str, bytes] | None = None) -> None:
+        self.given = given or {}
+        """Files that the servers of the configuration provide."""
         self.home = home_of(cls)
         self.mount = mount_of(cls)
         self._party: int | None = values.get(SHARED_PARTY)
-        real = RealFiles([*own_directories(cls), *LIBRARY_DIRS], [*USUAL, self.mount or "/"])
+        real = RealFiles([*own_directories(cls), *LIBRARY_DIRS], [*USUAL, self.mount or "/"], given)
         self.volume = _PrivateVolume(real, self.mount)
         self._power_on()
 

@@ -52,7 +52,7 @@ def _open(path: Any, flags: int, mode: int = 0o777, *, dir_fd: int | None = None
         place = place_of(path, dir_fd, follows=not (is_exclusive or flags & os.O_NOFOLLOW))
         handle, kind, source = system().call(place, "open", flags, _masked(mode))
 
-    if source and kind == stat.S_IFREG and is_users(source):
+    if source and kind == stat.S_IFREG and is_users(source) and source not in system().given:
         name = source.removeprefix(f"{system().home}/")
         current().world.assumptions.add(f"programs begin with the real {name}, and change only their copy")
     if flags & os.O_CREAT and not flags & os.O_APPEND and kind == stat.S_IFREG:

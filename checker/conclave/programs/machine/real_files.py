@@ -5,7 +5,7 @@ from __future__ import annotations
 import os
 import posixpath
 import stat
-from collections.abc import Iterable
+from collections.abc import Iterable, Mapping
 
 NULL = "/dev/null"
 USUAL = ("/dev", "/run/lock", "/tmp", "/var/lib", "/var/lock", "/var/log", "/var/run", "/var/tmp")
@@ -20,10 +20,12 @@ def is_below(path: str, directory: str) -> bool:
 class RealFiles:
     """Shows what is below ``roots``. ``empty`` directories exist, like the parents of all, whatever is on the disk."""
 
-    def __init__(self, roots: Iterable[str], empty: Iterable[str]) -> None:
+    def __init__(self, roots: Iterable[str], empty: Iterable[str], given: Mapping[str, bytes] | None = None) -> None:
+        self._given = given or {}
+        """Files that exist with this content, whatever is on the disk."""
         self._roots = tuple(root.rstrip("/") + "/" for root in roots)
         self._directories = {"/"}
-        for path in (*map(posixpath.normpath, self._roots), *empty):
+        for path in (*map(posixpath.normpath, self._roots), *empty, *map(posixpath.dirname, self._given)):
             while path not in self._directories:
                 self._directories.add(path)
                 path = posixpath.dirname(path)
@@ -34,6 +36,8 @@ class RealFiles:
             return _DIRECTORY
         if path == NULL:
             return stat.S_IFCHR | 0o666
+        if path in self._given:
+            return stat.S_IFREG | 0o644
         if not path.startswith(self._roots):
             return None
 
@@ -42,13 +46,14 @@ class RealFiles:
         return stat.S_IFREG | 0o644 if os.path.isfile(path) and os.access(path, os.R_OK) else None
 
     def names_in(self, directory: str) -> set[str]:
-        known = (path for path in (*self._directories, NULL) if path != "/")
+        known = (path for path in (*self._directories, *self._given, NULL) if path != "/")
         names = {posixpath.basename(path) for path in known if posixpath.dirname(path) == directory}
         if f"{directory}/".startswith(self._roots) and os.access(directory, os.R_OK) and os.path.isdir(directory):
             names.update(os.listdir(directory))
         return names
 
-    @staticmethod
-    def read(path: str) -> bytes:
+    def read(self, path: str) -> bytes:
+        if path in self._given:
+            return self._given[path]
         with open(path, "rb") as file:
             return file.read()
