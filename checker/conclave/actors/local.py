@@ -192,6 +192,13 @@ class Behavior:
         """Return how many values the timer can have from which an actor's time is read."""
         return self.config.values["last_tick"] + 2 if has_clock else 1
 
+    def may_start_late(self) -> bool:
+        return False
+
+    def environment_bits(self) -> int:
+        """Return the width of an event's ``unreachable``."""
+        return self.config.size
+
     def time_at(self, local: LocalState, reading: int) -> int:
         """Return the ``now`` of an event, given the ticks that this timer has left."""
         if Clock.clock not in local.timers:

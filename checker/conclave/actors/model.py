@@ -130,10 +130,13 @@ class ActorSystem(Election):
         when(self.delays != 0)
         when(runs(self) and self._has_messages())
         for i in self.Member:
-            if self.is_up(i) and not self.is_paused(i):
+            if self._is_active(i):
                 when(self._view(i, RUNNING) == 1)
                 when(not any(self._is_due(i, timer) and not self._is_held(i, timer) for timer in self.Alarm))
         count_down(self)
+
+    def _is_active(self, i: int) -> bool:
+        return self.is_up(i) and not self.is_paused(i)
 
     def _has_messages(self) -> bool:
         return any(self.net.count(i, j) > 0 for i in self.Member for j in self.Member)
@@ -185,11 +188,15 @@ class ActorSystem(Election):
         # The digits are those of ``Radices``, and ``Tables.outcome`` takes them apart.
         ticks, masks, payloads, members, ways, kinds = self._constants.radices
         key = self.actor[i] * ticks + (self._reading(i) if ticks > 1 and kind != CRASH else 0)
+        suspected = self._environment(i) if masks > 1 and kind != CRASH else 0
+        return ((((key * masks + suspected) * payloads + payload) * members + sender) * ways + way) * kinds + kind
+
+    def _environment(self, i: int) -> int:
         suspected = 0
         for j in self.Member:
-            if masks > 1 and kind != CRASH and j != i:
+            if j != i:
                 suspected += 1 << j if self._is_suspected(i, j) else 0
-        return ((((key * masks + suspected) * payloads + payload) * members + sender) * ways + way) * kinds + kind
+        return suspected
 
     def _reading(self, i: int) -> int:
         return self._left(i, self._tables.clock)

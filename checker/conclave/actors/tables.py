@@ -57,7 +57,7 @@ class Tables(Constants):
 
         size = self.behavior.config.size
         state_bits = (shape.states - 1).bit_length()
-        masks = 1 << size if shape.reads_detector else 1
+        masks = 1 << self.behavior.environment_bits() if shape.reads_detector else 1
         clocks = [timer for timer in shape.timed if numbering.timers[timer] is Clock.clock]
         self.clock = clocks[0] if clocks else -1
         """The number of the timer that models the clock; -1 if none."""

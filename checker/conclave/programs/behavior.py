@@ -35,7 +35,9 @@ from conclave.programs.directory import DirectoryProcess, private_path_notes, sh
 from conclave.programs.formatting import format_packet, format_program
 from conclave.programs.loading.modules import Modules
 from conclave.programs.machine.packets import Alarm, Reset
+from conclave.programs.machine.peers import has_silence
 from conclave.programs.machine.scheduler import Machine, Unshown
+from conclave.programs.network_scope import describe_network
 from conclave.programs.process import ProgramProcess, Remains, ServerProcess, as_guest
 from conclave.programs.program import Program, SharedDirectory
 from conclave.programs.servers.parties import servers_of
@@ -110,6 +112,12 @@ class ProgramBehavior(Behavior):
     def clock_readings(self, max_ticks: int, has_clock: bool) -> int:
         return max_ticks + 1
 
+    def may_start_late(self) -> bool:
+        return bool(self.config.values["late_starts"])
+
+    def environment_bits(self) -> int:
+        return self.config.size * (2 if has_silence(self.config.values, self.world) else 1)
+
     def time_at(self, local: LocalState, reading: int) -> int:
         return local.machine.span - reading
 
@@ -128,7 +136,7 @@ class ProgramBehavior(Behavior):
 
     def describe_assumptions(self) -> list[str]:
         hidden = "a process depends only on the objects that it can reach (tested with live objects, not proved)"
-        return [hidden, *self.world.describe_assumptions()]
+        return [hidden, *self.world.describe_assumptions(), *describe_network(self.config)]
 
     def portability_notes(self) -> Sequence[str]:
         return private_path_notes(self.world)

@@ -8,6 +8,8 @@ from conclave.actors.tables import Tables
 from conclave.language.tables import Table
 from conclave.programs.behavior import ProgramBehavior
 from conclave.programs.machine.packets import Datagram
+from conclave.programs.machine.peers import has_link_faults, has_silence
+from conclave.programs.program import Program, SharedDirectory
 
 SPAN, LISTENS, AWAITED, LATE, PEERS = range(5)
 """Fields of a machine's row. For each process, one more says whether the machine has a connection with it."""
@@ -35,11 +37,15 @@ class ProgramConstants(ActorConstants):
         self.timed_views = Table(self._timed_view, [member_bits, _TERM_BITS], "leader or term raises an exception")
         self.spans = [local.machine.span for local in tables.numbering.initial]
 
-        link_faults = (parameters[name] for name in ("partitions", "broken_links", "cut_links"))
+        self.is_program = tuple(issubclass(cls, Program) for cls in behavior.config.classes)
+        self.is_networked = tuple(cls is not SharedDirectory for cls in behavior.config.classes)
+        """The shared directory is a party, but no fault of the network comes between it and a process."""
         self.is_absolute = tuple(map(behavior.config.has_absolute_time, range(self.size)))
         self.has_tcp = "tcp" in self.world.features
         self.has_udp = "udp" in self.world.features
-        self.has_resets = self.has_tcp and (any(behavior.may_crash) or any(link_faults))
+        self.has_link_faults = has_link_faults(parameters)
+        self.has_silence = has_silence(parameters, self.world)
+        self.has_resets = self.has_tcp and (any(behavior.may_crash) or self.has_link_faults)
         self.has_timed_views = "clock in views" in self.world.features
 
     def _machine(self, number: int) -> list[int]:

@@ -26,7 +26,7 @@ _RESP = re.compile(rb"([*$%>:]-?\d+|_|[+-][A-Z].*?)\r\n(.*\r\n)?", re.DOTALL)
 def format_packet(message: object, servers: Iterable[type[Server]] = ()) -> str:
     """Format a packet, or the message of an actor that is no program."""
     if isinstance(message, Datagram):
-        return format_bytes(message.data)
+        return "[port unreachable]" if message.is_refusal else format_bytes(message.data)
     if isinstance(message, Segment):
         return _format_segment(message, servers)
     if isinstance(message, Reset):
@@ -71,7 +71,9 @@ def _format_segment(segment: Segment, servers: Iterable[type[Server]]) -> str:
     if segment.data:
         texts = (server.describe(segment.data, segment.from_client) for server in servers)
         parts.append(next(filter(None, texts), None) or format_bytes(segment.data))
-    if segment.closes:
+    if segment.resets:
+        parts.append("[reset]")
+    elif segment.closes:
         parts.append("[close]")
     elif segment.ends:
         parts.append("[end of data]")

@@ -4,23 +4,19 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, ClassVar
 
-from conclave.actors.model import CRASH, MESSAGE, ActorSystem, Numbered
-from conclave.language.classes.overriding import override
+from conclave.actors.model import CRASH, MESSAGE, Numbered
 from conclave.language.data.domains import Map, Range, Uniform
 from conclave.language.election import Election
-from conclave.language.network import Network
 from conclave.language.params import Param
-from conclave.language.rules import fault, receive, within
+from conclave.language.rules import receive, within
 from conclave.language.tables import look_up
 from conclave.language.timers import Ticks
 from conclave.programs.config import ADDED_SETTINGS
-from conclave.programs.constants import AWAITED, LATE, LEADER, LISTENS, PEERS, SPAN, TERM, ProgramConstants
-
-RESET = 0
-"""The number of the message ``Reset``."""
+from conclave.programs.constants import AWAITED, LATE, LEADER, SPAN, TERM, ProgramConstants
+from conclave.programs.links import ProgramLinks
 
 
-class ProgramSystem(ActorSystem):
+class ProgramSystem(ProgramLinks):
     """A stopwatch counts down from the span of a local state; in absolute time, once from the horizon."""
 
     last_tick = Param(
@@ -31,7 +27,6 @@ class ProgramSystem(ActorSystem):
     hash_seeds = Param(ADDED_SETTINGS["hash_seeds"], "seeds with which each process tries hash() of strings", least=1)
     skew = Param(0, "ticks by which the wall clocks of two processes may differ", least=0, most=1000)
 
-    tcp = Network(ActorSystem.Member, carries=ActorSystem.Message)
     stopwatch = Map(Election.Node, Ticks(lambda m: m._tables.shape.ticks), initial=lambda m: m._constants.spans[: m.n])
     party_stopwatch = Map(
         Range(lambda m: max(m._constants.size - m.n, 1)),
@@ -42,78 +37,24 @@ class ProgramSystem(ActorSystem):
     if TYPE_CHECKING:
         _constants: ClassVar[ProgramConstants]
 
-    @receive(tcp, way=Numbered("MESSAGE"), draw=Uniform(Numbered("MESSAGE draws")))
+    @receive(ProgramLinks.tcp, way=Numbered("MESSAGE"), draw=Uniform(Numbered("MESSAGE draws")))
     def on_segment(self, i: int, sender: int, message: int, way: int = 0, draw: int = 0) -> None:
         """Bytes of a connection arrive, or its end."""
+        self._admit_segment(i, sender)
         self._take(i, MESSAGE, message, sender, way + self._tables.ways * draw)
 
-    @receive(tcp, way=Numbered("CUT_MESSAGE"))
+    @receive(ProgramLinks.tcp, way=Numbered("CUT_MESSAGE"))
     def crash_in_segment(self, i: int, sender: int, message: int, way: int = 0) -> None:
         """A process crashes while it handles bytes of a connection, before a change of its files."""
+        self._admit_segment(i, sender)
         self._crash_in_message(i, sender, message, way)
-
-    def forget(self, i: int) -> None:
-        for j in self.Member:
-            self._reset(i, j)
-        super().forget(i)
-
-    def break_link(self, i: int, j: int) -> None:
-        self._sever(i, j)
-        self.broken[i][j] = True
-
-    @override
-    @fault(i=Election.Node, j=Election.Node)
-    def cut_link(self, i: int, j: int) -> None:
-        """Nothing ever gets from ``i`` to ``j`` again."""
-        super().cut_link(i, j)
-        self._sever(i, j)
-
-    def _sever(self, i: int, j: int) -> None:
-        """Drop what is on its way from ``i`` to ``j``. Both learn that their connections are broken."""
-        self.disconnect(j, i)
-        for source, target in ((i, j), (j, i)):
-            # The link is opened for a moment, or it would discard the reset.
-            is_broken = self.broken[source][target]
-            is_cut = self.cut_for_good[source][target]
-            self.broken[source][target] = False
-            self.cut_for_good[source][target] = False
-            self._reset(source, target)
-            self.broken[source][target] = is_broken
-            self.cut_for_good[source][target] = is_cut
-
-    def _reset(self, source: int, target: int) -> None:
-        if self._constants.has_resets and source != target:  # noqa: SIM102
-            if self._machine(target, PEERS + source) == 1 or self.tcp.count(source, target) > 0:
-                self.tcp.send(source, target, RESET)
-
-    def _is_resetting(self, source: int, target: int) -> bool:
-        return self._constants.has_resets and any(message == RESET for message in self.tcp.between(source, target))
-
-    def _is_suspected(self, i: int, j: int) -> bool:
-        """Return whether a connection from ``i`` to ``j`` is refused."""
-        return super()._is_suspected(i, j) or self._machine(j, LISTENS) == 0 or self._is_resetting(j, i)
 
     def _is_held(self, i: int, timer: int) -> bool:
         """After a pause, a read does not time out if the bytes have reached the kernel meanwhile."""
         if not self._constants.has_tcp or self.pauses == 0:
             return False
-        has_arrived = any(self._machine(i, AWAITED) == j + 1 and self.tcp.count(j, i) > 0 for j in self.Member)
+        has_arrived = any(self._machine(i, AWAITED) == j + 1 and self._is_arriving(j, i) for j in self.Member)
         return has_arrived and self._reading(i) < self._machine(i, LATE)
-
-    def _post(self, i: int, j: int, message: int) -> None:
-        if not self._constants.has_tcp or (
-            self._constants.has_udp and look_up(self._constants.segments, message, 0) == 0
-        ):
-            super()._post(i, j, message)
-        elif not self._is_resetting(j, i):
-            room = self.room == 0 or self.tcp.count(i, j) < self.room
-            if self.room > 0:
-                within(room)
-            if room:
-                self.tcp.send(i, j, message)
-
-    def _has_messages(self) -> bool:
-        return super()._has_messages() or any(self.tcp.count(i, j) > 0 for i in self.Member for j in self.Member)
 
     def _take(self, i: int, kind: int, payload: int, sender: int, way: int) -> None:
         if kind != CRASH and True in self._constants.is_absolute:
@@ -122,6 +63,7 @@ class ProgramSystem(ActorSystem):
             )  # the scope names the bound by its variable
             within(last_tick)
         super()._take(i, kind, payload, sender, way)
+        self.tcp_is_lossy[i] = False
         if not self._constants.is_absolute[i] and i < self.n:
             self.stopwatch[i] = self._machine(i, SPAN)
         elif not self._constants.is_absolute[i]:
@@ -129,9 +71,6 @@ class ProgramSystem(ActorSystem):
 
     def _reading(self, i: int) -> int:
         return self.stopwatch[i] if i < self.n else self.party_stopwatch[i - self.n]
-
-    def _machine(self, i: int, field: int) -> int:
-        return look_up(self._constants.machines, self.actor[i], field)
 
     def _leader_number(self, i: int) -> int:
         return self._timed_view(i, LEADER) if self._constants.has_timed_views else super()._leader_number(i)

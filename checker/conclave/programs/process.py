@@ -5,7 +5,6 @@ import os
 import sys
 from collections.abc import Callable, Hashable, Iterable, Iterator, Sequence
 from contextlib import contextmanager, suppress
-from dataclasses import replace
 from traceback import walk_tb
 from types import CoroutineType, FrameType, ModuleType
 from typing import Any, NamedTuple, NoReturn
@@ -28,10 +27,11 @@ from conclave.programs.identity.fingerprint import Fingerprint, live_variables
 from conclave.programs.identity.journal import Change
 from conclave.programs.loading.modules import Modules, NotVirtual
 from conclave.programs.local_variables import Locals
+from conclave.programs.machine.endpoints import ANY_HOST, Endpoint
 from conclave.programs.machine.file_system import FileSystem
 from conclave.programs.machine.gaps import refusal_for
-from conclave.programs.machine.network import ANY_HOST, Endpoint, Network
-from conclave.programs.machine.packets import Alarm, Datagram, FileResult, Reset, Segment
+from conclave.programs.machine.network import Network
+from conclave.programs.machine.packets import Alarm, FileResult, Reset, Segment
 from conclave.programs.machine.scheduler import (
     Machine,
     Phrase,
@@ -50,8 +50,8 @@ _TOKENS_PER_WORK = 2
 """Tokens of a fingerprint that count like one object of a snapshot."""
 
 
-Remains = tuple[Any, Any]
-"""What survives a crash: the files, and the counts that keep random ids fresh."""
+Remains = tuple[Any, Any, Any]
+"""What survives a crash: the files, the counts that keep random ids fresh, and the ports in TIME_WAIT."""
 
 
 class Cut(NamedTuple):
@@ -81,7 +81,7 @@ class VirtualProcess(CheckedProcess):
         if link in self._joinable and packet.opens is None:
             # What one step writes to a connection travels as one segment.
             first = self.sent[self._joinable[link]][1]
-            packet = replace(first, data=first.data + packet.data, ends=first.ends or packet.ends, closes=packet.closes)
+            packet = first.followed_by(packet)
             self.sent[self._joinable[link]] = target, packet
         else:
             if link:
@@ -235,6 +235,7 @@ class ProgramProcess(VirtualProcess):
         machine = self.machine
         version = self.world.version
         self._advance_clock(event)
+        self.network.begin_step()
 
         if event.kind is not EventKind.CRASH:
             with self.entered(is_looking=False), suppress(StepAborted):
@@ -270,7 +271,7 @@ class ProgramProcess(VirtualProcess):
         machine.is_early = event.kind is EventKind.MESSAGE and any(t.deadline == machine.now for t in machine.threads)
 
     def remains(self) -> Remains:
-        return self.files.frozen(), tuple(sorted(self._rounds.items()))
+        return self.files.frozen(), tuple(sorted(self._rounds.items())), self.network.remains()
 
     def crash(self, remains: Remains) -> None:
         self.close()
@@ -278,6 +279,7 @@ class ProgramProcess(VirtualProcess):
         self._power_on()
         self.files.thaw(remains[0])
         self._rounds = dict(remains[1])
+        self.network.ports.lingering = remains[2]
         self.disk = self.files.contents()
         self.actor = None
         self.timers = {}
@@ -294,12 +296,8 @@ class ProgramProcess(VirtualProcess):
             self.machine.wake_one()
         elif isinstance(packet, FileResult):
             self.files.receive(packet)
-        elif isinstance(packet, Datagram):
-            self.network.receive_datagram(packet)
-        elif isinstance(packet, Segment):
-            self.network.receive_segment(sender, packet)
         else:
-            self.network.reset(sender)
+            self.network.receive(sender, packet)
 
     def _main(self) -> None:
         if variables := environment_of(self.config, self.me):
@@ -355,9 +353,7 @@ class ProgramProcess(VirtualProcess):
         """After an exit, the variables stay as they were, and the kernel closes the sockets."""
         self.machine.discard()
         self.machine.is_halted = False
-        for resource in self.machine.descriptors.values():
-            if isinstance(resource, Endpoint):
-                self.network.close(resource)
+        self.network.close_all()
         self.machine.descriptors = {}
         self.files.exit(self)
 
@@ -438,7 +434,7 @@ class ProgramProcess(VirtualProcess):
             machine.is_quiet = True
 
             walk = Fingerprint(self.modules.journal.shared, self.modules.journal.readers, machine, ignored)
-            kernel = machine.descriptors, sorted(network.bound.items()), sorted(network.connections.items())
+            kernel = machine.descriptors, network.state()
             lasting = self.files.state(), sorted(self._rounds.items()), self.has_started
             settings = machine.exit_handlers, machine.default_timeout, sorted(machine.traits.items())
             roots = self.actor, self.globals, machine.threads, kernel, lasting, *settings
@@ -468,8 +464,8 @@ class ProgramProcess(VirtualProcess):
             assert self._fingerprint is not None
             span = self._fingerprint[1]
 
-        listens = any(endpoint.is_listening for endpoint in self.network.bound.values())
-        peers = sum({1 << peer for peer, _, _ in self.network.connections})
+        listens = self.network.listens()
+        peers = self.network.peers()
         first = min((thread.deadline for thread in machine.threads if thread.deadline is not None), default=-1)
         sources = [getattr(thread.is_ready, "__self__", None) for thread in machine.threads if thread.deadline == first]
         awaited = {source.link[0] if isinstance(source, Endpoint) and source.link else None for source in sources}

@@ -23,6 +23,8 @@ from conclave.programs.behavior import ProgramBehavior
 from conclave.programs.binder import ProgramBinder
 from conclave.programs.checking import RunThenProve, search_alone, simulate
 from conclave.programs.config import ProgramConfig
+from conclave.programs.idle_faults import reject_idle_faults
+from conclave.programs.links import BOOKKEEPING
 from conclave.programs.live.behavior import OverBudget
 from conclave.programs.live.binding import LiveBinder, LiveSystem, can_run_live
 from conclave.programs.live.simulation import live_behavior
@@ -44,7 +46,7 @@ _SPECULATIVE_MOVES = 1000
 class ProgramSubject(ActorSubject):
     """Unmodified programs, each an actor on a virtual machine."""
 
-    hidden_variables = frozenset({"stopwatch", "party_stopwatch"})
+    hidden_variables = frozenset({"stopwatch", "party_stopwatch", *BOOKKEEPING})
     system = ProgramSystem
 
     model: ProgramSystem
@@ -79,7 +81,7 @@ class ProgramSubject(ActorSubject):
         while True:
             try:
                 with without_collector():
-                    return check.check(replace(request, model=model), engine)
+                    return reject_idle_faults(check.check(replace(request, model=model), engine))
             except Retuned:
                 with interruptible(request.deadline):
                     model = rebind(model)

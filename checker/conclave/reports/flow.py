@@ -261,8 +261,11 @@ def partition_variables(model: Model) -> frozenset[str]:
 
 
 def _connectivity_label(trace: Trace, state: State) -> str:
-    nodes = trace.nodes
-    unreachable = {(i, j) for i, j in permutations(nodes, 2) if query_view(trace, state, "reaches", i, j) is False}
+    processes = (*trace.nodes, *(trace.model.party_type or ()))
+    pairs = permutations(processes, 2)
+    unreachable = {(i, j) for i, j in pairs if query_view(trace, state, "reaches", i, j) is False}
+    has_parties = any(end not in trace.nodes for pair in unreachable for end in pair)
+    nodes = processes if has_parties else trace.nodes
     if not unreachable:
         return ""
 

@@ -48,6 +48,7 @@ class Extent:
 _FAULTS = {
     "crashes": ("crash", "crashes"),
     "restarts": ("restart", "restarts"),
+    "late_starts": ("late start", "late starts"),
     "partitions": ("partition", "partitions"),
     "broken_links": ("broken link", "broken links"),
     "cut_links": ("cut link", "cut links"),
@@ -133,7 +134,7 @@ def has_budget(model: Model, rule: Rule) -> bool:
 
 def belongs_to_environment(rule: Rule) -> bool:
     """Return whether the rule comes from a mix-in or a link, rather than from the algorithm."""
-    shared: tuple[str, ...] = ("conclave.language.",)
+    shared: tuple[str, ...] = ("conclave.language.", "conclave.programs.links")
     if rule.kind is RuleKind.FAULT:  # the other rules of actors and programs stand for the user's handlers
         shared += ("conclave.actors.", "conclave.programs.")
     return rule.function is None or rule.function.__module__.startswith(shared)

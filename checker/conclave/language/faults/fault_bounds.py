@@ -25,6 +25,7 @@ from conclave.language.rules import RuleKind, RuleMark
 _IRREGULAR_NAMES = {
     "suspect_wrongly": "wrong_suspicions",
     "link_fails": "broken_links",
+    "lose_segment": "losses",
     "gain_tick": "drift",
     "miss_tick": "drift",
 }

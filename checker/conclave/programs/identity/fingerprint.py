@@ -30,9 +30,12 @@ from conclave.programs.loading import library
 from conclave.programs.machine import (
     clock,
     descriptors,
+    endpoints,
     entropy,
     file_status,
     network,
+    packets,
+    polling,
     set_order,
     sockets,
     threads,
@@ -53,6 +56,7 @@ _TRANSPARENT_ITERATORS = (chain, compress, filterfalse, starmap)
 """Their state is exactly the objects that they refer to. From Python 3.14 on, they cannot be pickled."""
 _DEVICES = {module.__name__ for module in (clock, entropy, network, rewriting, sockets, threads, library)}
 _DEVICES |= {module.__name__ for module in (descriptors, file_status, set_order, volume)}
+_DEVICES |= {module.__name__ for module in (endpoints, packets, polling)}
 """The modules of Conclave whose objects are part of a program's state."""
 _OPAQUE = ("conclave.", "importlib.", "_frozen_importlib")
 _IMMUTABLE_TYPE = 1 << 8

@@ -20,8 +20,9 @@ from conclave.programs.machine.event_loop import adjust_timers
 from conclave.programs.machine.file_control import FCNTL, lock_section
 from conclave.programs.machine.files import FILES, adjust_streams
 from conclave.programs.machine.observed import OBSERVERS
+from conclave.programs.machine.polling import SELECT, adjust_selectors
 from conclave.programs.machine.scheduler import current, of_process, quiet, refuse, shown
-from conclave.programs.machine.sockets import SELECT, SOCKET
+from conclave.programs.machine.sockets import SOCKET
 from conclave.programs.machine.threads import THREAD, set_generator_hooks
 from conclave.programs.machine.tls import SSL
 
@@ -314,6 +315,7 @@ ADJUSTMENTS: dict[str, Callable[[Any], None]] = {
     "random": _adjust_random,
     "redis.backoff": lambda module: setattr(module, "random", SimpleNamespace(random=lambda: 1, uniform=max)),
     **dict.fromkeys(("redis.retry", "redis.asyncio.retry"), _adjust_backoff),
+    "selectors": adjust_selectors,
     "threading": _adjust_threading,
     "uuid": _adjust_uuid,
 }

@@ -83,7 +83,7 @@ def _close(fd: int) -> None:
         del machine, remaining
         system().call(resource.place, "close", is_last, waits=has_locks)
     elif resource is not None:
-        machine.process.network.close(resource)
+        machine.process.network.release(resource)
 
 
 def _close_range(fd_low: int, fd_high: int, /) -> None:

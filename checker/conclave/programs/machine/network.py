@@ -1,201 +1,449 @@
-"""The kernel's side of the sockets of one process: ports, connections, and the packets that arrive."""
+"""The kernel's side of the sockets of one process: datagrams, connections, and the packets that arrive."""
 
 from __future__ import annotations
 
+import _socket
 import errno
-from dataclasses import dataclass, field
+import math
+from collections.abc import Hashable
+from functools import partial
 from typing import Any
 
-from conclave.programs.machine.files import os_error
-from conclave.programs.machine.packets import Datagram, Segment
-from conclave.programs.machine.scheduler import Machine, Phrase, lowest_free, refuse
+from conclave.programs.machine.endpoints import (
+    ANY_HOST,
+    LOOPBACK,
+    Endpoint,
+    Link,
+    is_broadcast,
+    is_loopback,
+    is_multicast,
+)
+from conclave.programs.machine.packets import Datagram, Held, Segment
+from conclave.programs.machine.peers import CONNECTED_UDP, CONNECTS, Status, may_lose_segment, status_of
+from conclave.programs.machine.polling import Epoll
+from conclave.programs.machine.ports import Ports, port_of
+from conclave.programs.machine.scheduler import Machine, Phrase, Unshown, lowest_free
+from conclave.programs.machine.socket_options import resets_on_close
+from conclave.programs.machine.volume import os_error
+from conclave.programs.servers.server import Server
 
-Address = tuple[str, int]
-LOOPBACK = "127.0.0.1"
-ANY_HOST = "0.0.0.0"
-_EPHEMERAL = 61_000
-_PORTS_EACH = 200
-"""Each process has its own range of the ports that the system assigns."""
-_MULTICAST = range(224, 240)
-"""The first bytes of multicast addresses."""
-
-
-@dataclass(eq=False)
-class Endpoint:
-    """A socket. ``link`` is the key of its connection, and ``twin`` the other end of a pair within the process.
-
-    queue: the datagrams that have arrived, or the connections to accept.
-    has_ended: the peer writes no more.
-    is_orphan: the peer reads no more. It answers the next write with a reset.
-    error: the number of the error that the next call raises.
-    """
-
-    protocol: str
-    address: Address | None = None
-    remote: Address | None = None
-    link: tuple[int, int, bool] | None = None
-    twin: Endpoint | None = None
-    queue: list[Any] = field(default_factory=list)
-    data: bytes = b""
-    is_listening: bool = False
-    has_ended: bool = False
-    is_orphan: bool = False
-    is_shut: bool = False
-    error: int = 0
-
-    def is_readable(self) -> bool:
-        return bool(self.queue or self.data or self.has_ended or self.error)
+_MAX_DATAGRAM = 65_507
+_SYN_INTERVAL = 1000
+_RETRANSMISSION_INTERVAL = 200
+"""In milliseconds, the least that Linux waits before it repeats a request to connect, or a segment."""
 
 
 class Network:
-    """``connections`` is keyed by peer, number and whether this is the client. None waits for the server to close."""
+    """A connection of None is closed at this end, the client, and waits for the server to close."""
 
     def __init__(self, machine: Machine) -> None:
         self.machine = machine
-        self.bound: dict[tuple[str, int], Endpoint] = {}
-        self.connections: dict[tuple[int, int, bool], Endpoint | None] = {}
+        self.ports = Ports(machine)
+        self.connections: dict[Link, Endpoint | None] = {}
+        self._held: dict[tuple[Link, bool], Held] = {}
+        """What waits behind a lost segment, by connection and by whether it is outgoing."""
+        self._looping = 0
+        """The segments that this process has sent to itself, and not received yet."""
+        self.begin_step()
 
-    def bind(self, endpoint: Endpoint, host: str, port: int) -> None:
-        me = self.machine.process.me
-        protocol = endpoint.protocol
-        if (protocol, port) in self.bound:
-            raise os_error(errno.EADDRINUSE)
-        if port:
-            self.machine.world.bind(protocol, port, me, host)
+    def begin_step(self) -> None:
+        self._is_loopback_instant: bool | None = None
+        self._spared: set[tuple[Link, bool]] = set()
+        self._has_lost = False
 
-        port = port or lowest_free((taken for _, taken in self.bound), _EPHEMERAL + _PORTS_EACH * me)
-        endpoint.address = (host, port)
-        self.bound[protocol, port] = endpoint
+    # For the process
 
-    def _owners(self, protocol: str, host: str, port: int) -> list[int]:
-        """Return the process at an address; for a broadcast, all that bind the port."""
-        binders = self.machine.world.binders(protocol, port)
-        if not binders:
-            # A port that the system has assigned tells its process.
-            member = (port - _EPHEMERAL) // _PORTS_EACH
-            return [member] if 0 <= member < self.machine.process.config.size else []
+    def state(self) -> tuple[Any, ...]:
+        tables = sorted(self.connections.items()), sorted(self._held.items())
+        return self.ports.bound, self.ports.lingering, *tables, self._looping
 
-        members = list(dict.fromkeys(member for member, _ in binders))
-        first = host.partition(".")[0]
-        is_multicast = first.isdigit() and int(first) in _MULTICAST
-        if host == "<broadcast>" or host.endswith(".255") or is_multicast:
-            return members
+    def remains(self) -> Hashable:
+        """Return what a crash leaves: the kernel closes the connections, whose ports linger."""
+        return self.ports.with_lingering([one for link, one in self.connections.items() if one and not link[2]])
 
-        named = [member for member, bound in binders if host in (bound, f"node{member}")]
-        anywhere = [member for member, bound in binders if bound == ANY_HOST or not first.isdigit()]
-        owners = list(dict.fromkeys(named or anywhere))
-        if len(owners) > 1:
-            remedy = "give each process its own port or address, or call the hosts node0, node1, ..."
-            refuse(f"several processes bind port {port}, and {host} does not say which is meant", remedy)
-        return owners
+    def listens(self) -> bool:
+        return any(endpoint.is_listening for endpoint in self.ports.bound)
+
+    def peers(self) -> int:
+        links = [*self.connections, *(link for link, _ in self._held)]
+        return sum({1 << peer for peer, _, _ in links})
+
+    def receive(self, sender: int, packet: object) -> None:
+        if isinstance(packet, Datagram):
+            self._receive_datagram(sender, packet)
+        elif not isinstance(packet, Segment):
+            self._reset(sender)
+        elif sender == self.machine.process.me:
+            self._looping -= 1
+            self._receive_segment(sender, packet)
+        elif not self._holds((sender, packet.number, not packet.from_client), packet, is_outgoing=False):
+            self._receive_segment(sender, packet)
+
+    def close_all(self) -> None:
+        """The process has exited, and with it the threads that repeat segments."""
+        self._has_lost = True
+        for key in list(self._held):
+            self._release(key)
+        for resource in dict.fromkeys(self.machine.descriptors.values()):
+            if isinstance(resource, Endpoint):
+                self.close(resource)
+
+    def notify(self, endpoint: Endpoint) -> None:
+        for resource in self.machine.descriptors.values():
+            if isinstance(resource, Epoll):
+                resource.notify(endpoint)
+
+    def _is_instant(self, peer: int) -> bool:
+        """Return whether a packet arrives within the call that sends it, as it mostly does on loopback."""
+        if peer != self.machine.process.me or self._looping or self.machine.running is None:
+            return False
+        if self._is_loopback_instant is None:
+            self._is_loopback_instant = self.machine.process.choose([Unshown] * 2, False) == 0
+        return self._is_loopback_instant
+
+    def _pause(self, milliseconds: int) -> None:
+        """Let a thread of the kernel wait. It waits for whole ticks, which would otherwise become finer."""
+        tick = self.machine.world.tick
+        self.machine.suspend(bool, math.ceil(milliseconds / tick) * tick / 1000)
+
+    # UDP
 
     def send_datagram(self, endpoint: Endpoint, data: bytes, host: str, port: int) -> None:
-        self.machine.world.use("udp")
-        if endpoint.address is None:
-            self.bind(endpoint, ANY_HOST, 0)
-        assert endpoint.address is not None
-
-        source = endpoint.address[0]
+        world = self.machine.world
         me = self.machine.process.me
-        if source == ANY_HOST:
-            # If several processes bind the port, an answer finds this one only by its name.
-            is_port_shared = len(self.machine.world.binders("udp", endpoint.address[1])) > 1
-            source = f"node{me}" if is_port_shared else LOOPBACK
+        world.use("udp")
+        if endpoint.address is None:
+            self.ports.bind(endpoint, ANY_HOST, 0)
+        if port == 0:
+            raise os_error(errno.EINVAL)
+        require_permission(endpoint, host)
+        if len(data) > _MAX_DATAGRAM:
+            raise os_error(errno.EMSGSIZE)
+        if endpoint.error:
+            raise os_error(endpoint.take_error())
 
-        for member in self._owners("udp", host, port):
-            self.machine.process.post(member, Datagram(data, port, (source, endpoint.address[1])))
+        source = self.ports.source_host(endpoint, host)
+        if endpoint.address == (ANY_HOST, port_of(endpoint)) and len(world.binders("udp", port_of(endpoint))) > 1:
+            source = f"node{me}"  # several processes bind the port, so an answer finds this one only by its name
+
+        is_connected = endpoint.remote == (host, port) and not is_broadcast(host) and not is_multicast(host)
+        members = self.ports.owners("udp", host, port)
+        if is_multicast(host) and not endpoint.option(_socket.IP_MULTICAST_LOOP, _socket.IPPROTO_IP, 1):
+            members = [member for member in members if member != me]
+        if is_connected and self._is_nobody_there(members):
+            self._fail(endpoint, errno.ECONNREFUSED)
+            return
+        for member in members:
+            self._post_datagram(member, Datagram(data, port, (source, port_of(endpoint)), host, is_connected))
+
+    def _is_nobody_there(self, members: list[int]) -> bool:
+        """A process that is up says for itself that a port is closed. For another, its kernel would."""
+        process = self.machine.process
+        self.machine.world.use(CONNECTED_UDP)
+        return all(member != process.me and status_of(process, member) is Status.DOWN for member in members)
+
+    def _post_datagram(self, member: int, datagram: Datagram) -> None:
+        if self._is_instant(member):
+            self._receive_datagram(member, datagram)
+        else:
+            self.machine.process.post(member, datagram)
+
+    def _receive_datagram(self, sender: int, datagram: Datagram) -> None:
+        host = datagram.host
+        candidates = [one for one in self.ports.sockets_at("udp", host, datagram.port) if _accepts(one, datagram)]
+        if datagram.is_refusal:
+            for endpoint in candidates:
+                self._fail(endpoint, errno.ECONNREFUSED)
+            return
+
+        if is_multicast(host):  # a socket gets the datagrams of each group that any socket of its host has joined
+            resources = self.machine.descriptors.values()
+            is_member = any(isinstance(one, Endpoint) and host in one.groups for one in resources)
+            receivers = candidates if is_member else []
+        elif is_broadcast(host):
+            receivers = candidates
+        else:
+            best = self.ports.one_of(sorted(candidates, key=lambda one: one.remote is None))
+            receivers = [] if best is None else [best]
+
+        for endpoint in receivers:
+            endpoint.queue.append((datagram.data, datagram.origin))
+            self.notify(endpoint)
+        if datagram.is_connected and not receivers:
+            source, port = datagram.origin
+            self._post_datagram(sender, Datagram(b"", port, (host, datagram.port), source, is_refusal=True))
+
+    def _fail(self, endpoint: Endpoint, number: int) -> None:
+        endpoint.error = number
+        self.notify(endpoint)
+
+    # Opening a connection
 
     def connect(self, endpoint: Endpoint, host: str, port: int) -> None:
-        """Connect at once if the peer listens: its kernel would answer without a step of the program."""
+        """Connect at once if the peer listens: its kernel would answer without a step of the program.
+
+        Afterwards the endpoint is connected, has an error, or is still connecting.
+        """
         self.machine.world.use("tcp")
-        process = self.machine.process
-        peers = self._owners("tcp", host, port)
-        if not peers or self._refuses(peers[0], port):
-            raise os_error(errno.ECONNREFUSED)
+        self.machine.world.features.add(CONNECTS)
+        endpoint.is_connecting = True
+        endpoint.is_dead = False
+        self._try_to_connect(endpoint, LOOPBACK if host == ANY_HOST else host, port)
+        if endpoint.is_connecting:
+            self.machine.spawn(partial(self._keep_connecting, endpoint, host, port))
+
+    def _keep_connecting(self, endpoint: Endpoint, host: str, port: int) -> None:
+        """A thread of the kernel. It ends with its socket, so that attempts do not pile up."""
+        tick = self.machine.world.tick
+        seconds = math.ceil(_SYN_INTERVAL / tick) * tick / 1000
+        while not self.machine.wait(endpoint.is_writable, seconds):
+            self._try_to_connect(endpoint, host, port)
+            options = [Phrase("to go on connecting"), Phrase("that connecting times out")]
+            if endpoint.is_connecting and self.machine.process.choose(options, False):
+                endpoint.is_connecting = False
+                self._fail(endpoint, errno.ETIMEDOUT)
+
+    def _try_to_connect(self, endpoint: Endpoint, host: str, port: int) -> None:
+        peers = self.ports.owners("tcp", host, port)
+        status = self._status(peers[0], host, port) if peers else Status.DOWN
+        if status is Status.SILENT:
+            return
+        endpoint.is_connecting = False
+        if status is not Status.LISTENING:
+            self._fail(endpoint, errno.ECONNREFUSED)
+            return
 
         number = lowest_free((k for peer, k, is_client in self.connections if is_client and peer == peers[0]), 0)
         endpoint.link = (peers[0], number, True)
         endpoint.remote = (host, port)
-        endpoint.address = endpoint.address or _client_address(process.me, number)
+        endpoint.address = self.ports.client_address(endpoint, host, number)
         self.connections[endpoint.link] = endpoint
-        process.post(peers[0], Segment(number, True, opens=port))
+        self.notify(endpoint)
+        self._send(endpoint.link, Segment(number, True, opens=port, hosts=(endpoint.address, host)))
 
-    def _refuses(self, peer: int, port: int) -> bool:
-        process = self.machine.process
-        if peer == process.me:
-            return self._listener(port) is None
-        return bool(process.suspects(peer))  # of another process, only the model knows
+    def _status(self, peer: int, host: str, port: int) -> Status:
+        if peer != self.machine.process.me:
+            return status_of(self.machine.process, peer)  # of another process, only the model knows
+        return Status.LISTENING if self._listeners(host, port) else Status.CLOSED
 
-    def _listener(self, port: int) -> Endpoint | None:
-        endpoint = self.bound.get(("tcp", port))
-        return endpoint if endpoint and endpoint.is_listening else None
+    def _listeners(self, host: str, port: int) -> list[Endpoint]:
+        return [endpoint for endpoint in self.ports.sockets_at("tcp", host, port) if endpoint.is_listening]
+
+    def _accept(self, link: Link, segment: Segment) -> None:
+        assert segment.opens is not None and segment.hosts is not None
+        client, host = segment.hosts
+        listener = self.ports.one_of(self._listeners(host, segment.opens))
+        if listener is None:
+            if not segment.closes:
+                self._transmit(link, Segment(*link[1:], closes=True, resets=True))
+            return
+
+        address = (host, segment.opens)
+        accepted = Endpoint("tcp", listener.family, address, client, link, options=listener.options)
+        self.connections[link] = accepted
+        listener.queue.append(accepted)
+        self.notify(listener)
+
+    # Data, and the end of a connection
 
     def write(self, endpoint: Endpoint, data: bytes, ends: bool = False) -> None:
-        if endpoint.is_orphan:
-            endpoint.is_shut = True
-        elif endpoint.twin is not None:
-            endpoint.twin.data += data
-            endpoint.twin.has_ended |= ends
-        elif endpoint.link is not None:
-            self.machine.process.post(endpoint.link[0], Segment(*endpoint.link[1:], data, ends=ends))
-
-    def close(self, endpoint: Endpoint) -> None:
-        self.bound = {key: other for key, other in self.bound.items() if other is not endpoint}
-        if endpoint.is_listening:
-            for pending in endpoint.queue:
-                self.close(pending)
         if endpoint.twin is not None:
-            endpoint.twin.has_ended = endpoint.twin.is_orphan = True
+            self._write_to_twin(endpoint, data, ends)
+        elif endpoint.is_orphan:
+            self._kill(endpoint, 0 if ends else errno.EPIPE)
+        elif endpoint.link is not None:
+            self._send(endpoint.link, Segment(*endpoint.link[1:], data, ends=ends))
 
-        link = endpoint.link
-        if link is not None:
-            segment = self.machine.process.post(link[0], Segment(*link[1:], closes=True))
-            if link[2] and segment.opens is None:
-                # The number stays taken until the server has closed its end, too.
-                self.connections[link] = None
-            else:
-                del self.connections[link]
+    def _write_to_twin(self, endpoint: Endpoint, data: bytes, ends: bool) -> None:
+        twin = endpoint.twin
+        assert twin is not None
+        if endpoint.protocol == "udp":
+            twin.queue.append((data, None))
+        else:
+            twin.data += data
+            twin.has_ended |= ends
+        self.notify(twin)
 
-    def receive_datagram(self, datagram: Datagram) -> None:
-        endpoint = self.bound.get(("udp", datagram.port))
-        if endpoint is not None and (endpoint.remote is None or endpoint.remote[1] == datagram.origin[1]):
-            endpoint.queue.append((datagram.data, datagram.origin))
+    def release(self, resource: object) -> None:
+        """A descriptor has been closed. Its socket stays open while it has another."""
+        if isinstance(resource, Endpoint) and resource not in self.machine.descriptors.values():
+            self.close(resource)
 
-    def receive_segment(self, sender: int, segment: Segment) -> None:
+    def close(self, endpoint: Endpoint, resets: bool = False) -> None:
+        self.ports.release(endpoint)
+        endpoint.is_connecting = False
+        self.stop_listening(endpoint)
+        resets = resets or bool(endpoint.data) or resets_on_close(endpoint)
+
+        if endpoint.twin is not None:
+            endpoint.twin.is_orphan = True
+            if endpoint.protocol == "tcp":
+                self._kill(endpoint.twin, errno.ECONNRESET if endpoint.data else 0)
+        if endpoint.link is not None:
+            if not endpoint.link[2] and not resets and not endpoint.has_ended:
+                self.linger(endpoint)
+            self._hang_up(endpoint.link, resets)
+
+    def linger(self, endpoint: Endpoint) -> None:
+        """The end that closes first keeps its port for a while."""
+        self.ports.lingering = self.ports.with_lingering([endpoint])
+
+    def stop_listening(self, endpoint: Endpoint) -> None:
+        if endpoint.is_listening:
+            endpoint.is_listening = False
+            while endpoint.queue:
+                self.close(endpoint.queue.pop(0), resets=True)
+
+    def _hang_up(self, link: Link, resets: bool) -> None:
+        if link[2]:
+            self.connections[link] = None  # the number stays taken until the server has closed its end, too
+        else:
+            self.connections.pop(link, None)
+        self._send(link, Segment(*link[1:], closes=True, resets=resets))
+
+    def _receive_segment(self, sender: int, segment: Segment) -> None:
         link = sender, segment.number, not segment.from_client
-        farewell = Segment(*link[1:], closes=True)
-        if segment.opens is not None and (listener := self._listener(segment.opens)):
-            accepted = Endpoint("tcp", listener.address, _client_address(sender, segment.number), link)
-            self.connections[link] = accepted
-            listener.queue.append(accepted)
-        elif segment.opens is not None and not segment.closes:
-            self.machine.process.post(sender, farewell)
+        if segment.opens is not None:
+            self._accept(link, segment)
 
         endpoint = self.connections.get(link)
         if endpoint is not None:
             endpoint.data += segment.data
+            is_half_closed = segment.ends or (endpoint.has_ended and not endpoint.is_shut)
+            error = errno.EPIPE if is_half_closed and not endpoint.is_shut else errno.ECONNRESET
             endpoint.has_ended |= segment.ends
+            self.notify(endpoint)
         if segment.closes and link in self.connections:
-            self._detach(link)
+            self._detach(link, error if endpoint and segment.resets else 0)
             if segment.from_client and segment.opens is None:
-                self.machine.process.post(sender, farewell)
+                self._transmit(link, Segment(*link[1:], closes=True))
 
-    def reset(self, peer: int) -> None:
-        """Break the connections with a peer. A reader sees the end of the data or an error, as systems differ."""
+    def _reset(self, peer: int) -> None:
+        """Break the connections with a peer. After its crash, a reader sees the end of the data or an error."""
+        process = self.machine.process
         links = [link for link in self.connections if link[0] == peer]
-        is_open = any(self.connections[link] for link in links)
-        is_error = is_open and self.machine.process.choose([Phrase("an end of file"), Phrase("a reset")], False)
-        for link in links:
-            self._detach(link, errno.ECONNRESET if is_error else 0)
+        self._held = {key: held for key, held in self._held.items() if key[0][0] != peer}
 
-    def _detach(self, link: tuple[int, int, bool], error: int = 0) -> None:
-        endpoint = self.connections.pop(link)
+        errors = {"an end of file": 0, "a reset": errno.ECONNRESET}
+        error = 0
+        if any(self.connections[link] for link in links):
+            if status_of(process, peer) is Status.SILENT:
+                errors = {"a timeout": errno.ETIMEDOUT, "a reset": errno.ECONNRESET}
+            error = list(errors.values())[process.choose([*map(Phrase, errors)], False)]
+        for link in links:
+            self._detach(link, error)
+
+    def _detach(self, link: Link, error: int = 0) -> None:
+        """The peer has closed its end."""
+        self._held.pop((link, True), None)
+        endpoint = self.connections.pop(link, None)
         if endpoint is not None:
             endpoint.link = None
             endpoint.has_ended = True
             endpoint.is_orphan = True
-            endpoint.error = error
+            self.notify(endpoint)
+            if error or endpoint.is_shut:
+                self._kill(endpoint, error)
+
+    def _kill(self, endpoint: Endpoint, error: int) -> None:
+        endpoint.link = None
+        endpoint.has_ended = True
+        endpoint.is_shut = True
+        endpoint.is_dead = True
+        self._fail(endpoint, error or endpoint.error)
+
+    # Sending, and lost segments
+
+    def _send(self, link: Link, segment: Segment) -> None:
+        if link[0] == self.machine.process.me or not self._holds(link, segment, is_outgoing=True):
+            self._transmit(link, segment)
+
+    def _transmit(self, link: Link, segment: Segment) -> None:
+        process = self.machine.process
+        if self._is_instant(link[0]):
+            self._receive_segment(link[0], segment)
+            return
+
+        count = len(process.sent)
+        whole = process.post(link[0], segment)
+        if link[0] == process.me:
+            self._looping += len(process.sent) - count
+        if whole.opens is not None and whole.closes:  # the server does not answer this
+            del self.connections[link]
+
+    def _holds(self, link: Link, segment: Segment, is_outgoing: bool) -> bool:
+        """Return whether a segment is lost, or has to wait behind a lost one."""
+        process = self.machine.process
+        key = link, is_outgoing
+        if key in self._held:
+            self._held[key] = self._held[key].followed_by(segment, process.config.values["held_writes"])
+            return True
+
+        # A program's segments are lost where they leave. Only a server has no such kernel.
+        is_server = issubclass(process.config.classes[link[0]], Server)
+        can_be_lost = is_outgoing or (is_server and link in self.connections)
+        if not can_be_lost or self._has_lost or key in self._spared or not may_lose_segment(process):
+            return False
+
+        what = f"the segment {'to' if is_outgoing else 'from'} {process.config.names[link[0]]}"
+        if process.choose([Phrase(f"that {what} is lost"), Unshown], False):
+            self._spared.add(key)
+            return False
+        self._has_lost = True
+        self._held[key] = Held(segment)
+        self.machine.spawn(partial(self._retransmit, key))
+        return True
+
+    def _retransmit(self, key: tuple[Link, bool]) -> None:
+        """A thread of the kernel. A lost segment arrives at any later time, or its connection is reset."""
+        while True:
+            self._pause(_RETRANSMISSION_INTERVAL)
+            if key not in self._held:
+                return
+            options = [Phrase("that the connection hangs"), Phrase("a reset"), Phrase("a retransmission")]
+            choice = self.machine.process.choose(options[:2] if self._held[key].is_doomed else options, False)
+            if choice == 1:
+                self._abort(key[0])
+                return
+            if choice == 2:
+                self._release(key)
+                return
+
+    def _release(self, key: tuple[Link, bool]) -> None:
+        link, is_outgoing = key
+        if key not in self._held:
+            return
+        if self._held[key].is_doomed:
+            self._abort(link)
+        elif is_outgoing:
+            self._transmit(link, self._held.pop(key).segment)
+        else:
+            self._receive_segment(link[0], self._held.pop(key).segment)
+
+    def _abort(self, link: Link) -> None:
+        outgoing = self._held.pop((link, True), None)
+        incoming = self._held.pop((link, False), None)
+        endpoint = self.connections.get(link)
+        if endpoint is not None:
+            self._kill(endpoint, errno.ECONNRESET)
+
+        is_unknown_to_peer = outgoing is not None and outgoing.segment.opens is not None
+        if is_unknown_to_peer or (incoming is not None and incoming.segment.closes):
+            self.connections.pop(link, None)
+        elif endpoint is not None or outgoing is not None:
+            self._spared.add((link, True))
+            self._hang_up(link, resets=True)
 
 
-def _client_address(member: int, number: int) -> Address:
-    return LOOPBACK, _EPHEMERAL + _PORTS_EACH * member + _PORTS_EACH // 2 + number
+def require_permission(endpoint: Endpoint, host: str) -> None:
+    if is_broadcast(host) and not endpoint.option(_socket.SO_BROADCAST):
+        raise os_error(errno.EACCES)
+
+
+def _accepts(endpoint: Endpoint, datagram: Datagram) -> bool:
+    """A connected socket takes only what its peer sends. A name may stand for any address."""
+    if endpoint.remote is None:
+        return not datagram.is_refusal
+    hosts = {endpoint.remote[0], datagram.origin[0]}
+    is_other_host = len(hosts) > 1 and all(is_loopback(host) for host in hosts)
+    return endpoint.remote[1] == datagram.origin[1] and not is_other_host

@@ -1,6 +1,8 @@
 """What programs and servers send each other, and the name of their timer."""
 
-from dataclasses import dataclass
+from __future__ import annotations
+
+from dataclasses import dataclass, replace
 from enum import Enum
 from typing import Any
 
@@ -13,11 +15,18 @@ class Alarm(Enum):
 
 @dataclass(frozen=True)
 class Datagram:
-    """A UDP datagram for ``port``."""
+    """A UDP datagram for ``host`` and ``port``.
+
+    is_connected: its socket is connected, and so wants to know if the port is closed.
+    is_refusal: it stands for the ICMP message that says so.
+    """
 
     data: bytes
     port: int
     origin: tuple[str, int]
+    host: str = ""
+    is_connected: bool = False
+    is_refusal: bool = False
 
 
 @dataclass(frozen=True)
@@ -27,6 +36,8 @@ class Segment:
     opens: the port, if the connection is new.
     ends: the sender writes no more.
     closes: the sender neither writes nor reads any more. The client reuses the number once the server has closed.
+    resets: it closes with an error.
+    hosts: for a new connection, the address of the client and the host that it has named.
     """
 
     number: int
@@ -35,11 +46,38 @@ class Segment:
     opens: int | None = None
     ends: bool = False
     closes: bool = False
+    resets: bool = False
+    hosts: tuple[tuple[str, int], str] | None = None
+
+    def followed_by(self, later: Segment) -> Segment:
+        """Return the one segment that does what both do."""
+        return replace(
+            self,
+            data=self.data + later.data,
+            ends=self.ends or later.ends,
+            closes=self.closes or later.closes,
+            resets=self.resets or later.resets,
+        )
 
 
 @dataclass(frozen=True)
 class Reset:
     """All connections with the sender have broken, in a crash or a partition."""
+
+
+@dataclass(frozen=True)
+class Held:
+    """A lost segment, joined with those that wait behind it. If they are too many, the connection ``is_doomed``."""
+
+    segment: Segment
+    writes: int = 1
+    is_doomed: bool = False
+
+    def followed_by(self, later: Segment, limit: int) -> Held:
+        writes = self.writes + bool(later.data)
+        if self.is_doomed or writes > limit:
+            return Held(replace(self.segment.followed_by(later), data=b""), 0, is_doomed=True)
+        return Held(self.segment.followed_by(later), writes)
 
 
 @dataclass(frozen=True)

@@ -1,17 +1,26 @@
-"""The modules ``_socket`` and ``select`` of a program, on which the real ``socket`` and ``selectors`` stand."""
+"""The module ``_socket`` of a program, on which the real ``socket`` stands."""
 
 from __future__ import annotations
 
 import _socket
 import errno
+import operator
+import sys
 from collections.abc import Iterable
 from typing import Any
 
-from conclave.programs.machine.files import os_error
-from conclave.programs.machine.network import ANY_HOST, LOOPBACK, Address, Endpoint, Network
+from conclave.programs.machine.endpoints import ANY_HOST, LOOPBACK, Endpoint
+from conclave.programs.machine.network import Network, require_permission
+from conclave.programs.machine.ports import port_of
+from conclave.programs.machine.resolver import RESOLVER, address_of, shown_address
 from conclave.programs.machine.scheduler import Machine, current, is_alive, of_process, refuse
+from conclave.programs.machine.socket_options import get_option, kernel_timeout, set_option
+from conclave.programs.machine.volume import os_error
 
 _PROTOCOLS = {_socket.SOCK_STREAM: "tcp", _socket.SOCK_DGRAM: "udp"}
+_NONBLOCK = getattr(_socket, "SOCK_NONBLOCK", 0)
+_TYPE_FLAGS = _NONBLOCK | getattr(_socket, "SOCK_CLOEXEC", 0)
+_KNOWN_FLAGS = _socket.MSG_PEEK | _socket.MSG_DONTWAIT | _socket.MSG_WAITALL | getattr(_socket, "MSG_NOSIGNAL", 0)
 
 
 def _network() -> Network:
@@ -19,41 +28,79 @@ def _network() -> Network:
     return network
 
 
-def _host(name: Any) -> str:
-    text = name.decode() if isinstance(name, bytes) else name or ""
-    return {"": ANY_HOST, "::": ANY_HOST, "localhost": LOOPBACK, "::1": LOOPBACK}.get(text, text)
+def _endpoint_at(descriptor: int) -> Endpoint:
+    endpoint = current().descriptors.get(descriptor)
+    if not isinstance(endpoint, Endpoint):
+        raise os_error(errno.EBADF if endpoint is None else errno.ENOTSOCK)
+    return endpoint
+
+
+def _close(descriptor: int) -> None:
+    endpoint = _endpoint_at(operator.index(descriptor))
+    del current().descriptors[descriptor]
+    _network().release(endpoint)
+
+
+def _checked_timeout(timeout: Any) -> float | None:
+    if timeout is None:
+        return None
+    if not hasattr(timeout, "__float__"):
+        raise TypeError(f"'{type(timeout).__name__}' object cannot be interpreted as an integer")
+    if timeout < -1e-5:
+        raise ValueError("Timeout value out of range")
+    return max(round(float(timeout), 4), 1e-6) if timeout > 0 else 0.0
+
+
+def _require_known(flags: int) -> None:
+    if operator.index(flags) & ~_KNOWN_FLAGS:
+        refuse(f"the program passes the flags {flags!r} to a socket, which are not virtual", "leave them out")
+
+
+def _bytes_of(buffer: Any) -> bytes:
+    try:
+        return bytes(memoryview(buffer))
+    except TypeError:
+        raise TypeError(f"a bytes-like object is required, not '{type(buffer).__name__}'") from None
 
 
 class Socket:
     """Writing never waits: buffers are unlimited."""
 
-    __slots__ = ("_descriptor", "_family", "_machine", "_timeout", "_type")
+    __slots__ = ("_descriptor", "_family", "_machine", "_proto", "_timeout", "_type")
 
     def __init__(self, family: int = -1, type: int = -1, proto: int = -1, fileno: int | None = None) -> None:
         # If the rest fails, ``__del__`` must find nothing to close.
         self._descriptor = -1
         self._machine = of_process()
-        self._timeout = current().default_timeout
+        self._proto = max(operator.index(proto), 0)
+        self._timeout = 0.0 if type != -1 and type & _NONBLOCK else current().default_timeout
+        if fileno is not None:
+            self._adopt(operator.index(fileno))
+            return
+
         self._family = _socket.AF_INET if family == -1 else int(family)
-        self._type = _socket.SOCK_STREAM if type == -1 else int(type)
-        if fileno is None and (self._family not in (_socket.AF_INET, _socket.AF_INET6) or self._type not in _PROTOCOLS):
+        self._type = _socket.SOCK_STREAM if type == -1 else int(type) & ~_TYPE_FLAGS
+        is_plain = self._proto in (0, _socket.IPPROTO_TCP, _socket.IPPROTO_UDP) and self._type in _PROTOCOLS
+        if self._family not in (_socket.AF_INET, _socket.AF_INET6) or not is_plain:
             refuse("the program opens a socket that is neither TCP nor UDP", "use AF_INET with a port")
-        if fileno is None:
-            self._descriptor = self._machine.open(Endpoint(_PROTOCOLS[self._type]))
-        else:
-            self._descriptor = fileno
+        self._descriptor = self._machine.open(Endpoint(_PROTOCOLS[self._type], self._family))
+
+    def _adopt(self, descriptor: int) -> None:
+        if descriptor < 0:
+            raise ValueError("negative file descriptor")
+        endpoint = _endpoint_at(descriptor)
+        self._family = endpoint.family
+        self._type = _socket.SOCK_STREAM if endpoint.protocol == "tcp" else _socket.SOCK_DGRAM
+        self._descriptor = descriptor
 
     family = property(lambda self: self._family)
     type = property(lambda self: self._type)
+    proto = property(lambda self: self._proto)
     timeout = property(lambda self: self._timeout)
-    proto = 0
 
     @property
     def _endpoint(self) -> Endpoint:
-        endpoint = current().descriptors.get(self._descriptor)
-        if not isinstance(endpoint, Endpoint):
-            raise os_error(errno.EBADF)
-        return endpoint
+        return _endpoint_at(self._descriptor)
 
     def fileno(self) -> int:
         return self._descriptor
@@ -68,193 +115,296 @@ class Socket:
 
     def close(self) -> None:
         if self._descriptor != -1:
-            _network().close(current().descriptors.pop(self.detach()))
+            _close(Socket.detach(self))
 
     def __del__(self) -> None:
         # A collection may come while another process runs, whose descriptors have the same numbers.
-        if is_alive() and getattr(self, "_machine", None) is Machine.current:
+        is_own = is_alive() and getattr(self, "_machine", None) is Machine.current
+        if is_own and isinstance(current().descriptors.get(self._descriptor), Endpoint):
             Socket.close(self)
 
+    # Settings
+
     def settimeout(self, timeout: Any) -> None:
-        if timeout is not None and timeout < -1e-5:
-            raise ValueError("Timeout value out of range")
-        if timeout is None:
-            self._timeout = None
-        elif timeout > 0:
-            self._timeout = max(round(float(timeout), 4), 1e-6)
-        else:
-            self._timeout = 0.0
+        self._timeout = _checked_timeout(timeout)
+        _endpoint_at(self._descriptor)
 
     def gettimeout(self) -> Any:
         return self._timeout
 
     def setblocking(self, is_blocking: bool) -> None:
-        self._timeout = None if is_blocking else 0.0
+        Socket.settimeout(self, None if is_blocking else 0.0)
 
     def getblocking(self) -> bool:
         return bool(self._timeout != 0)
 
-    def setsockopt(self, *option: Any) -> None:
-        pass
+    def setsockopt(self, level: int, name: int, value: Any, length: int = 0, /) -> None:
+        set_option(self._endpoint, level, name, b"" if value is None else value)
 
-    def getsockopt(self, *option: Any) -> int:
-        return 0
+    def getsockopt(self, level: int, name: int, length: int = 0, /) -> int | bytes:
+        data = get_option(self._endpoint, level, name)
+        return data[:length] if length else int.from_bytes(data[:4], sys.byteorder, signed=True)
 
-    def getsockname(self) -> Address:
-        return self._endpoint.address or (ANY_HOST, 0)
-
-    def getpeername(self) -> Address:
-        if self._endpoint.remote is None:
-            raise os_error(errno.ENOTCONN)
-        return self._endpoint.remote
-
-    def bind(self, address: tuple[Any, ...]) -> None:
-        _network().bind(self._endpoint, _host(address[0]), address[1])
-
-    def listen(self, backlog: int = 0) -> None:
-        self._endpoint.is_listening = True
-
-    def connect(self, address: tuple[Any, ...]) -> None:
-        if self._endpoint.protocol == "udp":
-            self._endpoint.remote = _host(address[0]), address[1]
-        elif self._endpoint.remote is not None:
-            raise os_error(errno.EISCONN)
-        else:
-            _network().connect(self._endpoint, _host(address[0]), address[1])
-
-    def connect_ex(self, address: tuple[Any, ...]) -> int:
-        try:
-            self.connect(address)
-        except OSError as error:
-            return error.errno or 0
-        return 0
-
-    def _await_input(self, flags: int = 0) -> Endpoint:
+    def getsockname(self) -> Any:
         endpoint = self._endpoint
-        timeout = 0 if flags & _socket.MSG_DONTWAIT else self._timeout
-        if endpoint.protocol == "tcp" and not (endpoint.is_listening or endpoint.remote or endpoint.twin):
+        if endpoint.twin is not None:
+            return ""
+        host, port = endpoint.address or (ANY_HOST, 0)
+        if endpoint.remote is not None:
+            host = _network().ports.source_host(endpoint, endpoint.remote[0])
+        return shown_address((host, port), self._family)
+
+    def getpeername(self) -> Any:
+        endpoint = self._endpoint
+        if endpoint.twin is not None:
+            return ""
+        if endpoint.remote is None or endpoint.is_dead:
+            raise os_error(errno.ENOTCONN)
+        return shown_address(endpoint.remote, self._family)
+
+    # Connections
+
+    def bind(self, address: Any, /) -> None:
+        _network().ports.bind(self._endpoint, *address_of(address, self._family, "bind"))
+
+    def listen(self, backlog: int = 0, /) -> None:
+        operator.index(backlog)
+        endpoint = self._endpoint
+        if endpoint.protocol == "udp":
+            raise os_error(errno.EOPNOTSUPP)
+        if not endpoint.is_unconnected() and not endpoint.is_listening:
+            raise os_error(errno.EINVAL)
+        if endpoint.address is None:
+            _network().ports.bind(endpoint, ANY_HOST, 0)
+        else:
+            _network().ports.require_free(endpoint, *endpoint.address)
+        endpoint.is_listening = True
+
+    def _accept(self) -> tuple[int, Any]:
+        endpoint = self._endpoint
+        if endpoint.protocol == "udp":
+            raise os_error(errno.EOPNOTSUPP)
+        if endpoint.is_listening:
+            self._wait(endpoint)
+        if not endpoint.queue:
+            raise os_error(errno.EINVAL)
+        accepted = endpoint.queue.pop(0)
+        return current().open(accepted), shown_address(accepted.remote, self._family)
+
+    def connect(self, address: Any, /) -> None:
+        host, port = address_of(address, self._family, "connect")
+        endpoint = self._endpoint
+        if endpoint.protocol == "udp":
+            if not port_of(endpoint):
+                _network().ports.bind(endpoint, ANY_HOST, 0)
+            require_permission(endpoint, host)
+            endpoint.remote = LOOPBACK if host == ANY_HOST else host, port
+        elif endpoint.is_connecting:
+            raise os_error(errno.EALREADY)
+        elif endpoint.is_unconnected() and endpoint.error:  # the end of an attempt that did not wait
+            raise os_error(endpoint.take_error())
+        elif endpoint.is_unconnected():
+            _network().connect(endpoint, host, port)
+            self._finish_connecting(endpoint)
+        elif endpoint.is_unconfirmed:
+            endpoint.is_unconfirmed = False
+        else:
+            raise os_error(errno.EISCONN)
+
+    def _finish_connecting(self, endpoint: Endpoint) -> None:
+        if self._timeout == 0:  # even on loopback, the result comes with the next call
+            endpoint.is_unconfirmed = True
+            raise os_error(errno.EINPROGRESS)
+
+        timeout = self._timeout or kernel_timeout(endpoint, _socket.SO_SNDTIMEO)
+        if not current().wait(endpoint.is_writable, timeout):
+            raise TimeoutError("timed out") if self._timeout else os_error(errno.EINPROGRESS)
+        if endpoint.remote is None:
+            raise os_error(endpoint.take_error() or errno.EBADF)
+
+    def connect_ex(self, address: Any, /) -> int:
+        try:
+            Socket.connect(self, address)
+        except OSError as error:
+            return error.errno or errno.EAGAIN  # only a timeout of Python has no number
+        return 0
+
+    def shutdown(self, how: int, /) -> None:
+        endpoint = self._endpoint
+        network = _network()
+        if operator.index(how) not in (_socket.SHUT_RD, _socket.SHUT_WR, _socket.SHUT_RDWR):
+            raise os_error(errno.EINVAL)
+        if endpoint.is_listening:
+            if how != _socket.SHUT_WR:
+                network.stop_listening(endpoint)
+                network.notify(endpoint)
+            return
+        if endpoint.is_unconnected() or endpoint.is_connecting or (endpoint.is_dead and endpoint.twin is None):
             raise os_error(errno.ENOTCONN)
 
+        ends = how != _socket.SHUT_RD and not endpoint.is_shut
+        if ends and endpoint.link is not None and not endpoint.link[2] and not endpoint.has_ended:
+            network.linger(endpoint)
+        endpoint.has_ended |= how != _socket.SHUT_WR
+        endpoint.is_shut |= ends
+        if ends and endpoint.protocol == "tcp":
+            network.write(endpoint, b"", ends=True)
+        if how != _socket.SHUT_WR and endpoint.twin is not None:
+            endpoint.twin.is_shut = True
+        network.notify(endpoint)
+
+        # Linux wakes the readers of a datagram socket even though it reports an error.
+        if endpoint.remote is None and endpoint.twin is None:
+            raise os_error(errno.ENOTCONN)
+
+    # Reading
+
+    def _wait(self, endpoint: Endpoint, flags: int = 0) -> None:
+        timeout = self._timeout
+        if timeout is None:
+            timeout = 0 if flags & _socket.MSG_DONTWAIT else kernel_timeout(endpoint, _socket.SO_RCVTIMEO)
         if not current().wait(endpoint.is_readable, timeout):
-            if timeout:
-                raise TimeoutError("timed out")
-            raise os_error(errno.EAGAIN)
-        if endpoint.error and not endpoint.data:
-            number = endpoint.error
-            endpoint.error = 0
-            raise os_error(number)
-        return endpoint
+            raise TimeoutError("timed out") if self._timeout else os_error(errno.EAGAIN)
 
-    def _accept(self) -> tuple[int, Address]:
-        if not self._endpoint.is_listening or not (queue := self._await_input().queue):
-            raise os_error(errno.EINVAL)
-        accepted = queue.pop(0)
-        return current().open(accepted), accepted.remote
+    def _receive(self, size: int, flags: int) -> tuple[bytes, Any, bool]:
+        """Return the data, its origin, and whether a datagram has been truncated."""
+        endpoint = self._endpoint
+        _require_known(flags)
+        if operator.index(size) < 0:
+            raise ValueError("negative buffersize in recv")
+        if size == 0:
+            return b"", None, False
+        if endpoint.is_listening:
+            raise os_error(errno.ENOTCONN)
 
-    def recvfrom(self, size: int, flags: int = 0) -> tuple[bytes, Address | None]:
-        endpoint = self._await_input(flags)
-        is_peek = flags & _socket.MSG_PEEK
-        if endpoint.queue:
-            data, origin = endpoint.queue[0] if is_peek else endpoint.queue.pop(0)
-            return data[:size], origin
+        self._wait(endpoint, flags)
+        if endpoint.protocol == "tcp":
+            return self._read_stream(endpoint, size, flags), None, False
+        if endpoint.error:
+            raise os_error(endpoint.take_error())
+        if not endpoint.queue:  # it is shut down
+            if self._timeout is not None:
+                raise TimeoutError("timed out") if self._timeout else os_error(errno.EAGAIN)
+            return b"", None, False
+        data, origin = endpoint.queue[0] if flags & _socket.MSG_PEEK else endpoint.queue.pop(0)
+        return data[:size], shown_address(origin, self._family), len(data) > size
 
-        if flags & _socket.MSG_WAITALL and self._timeout is None:
-            current().wait(lambda: len(endpoint.data) >= size or endpoint.has_ended)
+    def _read_stream(self, endpoint: Endpoint, size: int, flags: int) -> bytes:
+        if flags & _socket.MSG_WAITALL and self._timeout is None and endpoint.data and not flags & _socket.MSG_DONTWAIT:
+            timeout = kernel_timeout(endpoint, _socket.SO_RCVTIMEO)
+            current().wait(lambda: len(endpoint.data) >= size or endpoint.has_ended, timeout)
 
+        # EPIPE follows the end of the data, which a reader goes on seeing.
+        if not endpoint.data and endpoint.error not in (0, errno.EPIPE):
+            raise os_error(endpoint.take_error())
+        if endpoint.is_unconnected():
+            raise os_error(errno.ENOTCONN)
         data = endpoint.data[:size]
-        if not is_peek:
+        if not flags & _socket.MSG_PEEK:
             endpoint.data = endpoint.data[size:]
-        return data, None
+        return data
 
-    def recv(self, size: int, flags: int = 0) -> bytes:
-        return self.recvfrom(size, flags)[0]
+    def recvfrom(self, size: int, flags: int = 0, /) -> tuple[bytes, Any]:
+        return self._receive(size, flags)[:2]
 
-    def recvfrom_into(self, buffer: Any, size: int = 0, flags: int = 0) -> tuple[int, Address | None]:
-        data, origin = self.recvfrom(size or len(buffer), flags)
-        buffer[: len(data)] = data
+    def recv(self, size: int, flags: int = 0, /) -> bytes:
+        return self._receive(size, flags)[0]
+
+    def recvfrom_into(self, buffer: Any, nbytes: int = 0, flags: int = 0) -> tuple[int, Any]:
+        with memoryview(buffer) as view:
+            if view.readonly:
+                raise TypeError("the buffer must be a read-write bytes-like object")
+            room = view.nbytes
+        if nbytes > room:
+            raise ValueError("buffer too small for requested bytes")
+
+        # No view is held during the wait: it would be part of the state.
+        data, origin, _ = self._receive(nbytes or room, flags)
+        if data:
+            memoryview(buffer).cast("B")[: len(data)] = data
         return len(data), origin
 
     def recv_into(self, buffer: Any, nbytes: int = 0, flags: int = 0) -> int:
-        return self.recvfrom_into(buffer, nbytes, flags)[0]
+        return Socket.recvfrom_into(self, buffer, nbytes, flags)[0]
 
-    def sendto(self, buffer: Any, *rest: Any) -> int:
+    def recvmsg(self, size: int, ancillary_size: int = 0, flags: int = 0, /) -> tuple[bytes, list[Any], int, Any]:
+        if ancillary_size < 0:
+            raise ValueError("invalid ancillary data buffer length")
+        data, origin, is_truncated = self._receive(size, flags)
+        return data, [], _socket.MSG_TRUNC if is_truncated else 0, origin
+
+    # Writing
+
+    def _send(self, data: bytes, flags: int, address: Any = None) -> int:
         endpoint = self._endpoint
-        data = bytes(memoryview(buffer))
+        _require_known(flags)
         if endpoint.protocol == "udp":
-            _network().send_datagram(endpoint, data, _host(rest[-1][0]), rest[-1][1])
-        elif endpoint.is_shut or endpoint.error or not (endpoint.remote or endpoint.twin):
-            number = endpoint.error or errno.EPIPE
-            endpoint.error = 0
-            endpoint.is_shut = endpoint.remote is not None
-            raise os_error(number)
-        elif data:
+            self._send_datagram(endpoint, data, address or endpoint.remote)
+            return len(data)
+
+        if not current().wait(lambda: not endpoint.is_connecting, self._timeout):
+            raise TimeoutError("timed out") if self._timeout else os_error(errno.EAGAIN)
+        if endpoint.twin is not None and endpoint.is_shut:
+            raise os_error(errno.EPIPE)
+        if endpoint.error or endpoint.is_shut or endpoint.is_listening or endpoint.is_unconnected():
+            raise os_error(endpoint.take_error() or errno.EPIPE)
+        if data:
             _network().write(endpoint, data)
         return len(data)
 
-    def send(self, buffer: Any, flags: int = 0) -> int:
-        if self._endpoint.protocol == "udp" and self._endpoint.remote is None:
+    def _send_datagram(self, endpoint: Endpoint, data: bytes, address: Any) -> None:
+        if address is None and endpoint.twin is None:
+            if endpoint.address is None:
+                _network().ports.bind(endpoint, ANY_HOST, 0)
             raise os_error(errno.EDESTADDRREQ)
-        return self.sendto(buffer, self._endpoint.remote)
+        if endpoint.is_shut or endpoint.is_orphan:
+            raise os_error(endpoint.take_error() or (errno.EPIPE if endpoint.is_shut else errno.ECONNREFUSED))
+        if endpoint.twin is not None:
+            _network().write(endpoint, data)
+        else:
+            _network().send_datagram(endpoint, data, LOOPBACK if address[0] == ANY_HOST else address[0], address[1])
 
-    def sendall(self, buffer: Any, flags: int = 0) -> None:
-        self.send(buffer)
+    def sendto(self, *arguments: Any) -> int:
+        if len(arguments) not in (2, 3):
+            raise TypeError(f"sendto() takes 2 or 3 arguments ({len(arguments)} given)")
+        data = _bytes_of(arguments[0])
+        flags = operator.index(arguments[1]) if len(arguments) == 3 else 0
+        return self._send(data, flags, address_of(arguments[-1], self._family, "sendto"))
 
-    def shutdown(self, how: int) -> None:
-        endpoint = self._endpoint
-        if not (endpoint.is_listening or endpoint.remote or endpoint.twin):
-            raise os_error(errno.ENOTCONN)
-        endpoint.has_ended |= how != _socket.SHUT_WR
-        if how != _socket.SHUT_RD and not endpoint.is_shut:
-            _network().write(endpoint, b"", ends=True)
-            endpoint.is_shut = True
+    def send(self, buffer: Any, flags: int = 0, /) -> int:
+        return self._send(_bytes_of(buffer), flags)
+
+    def sendall(self, buffer: Any, flags: int = 0, /) -> None:
+        self._send(_bytes_of(buffer), flags)
+
+    def sendmsg(self, buffers: Iterable[Any], ancillary: Any = (), flags: int = 0, address: Any = None, /) -> int:
+        data = b"".join(map(_bytes_of, buffers))
+        if list(ancillary):
+            refuse("the program sends ancillary data, which is not virtual", "send it among the bytes")
+        return self._send(data, flags, None if address is None else address_of(address, self._family, "sendmsg"))
 
 
-def _pair(family: int = -1, kind: int = -1, proto: int = 0) -> tuple[Socket, Socket]:
-    one = Socket()
-    other = Socket()
-    one._endpoint.twin = other._endpoint
-    other._endpoint.twin = one._endpoint
+def _pair(family: int = _socket.AF_UNIX, kind: int = _socket.SOCK_STREAM, proto: int = 0, /) -> tuple[Socket, Socket]:
+    if family != _socket.AF_UNIX:
+        raise os_error(errno.EOPNOTSUPP)
+    one = Socket(type=kind)
+    other = Socket(type=kind)
+    for end, twin in ((one, other), (other, one)):
+        end._family = end._endpoint.family = int(family)
+        end._endpoint.twin = twin._endpoint
     return one, other
-
-
-def _resolve(host: Any, port: Any, family: int = 0, type: int = 0, proto: int = 0, flags: int = 0) -> list[Any]:
-    has_host = host or flags & _socket.AI_PASSIVE
-    address = (_host(host) if has_host else LOOPBACK), int(port or 0)
-    protocols = {_socket.SOCK_STREAM: _socket.IPPROTO_TCP, _socket.SOCK_DGRAM: _socket.IPPROTO_UDP}
-    return [(_socket.AF_INET, kind, number, "", address) for kind, number in protocols.items() if type in (0, kind)]
-
-
-def _select(readers: Iterable[Any], writers: Iterable[Any], failed: Iterable[Any], timeout: Any = None) -> Any:
-    def resource(source: Any) -> Any:
-        descriptor = source if isinstance(source, int) else source.fileno()
-        if descriptor not in current().descriptors:
-            if descriptor < 0:
-                raise ValueError("file descriptor cannot be negative")
-            raise os_error(errno.EBADF)
-        return current().descriptors[descriptor]
-
-    def readable() -> list[Any]:
-        return [source for source, opened in watched if not isinstance(opened, Endpoint) or opened.is_readable()]
-
-    watched = [(source, resource(source)) for source in readers]
-    # Buffers are unlimited, so whatever is open can be written.
-    writable = list(filter(resource, writers))
-    of_process().wait(readable, 0 if writable else timeout)
-    return readable(), writable, []
 
 
 _PURE = ("htonl", "htons", "inet_aton", "inet_ntoa", "inet_ntop", "inet_pton", "ntohl", "ntohs")
 
 SOCKET: dict[str, Any] = {
+    **RESOLVER,
     **{name: getattr(_socket, name) for name in _PURE},
     **dict.fromkeys(("socket", "SocketType"), Socket),
-    "getaddrinfo": _resolve,
+    "close": _close,
+    "dup": lambda descriptor: current().open(_endpoint_at(descriptor)),
     "getdefaulttimeout": lambda: current().default_timeout,
-    "gethostbyaddr": lambda host: (host, [], [_host(host)]),
-    "gethostbyname": _host,
-    "gethostname": lambda: f"node{of_process().process.me}",
     "has_ipv6": False,
-    "setdefaulttimeout": lambda timeout: setattr(of_process(), "default_timeout", timeout),
+    "setdefaulttimeout": lambda timeout: setattr(of_process(), "default_timeout", _checked_timeout(timeout)),
     "socketpair": _pair,
 }
-SELECT: dict[str, Any] = {"select": _select, "error": OSError}

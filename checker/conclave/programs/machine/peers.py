@@ -1,0 +1,41 @@
+"""What a step knows of the other processes. The rules in ``programs/links.py`` put it into the bits of an event."""
+
+from collections.abc import Mapping
+from enum import Enum
+from typing import Any
+
+from conclave.language.partitions import Topology
+from conclave.programs.world import World
+
+CONNECTS = "connects"
+"""The feature of programs that open TCP connections. The shared directory uses the same links. No rule reads it."""
+CONNECTED_UDP = "connected udp"
+"""The feature of programs that learn whether a datagram has met a closed port."""
+
+
+class Status(Enum):
+    """The value is the peer's bit in the lower half of the mask, and its bit in the upper half."""
+
+    LISTENING = False, False
+    CLOSED = True, False
+    DOWN = True, True
+    SILENT = False, True
+
+
+def has_link_faults(values: Mapping[str, Any]) -> bool:
+    is_failing = any(values[name] for name in ("partitions", "broken_links", "cut_links"))
+    return is_failing or values["links"] is Topology.ANY
+
+
+def has_silence(values: Mapping[str, Any], world: World) -> bool:
+    """Return whether the mask has an upper half. Without it, a peer that is down counts as closed."""
+    return has_link_faults(values) or CONNECTED_UDP in world.features
+
+
+def status_of(process: Any, peer: int) -> Status:
+    return Status((process.suspects(peer), process.suspects(process.config.size + peer)))
+
+
+def may_lose_segment(process: Any) -> bool:
+    """Return whether the fault ``lose_segment`` has struck this step. It uses the process's own bit."""
+    return bool(process.config.values["losses"] and process.suspects(process.me))

@@ -1,0 +1,164 @@
+"""The ports of one process: which sockets have them, who else binds them, and which are in TIME_WAIT."""
+
+from __future__ import annotations
+
+import errno
+from _socket import SO_REUSEADDR
+
+from conclave.programs.machine.endpoints import (
+    ANY_HOST,
+    LOOPBACK,
+    Address,
+    Endpoint,
+    is_broadcast,
+    is_loopback,
+    is_multicast,
+    is_numeric,
+)
+from conclave.programs.machine.scheduler import Machine, Phrase, lowest_free, refuse
+from conclave.programs.machine.socket_options import SO_REUSEPORT
+from conclave.programs.machine.volume import os_error
+
+_EPHEMERAL = 61_000
+_PORTS_EACH = 200
+"""Each process has its own range of the ports that the system assigns."""
+_PLAIN_BIND = "bind without SO_REUSEADDR"
+"""The feature of programs to which TIME_WAIT matters."""
+
+
+class Ports:
+    """``bound`` is sorted by protocol and port, and then by age."""
+
+    def __init__(self, machine: Machine) -> None:
+        self._machine = machine
+        self.bound: list[Endpoint] = []
+        self.lingering: tuple[tuple[int, bool], ...] = ()
+        """The TCP ports in TIME_WAIT, each with whether its socket allowed reuse."""
+
+    def bind(self, endpoint: Endpoint, host: str, port: int) -> None:
+        me = self._machine.process.me
+        if endpoint.address is not None:
+            raise os_error(errno.EINVAL)
+        self.require_free(endpoint, host, port)
+        if port and endpoint.protocol == "tcp":
+            self._require_not_lingering(endpoint, port)
+        if port and self.member_with(port) != me:
+            self._machine.world.bind(endpoint.protocol, port, me, host)
+
+        port = port or lowest_free(map(port_of, self.bound), _EPHEMERAL + _PORTS_EACH * me)
+        endpoint.address = (host, port)
+        self.bound = sorted([*self.bound, endpoint], key=lambda one: (one.protocol, port_of(one)))
+
+    def require_free(self, endpoint: Endpoint, host: str, port: int) -> None:
+        # An accepted connection keeps the port of its listener.
+        opened = [one for one in self._machine.descriptors.values() if isinstance(one, Endpoint) and not one.is_dead]
+        connected = [one for one in opened if one.remote and (one.protocol, port_of(one)) == (endpoint.protocol, port)]
+        for other in (*self._on(endpoint.protocol, port), *connected):
+            assert other.address is not None
+            overlaps = ANY_HOST in (host, other.address[0]) or host == other.address[0]
+            shares_address = _both(endpoint, other, SO_REUSEADDR) and not other.is_listening
+            if other is not endpoint and overlaps and not shares_address and not _both(endpoint, other, SO_REUSEPORT):
+                raise os_error(errno.EADDRINUSE)
+
+    def release(self, endpoint: Endpoint) -> None:
+        self.bound = [other for other in self.bound if other is not endpoint]
+
+    def _on(self, protocol: str, port: int) -> list[Endpoint]:
+        return [one for one in self.bound if one.protocol == protocol and port_of(one) == port]
+
+    # TIME_WAIT
+
+    def with_lingering(self, endpoints: list[Endpoint]) -> tuple[tuple[int, bool], ...]:
+        """Return ``lingering`` as it is once these accepted connections have been closed from this end."""
+        if _PLAIN_BIND not in self._machine.world.features:
+            return ()
+        return tuple(sorted({*self.lingering, *((port_of(one), _allows_reuse(one)) for one in endpoints)}))
+
+    def _require_not_lingering(self, endpoint: Endpoint, port: int) -> None:
+        """TIME_WAIT lasts a minute. Counting that would multiply the states, so it may end at any moment."""
+        if not _allows_reuse(endpoint):
+            self._machine.world.use(_PLAIN_BIND)
+        if any(taken == port and not (allows and _allows_reuse(endpoint)) for taken, allows in self.lingering):
+            options = [Phrase(f"that port {port} is in TIME_WAIT"), Phrase("that TIME_WAIT is over")]
+            if self._machine.process.choose(options, False) == 0:
+                raise os_error(errno.EADDRINUSE)
+            self.lingering = tuple(entry for entry in self.lingering if entry[0] != port)
+
+    # Addresses
+
+    def sockets_at(self, protocol: str, host: str, port: int) -> list[Endpoint]:
+        """Return the sockets that take what is sent to an address; those that name the host come first."""
+        found = []
+        for endpoint in self._on(protocol, port):
+            assert endpoint.address is not None
+            bound = endpoint.address[0]
+            is_for_many = any(is_broadcast(one) or is_multicast(one) for one in (host, bound))
+            # A name may stand for any address of this process.
+            is_named = not is_for_many and not (is_numeric(host) and is_numeric(bound))
+            if bound in (host, ANY_HOST) or is_named:
+                found.append(endpoint)
+        return sorted(found, key=lambda one: one.address != (host, port))
+
+    def one_of(self, candidates: list[Endpoint]) -> Endpoint | None:
+        """Return the socket that gets a packet: the newest of the best, or with ``SO_REUSEPORT`` any of them."""
+        if not candidates:
+            return None
+        best = [one for one in candidates if (one.address, one.remote) == (candidates[0].address, candidates[0].remote)]
+        if not best[-1].option(SO_REUSEPORT):
+            return best[-1]
+        index: int = self._machine.process.choose([Phrase(f"socket {k} of the port") for k in range(len(best))], False)
+        return best[index]
+
+    def member_with(self, port: int) -> int | None:
+        """Return the process to which the system may have assigned a port."""
+        member = (port - _EPHEMERAL) // _PORTS_EACH
+        is_assigned = any(port_of(one) == port for one in self.bound) or member != self._machine.process.me
+        return member if 0 <= member < self._machine.process.config.size and is_assigned else None
+
+    def owners(self, protocol: str, host: str, port: int) -> list[int]:
+        """Return the process at an address; for a broadcast, all that bind the port."""
+        binders = self._machine.world.binders(protocol, port)
+        if not binders:
+            member = self.member_with(port)
+            return [] if member is None else [member]
+        if is_broadcast(host) or is_multicast(host):
+            return list(dict.fromkeys(member for member, _ in binders))
+
+        named = [member for member, bound in binders if host in (bound, f"node{member}")]
+        anywhere = [member for member, bound in binders if bound == ANY_HOST or not is_numeric(host)]
+        owners = list(dict.fromkeys(named or anywhere))
+        if len(owners) > 1:
+            remedy = "give each process its own port or address, or call the hosts node0, node1, ..."
+            refuse(f"several processes bind port {port}, and {host} does not say which is meant", remedy)
+        return owners
+
+    def source_host(self, endpoint: Endpoint, target: str) -> str:
+        """Return the address that the peer at ``target`` sees of a socket."""
+        own = [one.address[0] for one in (endpoint, *self.bound) if one.address and _is_unicast(one.address[0])]
+        if endpoint.address is not None and _is_unicast(endpoint.address[0]):
+            return own[0]
+        if is_loopback(target):
+            return LOOPBACK
+        if target.removeprefix("node").isdigit():
+            return f"node{self._machine.process.me}"
+        return next((host for host in own if not is_loopback(host)), LOOPBACK)
+
+    def client_address(self, endpoint: Endpoint, target: str, number: int) -> Address:
+        assigned = _EPHEMERAL + _PORTS_EACH * self._machine.process.me + _PORTS_EACH // 2 + number
+        return self.source_host(endpoint, target), port_of(endpoint) or assigned
+
+
+def port_of(endpoint: Endpoint) -> int:
+    return 0 if endpoint.address is None else endpoint.address[1]
+
+
+def _is_unicast(host: str) -> bool:
+    return host != ANY_HOST and not is_broadcast(host) and not is_multicast(host)
+
+
+def _both(one: Endpoint, other: Endpoint, option: int) -> bool:
+    return bool(one.option(option) and other.option(option))
+
+
+def _allows_reuse(endpoint: Endpoint) -> bool:
+    return bool(endpoint.option(SO_REUSEADDR) or endpoint.option(SO_REUSEPORT))
