@@ -214,7 +214,7 @@ def test_time_is_absolute_only_if_more_than_differences_matter(tmp_path, use, is
     ("main", "problem"),
     [
         ("import os; os.system('true')", "calls the system with os.system"),
-        ("import sqlite3", "imports _sqlite3, which is compiled"),
+        ("import sqlite3; sqlite3.connect('db')", "calls compiled code with sqlite3.connect"),
         ("try: input()\nexcept BaseException: pass", "reads from the terminal"),
         ("self.send(0, 'hello')", "has no self.send"),
     ],

@@ -25,7 +25,8 @@ from conclave.base.errors import ModelMistake, Position
 from conclave.programs.config import ADDED_SETTINGS, ProgramConfig, own_names
 from conclave.programs.identity.fingerprint import Fingerprint, live_variables
 from conclave.programs.identity.journal import Change
-from conclave.programs.loading.modules import Modules, NotVirtual
+from conclave.programs.loading.compiled import NotVirtual
+from conclave.programs.loading.modules import Modules
 from conclave.programs.local_variables import Locals
 from conclave.programs.machine.endpoints import ANY_HOST, Endpoint
 from conclave.programs.machine.file_system import FileSystem
@@ -206,7 +207,7 @@ class ProgramProcess(VirtualProcess):
     @contextmanager
     def entered(self, is_looking: bool = True) -> Iterator[None]:
         """Make this process's machine and modules the current ones."""
-        with as_guest(self.machine):
+        with as_guest(self.machine), self.modules.compiled.guarding(self.machine):
             self.modules.switch(self, is_looking)
             self.modules.was_observed |= is_looking and not self.modules.has_run
             yield

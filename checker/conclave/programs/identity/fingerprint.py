@@ -137,6 +137,8 @@ def reader_of(cls: type) -> Callable[[Any], Parts]:
         return _module
     if cls.__module__ in ("typing", "_typing") or cls in (types.GenericAlias, types.UnionType, *DESCRIPTORS):
         return lambda value: (repr(value), ())
+    if cls.__name__ == "CField":  # describes a member of a structure of ctypes
+        return lambda value: (repr(value), ())
     if cls.__module__.startswith(_OPAQUE) and cls.__module__ not in _DEVICES and is_host_class(cls):
         return lambda value: (cls.__name__, ())
 
@@ -203,6 +205,17 @@ def _is_weak(value: Any) -> bool:
     return issubclass(type(value), weakref.ref)
 
 
+def _proxy(proxy: Any) -> Parts:
+    """A proxy counts as a weak reference. It gives its object away only as the owner of a method."""
+    try:
+        target = proxy.__sizeof__.__self__
+    except ReferenceError:
+        return "proxy", ()
+    except AttributeError:  # the method of a class is not bound
+        target = proxy.__mro__[0]
+    return "proxy", [weakref.ref(target)]
+
+
 def _context(context: Context) -> Parts:
     return "context", [*chain.from_iterable(sorted(context.items(), key=lambda item: item[0].name))]
 
@@ -225,6 +238,7 @@ _PARTS: dict[type, Callable[[Any], Parts]] = {
     memoryview: _view,
     complex: lambda value: ("complex", (value.real, value.imag)),
     type(Ellipsis): lambda value: ("...", ()),
+    **dict.fromkeys(weakref.ProxyTypes, _proxy),
     types.TracebackType: lambda value: ("traceback", ()),
     CodeType: lambda value: (("code", _code(value)), ()),
     FunctionType: _function,

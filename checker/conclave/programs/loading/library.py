@@ -1,10 +1,12 @@
 """What the standard library of a program stands on: which modules are virtual, which are shared, and which adjusted.
 
-A module in Python that is not listed here is imported anew, on top of these. One in C that is not listed is refused.
+A module in Python that is not listed here is imported anew, on top of these. One in C that is not listed has all its
+names, and each of its functions is refused when it is called.
 """
 
 from __future__ import annotations
 
+import errno
 import os
 import sys
 from collections.abc import Callable
@@ -30,26 +32,35 @@ _SHARED = """
 __future__ _abc _ast _bisect _blake2 _bz2 _codecs _collections _collections_abc _colorize _contextvars _csv _hashlib
 _heapq _io _lzma _math_integer _md5 _operator _sha1 _sha2 _sha256 _sha3 _sha512 _stat _statistics _string _struct _types
 _weakref abc annotationlib array ast base64 binascii bisect cmath codecs collections conclave contextvars copy copyreg
-decimal dis encodings errno fractions gc gettext hashlib heapq hmac importlib inspect io ipaddress itertools keyword
-linecache locale marshal math numbers opcode operator pprint pyexpat pytest re reprlib ssl stat string struct sysconfig
+ctypes decimal dis encodings errno fractions gc gettext hashlib heapq hmac inspect io ipaddress itertools keyword
+locale marshal math numbers opcode operator pprint pyexpat pytest re reprlib ssl stat string struct sysconfig
 textwrap token tokenize traceback types typing typing_extensions unicodedata warnings zlib _zstd
+_codecs_cn _codecs_hk _codecs_iso2022 _codecs_jp _codecs_kr _codecs_tw _multibytecodec _opcode _sre _symtable _tokenize
+_typing _crypt audioop
 """
 SHARED = frozenset(_SHARED.split())
 """Modules of the checker's own Python that only compute, or read installed code."""
 
+ACCELERATORS = {
+    **{f"_{name}": name for name in ("asyncio", "datetime", "json", "pickle", "queue", "uuid", "zoneinfo")},
+    "_elementtree": "xml.etree.ElementTree",
+}
+"""Modules in C that are withheld from the standard library, so that it takes their twins in Python."""
+
+COMPILED = "calls compiled code", "use a library in Python, or replace the call in main"
 _SUBPROCESS = "starts a subprocess", "make that a node or a Party of its own"
 _SYSTEM = "calls the system"
-_SYSTEM_MODULES = ("_signal", "_multiprocessing", "pwd", "grp", "resource", "termios", "time")
+_SYSTEM_MODULES = ("_signal", "_multiprocessing", "pwd", "grp", "resource", "termios", "time", "_socket", "_thread")
 REFUSALS = {
-    **dict.fromkeys(("_posixsubprocess", "concurrent.futures.process"), _SUBPROCESS),
+    "_posixsubprocess": _SUBPROCESS,
     "fcntl": ("controls a device", "leave the call out"),
     "posix": (_SYSTEM, "files, sockets, threads and clocks are virtual: use these, or replace the call in main"),
     **dict.fromkeys(_SYSTEM_MODULES, (_SYSTEM, "replace the call in main")),
 }
 """Modules in C of which each function that is not virtual is refused when it is called."""
 
-ABSENT = ("__", "_path_", "sendfile", "copy_file_range", "listxattr", "pidfd_open")
-"""How the names of those begin for which the standard library has a fallback."""
+ABSENT = ("__", "_path_", "_excepthook", "_ExceptHookArgs", "_get_name", "_NAME_MAXLEN")
+"""How the private names begin for which the standard library has a fallback."""
 
 
 def refusal(name: str, deed: str, remedy: str) -> Callable[..., Any]:
@@ -58,6 +69,11 @@ def refusal(name: str, deed: str, remedy: str) -> Callable[..., Any]:
 
 def _nothing(*arguments: Any, **keywords: Any) -> None:
     return None
+
+
+def _unsupported(*arguments: Any, **keywords: Any) -> None:
+    """Fails as on a kernel that lacks the call. The standard library then takes another way."""
+    raise OSError(errno.ENOTSUP, os.strerror(errno.ENOTSUP))
 
 
 class _Console:
@@ -168,6 +184,7 @@ BUILTINS |= {"hash": traits.salted_hash, **OBSERVERS}
 
 VIRTUAL: dict[str, dict[str, Any]] = {
     "_functools": {**vars(sys.modules["_functools"]), "_lru_cache_wrapper": _cached},
+    "_interpqueues": {"_register_heap_types": _nothing},
     "_random": {"Random": entropy.Random},
     "_signal": {
         **dict.fromkeys(("signal", "getsignal"), lambda *_: 0),
@@ -182,7 +199,12 @@ VIRTUAL: dict[str, dict[str, Any]] = {
     "fcntl": FCNTL,
     "grp": users.GRP,
     "pwd": users.PWD,
+    "_sqlite3": dict.fromkeys(("register_adapter", "register_converter"), _nothing),
+    "_warnings": {"warn": _nothing},
+    "faulthandler": dict.fromkeys(("enable", "disable", "is_enabled", "register", "unregister"), _nothing),
     "posix": {
+        **dict.fromkeys(("sendfile", "copy_file_range", "listxattr", "pidfd_open"), _unsupported),
+        **{name: refusal(f"os.{name}", *_SUBPROCESS) for name in ("fork", "forkpty", "posix_spawn", "posix_spawnp")},
         **FILES,
         **users.IDENTITY,
         "lockf": lock_section,
@@ -201,18 +223,40 @@ VIRTUAL: dict[str, dict[str, Any]] = {
         ),
         "urandom": entropy.urandom,
     },
+    "readline": dict.fromkeys(("set_completer", "parse_and_bind"), _nothing),
     "select": SELECT,
-    "time": TIME,
+    "time": {"tzset": _nothing, **TIME},
 }
 """The functions and classes of virtual modules. Their constants are the real ones."""
 gaps.register(VIRTUAL)
 
 
-_OPEN = refusal("this call", "reads a real file", "use open(), or an import statement")
+class _ForeignLibrary:
+    """A library of ``ctypes``. It is never loaded: its clocks, files and sockets would be real."""
+
+    def __init__(self, name: Any = None, *options: Any, **keywords: Any) -> None:
+        self._name = name
+
+    def __getattr__(self, name: str) -> Any:
+        if name.startswith("__"):
+            raise AttributeError(name)
+        return vars(self).setdefault(name, refusal(f"ctypes ({name})", *COMPILED))
+
+    __getitem__ = __getattr__
+
+
+class _ForeignLibraries:
+    LoadLibrary = __getattr__ = __getitem__ = _ForeignLibrary
+
+
 REPLACED: dict[str, dict[str, Any]] = {
-    "codecs": {"open": _OPEN},
+    "ctypes": {
+        **dict.fromkeys(("CDLL", "PyDLL"), _ForeignLibrary),
+        **dict.fromkeys(("cdll", "pydll"), _ForeignLibraries()),
+        "pythonapi": _ForeignLibrary(),
+    },
+    "ctypes.util": {"find_library": lambda name: f"lib{name}.so"},
     "gc": {"collect": lambda *_: 0, "enable": _nothing, "disable": _nothing},
-    "importlib.util": {"spec_from_file_location": _OPEN},
     "itertools": {"count": _Count, "cycle": _Cycle},
     "ssl": SSL,
     "sys": {
@@ -225,6 +269,15 @@ REPLACED: dict[str, dict[str, Any]] = {
     "warnings": dict.fromkeys(("warn", "simplefilter", "filterwarnings", "_deprecated"), _nothing),
 }
 """What a program's copy of a shared module has instead."""
+
+REBOUND = {
+    "codecs": ("open",),
+    "inspect": ("getfile", "getmodule", "findsource", "getsourcelines", "getsource", "get_annotations"),
+    "tokenize": ("open",),
+    **dict.fromkeys(("typing", "typing_extensions"), ("get_type_hints",)),
+    "annotationlib": ("get_annotations",),
+}
+"""Functions of shared modules that open files or read ``sys.modules``, and are given those of the program."""
 
 
 def _uncaught(error: BaseException | None) -> None:
@@ -305,13 +358,22 @@ def _adjust_backoff(retry: Any) -> None:
     retry.sleep = sleep
 
 
+def _refuse_subprocesses(cls: str, method: str) -> Callable[[Any], None]:
+    """Refuse where the user would look, and not at the first pipe on the way."""
+    return lambda module: setattr(getattr(module, cls), method, refusal(f"{module.__name__}.{cls}", *_SUBPROCESS))
+
+
 ADJUSTMENTS: dict[str, Callable[[Any], None]] = {
     "_pyio": adjust_streams,
     "asyncio.base_events": _adjust_event_loop,
     "concurrent.futures._base": lambda module: setattr(module.Future, "__hash__", lambda self: 0),
     "concurrent.futures.thread": lambda module: setattr(module.ThreadPoolExecutor, "_counter", int),
+    "concurrent.futures.process": _refuse_subprocesses("ProcessPoolExecutor", "__init__"),
     **KAZOO,
     "logging": _adjust_logging,
+    "multiprocessing.pool": _refuse_subprocesses("Pool", "_setup_queues"),
+    "multiprocessing.process": _refuse_subprocesses("BaseProcess", "start"),
+    "subprocess": _refuse_subprocesses("Popen", "_get_handles"),
     "random": _adjust_random,
     "redis.backoff": lambda module: setattr(module, "random", SimpleNamespace(random=lambda: 1, uniform=max)),
     **dict.fromkeys(("redis.retry", "redis.asyncio.retry"), _adjust_backoff),

@@ -1,77 +1,77 @@
-"""Imports the code of programs, apart from the checker's own modules.
+"""The modules of programs, apart from the checker's own: which of them processes share, and which each one executes.
 
 The user's modules are executed anew by each process. A library is imported once, outside of any process, and the
 journal keeps the changes of processes apart; but one that uses the machine at import is treated like the user's.
 """
 
-import ast
 import builtins
-import hashlib
 import importlib
 import io
-import marshal
 import os
 import sys
-from collections.abc import Sequence
-from functools import cache
-from importlib.machinery import BuiltinImporter, FrozenImporter, ModuleSpec, PathFinder
-from importlib.util import resolve_name
-from pathlib import Path
-from types import CodeType, FunctionType, ModuleType
+from collections.abc import Callable, Iterator, Sequence
+from contextlib import contextmanager
+from types import CodeType, ModuleType
 from typing import Any
 
 from conclave.actors import rewriting
 from conclave.actors.import_draws import is_stdlib
-from conclave.actors.rewriting import HELD, HIDDEN
+from conclave.actors.rewriting import HIDDEN
 from conclave.actors.sandbox import restart_watchdog, without_collector
-from conclave.base.cache import cache_directory, read_cached, write_cached
 from conclave.programs.identity.journal import Change, Journal
-from conclave.programs.loading import library
-from conclave.programs.machine import gaps, observed
-from conclave.programs.machine.scheduler import Impure, Machine, caught, fatal, is_alive, is_users, quiet, shown, using
+from conclave.programs.loading import kernel, library, stand_ins
+from conclave.programs.loading.code import compile_file, is_installed
+from conclave.programs.loading.compiled import Admitted, CompiledPackages, NotVirtual, is_dispensable
+from conclave.programs.loading.importer import Importer
+from conclave.programs.machine import gaps
+from conclave.programs.machine.scheduler import Impure, Machine, caught, fatal, is_alive, quiet, shown, using
 from conclave.programs.world import World
 
 _STREAMS = ("open", "FileIO", "IOBase", "RawIOBase", "BufferedIOBase", "TextIOBase", "TextIOWrapper")
 _BUFFERS = ("BufferedReader", "BufferedWriter", "BufferedRWPair", "BufferedRandom")
 
 
-class NotVirtual(ModuleNotFoundError):
-    """A module in C is asked for. A library that has a fallback in Python takes that."""
-
-
 class Modules:
-    """The modules of all processes of a check, in the state of ``owner``. ``trusted`` packages are the checker's."""
+    """The modules of all processes of a check, in the state of ``owner``. ``harmless`` packages are the checker's."""
 
-    def __init__(self, path: Sequence[str], trusted: Sequence[str]) -> None:
+    def __init__(self, path: Sequence[str], harmless: Sequence[str]) -> None:
         self.journal = Journal()
-        self._trusted = {*library.SHARED, *trusted}
+        self.compiled = CompiledPackages(harmless)
         self.owner: Any = None
         self.has_run = self.was_observed = False
         """Whether the owner has run, and whether any code has only looked, since ``owner.changes`` was taken."""
-        self._impure: set[str] = set()
-        self._specs: dict[tuple[str, ...], ModuleSpec | None] = {}
+        self.impure: set[str] = set()
+        """The libraries that each process executes for itself."""
         self._codes: dict[tuple[str, bool], CodeType] = {}
-        self._is_sharing = False
+        self._is_sharing = True
+        self._replaced: set[tuple[int, str]] = set()
+        """While a library is imported for all, the modules and members that the importing process has replaced."""
 
+        names = ModuleType("builtins")
+        self.builtins = vars(names)
         helpers = rewriting.HELPERS | {one.__name__: one for one in (caught, fatal, is_alive, quiet, shown)}
         helpers |= gaps.GUARDS
-        self.builtins = vars(builtins) | _unbound(library.BUILTINS)
+        self.builtins |= vars(builtins) | stand_ins.unbound(library.BUILTINS)
         self.builtins |= {HIDDEN + name: helper for name, helper in helpers.items()}
-        self.builtins["__import__"] = self._import
-
-        self.loaded: dict[str, Any] = {}
+        self.builtins["__builtins__"] = self.builtins
         self.journal.leave_alone([*vars(builtins).values(), library.CONSOLE])
-        self.sys: Any = self._copy("sys")
-        vars(self.sys).update(modules=self.loaded, argv=[""], path=[*path, *sys.path], meta_path=[], path_hooks=[])
-        names = ModuleType("builtins")
-        vars(names).update(self.builtins, __builtins__=vars(names))
-        self.builtins = vars(names)
-        self.loaded |= {"sys": self.sys, "builtins": names, "__main__": self.new_module("__main__")}
 
+        self.loaded: dict[str, Any] = {"builtins": names, "__main__": self.new_module("__main__")}
+        self.sys: Any = self._copy(sys, "sys")
+        vars(self.sys).update(modules=self.loaded, argv=[""], path=[*path, *sys.path])
+        vars(self.sys).update(meta_path=[], path_hooks=[], path_importer_cache={})
+        self.loaded["sys"] = self.sys
+
+        with _outside_of_processes():
+            self._importer = Importer(self, path[0] if path else os.getcwd())
+            self._hook("_find_and_load", self._find_and_load)
+            self._hook("_load_unlocked", self._load)
+            self.import_module("_pyio")
+            self._connect_streams()
+            self.import_module("collections.abc")
+            self.threading = self.import_module("threading")
         self.journal.accept([self.loaded, self.builtins])
-        self._import_shared("_pyio")
-        self.import_module("collections.abc")
-        self.threading = self.import_module("threading")
+        self._is_sharing = False
 
     # The state of one process
 
@@ -98,128 +98,172 @@ class Modules:
 
     # Imports
 
-    def _import(
-        self, name: str, namespace: Any = None, _: Any = None, fromlist: Any = (), level: int = 0, **keywords: Any
-    ) -> Any:
-        absolute = resolve_name("." * level + name, namespace["__package__"]) if level else name
-        module = self.import_module(absolute)
+    def import_module(self, name: str) -> Any:
+        return self._importer.bootstrap._gcd_import(name)
 
-        fromlist = keywords.get("fromlist", fromlist)
-        if not fromlist:
-            return self.loaded[absolute.partition(".")[0]]
-        if not hasattr(module, "__path__"):
-            return module
+    def _hook(self, name: str, hook: Callable[..., Any]) -> None:
+        """Put a hook in the place of a function of the import machinery. It gets that function, too."""
+        original = getattr(self._importer.bootstrap, name)
+        setattr(self._importer.bootstrap, name, lambda *arguments, **keywords: hook(original, *arguments, **keywords))
 
-        # The names that are imported from a package may be modules that are not loaded yet.
-        for member in fromlist:
-            for child in getattr(module, "__all__", ()) if member == "*" else [member]:
-                if not hasattr(module, child) and self._find(f"{absolute}.{child}", module.__path__):
-                    self.import_module(f"{absolute}.{child}")
-        return module
+    def _find_and_load(self, original: Any, name: str, *arguments: Any, **keywords: Any) -> Any:
+        if (id(self.loaded), name) in self._replaced:
+            raise Impure
+        return original(name, *arguments, **keywords)
 
-    def import_module(self, name: str, package: str | None = None) -> Any:
-        name = resolve_name(name, package)
-        if name in self.loaded:
+    def note_use(self, module: Any, member: str) -> None:
+        """Called for each name in ``from module import ...``."""
+        if self._replaced and (id(getattr(module, "__dict__", None)), member) in self._replaced:
+            raise Impure
+
+    def _load(self, original: Any, spec: Any) -> Any:
+        """Load a module that the machinery has found: for all processes if possible."""
+        name = spec.name
+        is_own = self._is_own(spec)
+        if is_own and self._is_sharing:
+            raise Impure  # a library that imports a module of one process cannot be shared
+        if not is_own and not self._is_sharing and self._import_shared(name):
             return self.loaded[name]
 
-        parent = name.rpartition(".")[0]
-        path = getattr(self.import_module(parent), "__path__", ()) if parent else self.sys.path
-        # Importing the parent may have imported this module, too.
-        if name not in self.loaded and not self._is_own(name, spec := self._find(name, path or ())):
-            if self._is_sharing:
-                self._load(name, spec)
-            else:
-                self._import_shared(name)
-        # A library that imports a module of one process cannot be shared.
-        if name not in self.loaded and self._is_sharing:
-            raise Impure
-        if name not in self.loaded:
-            self._load(name, spec)
-        return self.loaded[name]
-
-    def _is_own(self, name: str, spec: ModuleSpec | None) -> bool:
-        """Return whether each process executes a module for itself."""
-        top = name.partition(".")[0]
-        if spec is None and top not in self._trusted:
-            raise ModuleNotFoundError(f"No module named {name!r}", name=name)
-        if spec is None or (top in self._trusted and not is_stdlib(top)):
-            return False
-        if any(f"{name}.".startswith(f"{impure}.") for impure in self._impure):
-            return True
-        place = spec.origin if spec.has_location else next(iter(spec.submodule_search_locations or ()), None)
-        return place is not None and is_users(place) and not _is_installed(place, top)
-
-    def _find(self, name: str, path: Sequence[str]) -> ModuleSpec | None:
-        if (name, *path) not in self._specs:
-            others = [one for one in sys.meta_path if one is not FrozenImporter and "pytest" not in repr(one)]
-            finders: list[Any] = [BuiltinImporter, PathFinder, *others]
-            with using(None):
-                specs = (one.find_spec(name, [*path] if "." in name or one is PathFinder else None) for one in finders)
-                self._specs[name, *path] = next(filter(None, specs), None)
-        return self._specs[name, *path]
-
-    def _import_shared(self, name: str) -> None:
-        """Import a library into the first state. If that is not possible, note that it is impure."""
-        owner = self.owner
-        self._is_sharing = True
-        path = self.sys.path[:]
-        self.has_run = True
-        self.switch(None)
-        first_path = self.sys.path[:]
-        self.sys.path[:] = path
+        if not is_own and self.is_checkers(name):
+            module = self.loaded[name] = self.create(spec)
+            return module
 
         try:
-            with without_collector(), using(Machine(None, World({"last_tick": 0, "tick_ms": 0, "fresh_values": 1}))):
-                try:
-                    self.import_module(name)
-                finally:
-                    self.sys.path[:] = first_path
-                if name == "_pyio":
-                    self._connect_streams()
+            module = original(spec)
+        except Impure:
+            self.impure.add(name)
+            raise
+        except NotVirtual:
+            # The package may be imported again, by code that cannot do without it.
+            for part in [other for other in self.loaded if other.startswith(f"{name}.")]:
+                del self.loaded[part]
+            raise
+
+        if name in library.ADJUSTMENTS and _has_file(spec):
+            library.ADJUSTMENTS[name](module)
+        return module
+
+    def is_checkers(self, name: str) -> bool:
+        """Return whether the checker's own Python executes a module."""
+        return name.partition(".")[0] in library.SHARED or name in self.compiled
+
+    def _is_own(self, spec: Any) -> bool:
+        """Return whether each process executes a module for itself."""
+        name = spec.name
+        parent = name.rpartition(".")[0]
+        if self.is_checkers(name) and not is_stdlib(name) and name not in self.impure:
+            return False
+        if name in self.impure or (id(self.loaded), parent) in self._replaced:
+            return True
+
+        place = spec.origin if _has_file(spec) else next(iter(spec.submodule_search_locations or ()), None)
+        with kernel.guarded(None):
+            if place is not None and not is_installed(place):
+                return True
+        if self._is_sharing or (is_stdlib(name) and not parent):
+            return False
+
+        # A module of a package is no more shared than the package, and one from a finder no more than the finder.
+        needed = [self.loaded.get(parent, self.sys), *self.sys.meta_path]
+        return not all(id(value) in self.journal.shared for value in needed)
+
+    def _import_shared(self, name: str) -> bool:
+        """Import a library into the first state, and return whether that was possible."""
+        owner = self.owner
+        path = self.sys.path[:]
+        self.has_run = True
+        changes = [change for change in self.changes() if type(change.collection) is dict]
+        self._replaced = {(id(one.collection), key) for one in changes for key, _ in one.entries if type(key) is str}
+        self._is_sharing = True
+        self.switch(None)
+
+        try:
+            while not self._try_sharing(name, path):
+                pass
+        except Impure:
+            self.impure.add(name)
+            return False
+        finally:
+            self._is_sharing = False
+            self._replaced = set()
+            self.switch(owner)
+            self.resume()
+
+        if owner is not None:
+            owner.world.version += 1  # earlier states are differences from another first state
+        return True
+
+    def _try_sharing(self, name: str, path: list[str]) -> bool:
+        """Return False if the import has to begin again."""
+        first_path = self.sys.path[:]
+        self.sys.path[:] = path
+        try:
+            with _outside_of_processes():
+                self.import_module(name)
+                self.sys.path[:] = [*first_path, *(entry for entry in self.sys.path if entry not in path)]
                 if not self.journal.accept([], is_strict=not is_stdlib(name)):
                     raise Impure
         except BaseException as error:
             self.journal.undo(self.journal.changes())
-            if not isinstance(error, Impure):
+            if not isinstance(error, Admitted):
                 raise
-            self._impure.add(name)
-        else:
-            if owner is not None:
-                owner.world.version += 1  # earlier states are differences from another first state
+            return False
         finally:
-            self._is_sharing = False
-            self.switch(owner)
-            self.resume()
+            restart_watchdog()
+        return True
 
-    def _load(self, name: str, spec: ModuleSpec | None) -> None:
-        parent, _, child = name.rpartition(".")
-        origin = (spec and spec.origin) or ""
-        if name in library.VIRTUAL or name in library.REFUSALS:
-            self.loaded[name] = self._virtual(name)
-        elif name.partition(".")[0] in self._trusted:
-            self.loaded[name] = self._copy(name)
-        elif spec is None or not (origin.endswith(".py") or (not origin and spec.submodule_search_locations)):
+    def create(self, spec: Any) -> ModuleType:
+        """Return a module that is compiled, or the checker's."""
+        name = spec.name
+        is_virtual = name in library.VIRTUAL or name in library.REFUSALS
+        if name in library.ACCELERATORS:
+            return self._accelerator(name)
+
+        if not (is_stdlib(name) or name in sys.builtin_module_names or self.is_checkers(name)):
+            self.compiled.admit(name, spec.origin)
+            if self._is_sharing:
+                raise Admitted
+        if name in self.compiled and not is_virtual:
+            return self._copy(self.compiled.load(name, self.sys.path), name)
+
+        with using(None), kernel.guarded(None):
+            if self.is_checkers(name) and not is_virtual:
+                return self._copy(importlib.import_module(name), name)
+            module = stand_ins.virtual(name)
+
+        vars(module)["__builtins__"] = self.builtins
+        if name == "posix":
+            vars(module)["environ"] = dict(os.environb)
+        return module
+
+    def _accelerator(self, name: str) -> ModuleType:
+        """For code that cannot do without one, it has the members of its twin."""
+        if is_dispensable():
             raise NotVirtual(f"No module named {name!r}", name=name)
-        else:
-            module = self.loaded[name] = self.new_module(name, origin, parent)
-            module.__spec__ = spec
-            module.__loader__ = spec.loader
-            if spec.submodule_search_locations is not None:
-                module.__path__ = list(spec.submodule_search_locations)
-                module.__package__ = name
-            if parent:  # in a circular import, Python would look for it among the checker's modules
-                vars(self.loaded[parent]).setdefault(child, module)
-            try:
-                if origin:  # a namespace package has no code
-                    self.execute(module)
-            except BaseException:
-                if is_alive():
-                    del self.loaded[name]
-                    vars(self.loaded.get(parent, module)).pop(child, None)
-                raise
-            library.ADJUSTMENTS.get(name, id)(module)
-        if parent:
-            setattr(self.loaded[parent], child, self.loaded[name])
+
+        twin = vars(self.import_module(library.ACCELERATORS[name]))
+        with using(None), kernel.guarded(None):
+            module = stand_ins.virtual(name)
+        vars(module).update({key: twin[key] for key in vars(module) if key in twin and not key.startswith("__")})
+        return module
+
+    def _copy(self, real: ModuleType, name: str) -> ModuleType:
+        module = stand_ins.copy_of(real, name)
+        if name in library.REBOUND:
+            stand_ins.rebind(module, self._global_names())
+        self.journal.leave_alone(value for value in vars(module).values() if value is not self.builtins)
+        vars(module)["__builtins__"] = self.builtins
+        return module
+
+    def _global_names(self) -> dict[str, Any]:
+        """Return what the functions of shared modules call the modules and files of a program."""
+        return {
+            "sys": self.sys,
+            "builtins": self.loaded["builtins"],
+            "_builtin_open": lambda *arguments: self.builtins["open"](*arguments),
+            "TextIOWrapper": lambda *arguments, **keywords: self.loaded["io"].TextIOWrapper(*arguments, **keywords),
+        }
 
     def new_module(self, name: str, file: str = "", package: str | None = None) -> ModuleType:
         module = ModuleType(name)
@@ -229,44 +273,15 @@ class Modules:
         return module
 
     def execute(self, module: ModuleType) -> None:
-        key = str(module.__file__), self._is_sharing
+        exec(self.code_of(str(module.__file__)), vars(module))
+
+    def code_of(self, file: str) -> CodeType:
+        key = file, self._is_sharing
         if key not in self._codes:
-            with using(None):
-                self._codes[key] = _compile(*key)
+            with using(None), kernel.guarded(None):
+                self._codes[key] = compile_file(*key)
             restart_watchdog()
-
-        vars(module)[f"{HIDDEN}rewritten"] = True
-        if not self._is_sharing:
-            vars(module)[HELD] = []
-        exec(self._codes[key], vars(module))
-
-    def _copy(self, name: str) -> ModuleType:
-        with using(None):
-            members = dict(vars(importlib.import_module(name)))
-        module = ModuleType(name)
-        self.journal.leave_alone(members.values())
-
-        inner = {key for key, value in members.items() if type(value) is ModuleType and f"{name}.{key}" in sys.modules}
-        vars(module).update({k: v for k, v in members.items() if k not in inner or "__path__" not in members})
-        vars(module).update(library.REPLACED.get(name, {}), __builtins__=self.builtins)
-        if name == "importlib":
-            vars(module).update(import_module=self.import_module, __import__=self._import)
-        return module
-
-    def _virtual(self, name: str) -> ModuleType:
-        module = self.new_module(name)
-        for key, value in vars(importlib.import_module(name)).items():
-            is_exception = isinstance(value, type) and issubclass(value, BaseException)
-            if is_exception or (isinstance(value, int | float | str) and not key.startswith("__")):
-                setattr(module, key, value)
-            elif name in library.REFUSALS and callable(value) and not key.startswith(library.ABSENT):
-                shown_name = f"{'os' if name == 'posix' else name}.{key}"
-                setattr(module, key, library.refusal(shown_name, *library.REFUSALS[name]))
-
-        vars(module).update(_unbound(library.VIRTUAL.get(name, {})))
-        if name == "posix":
-            vars(module)["environ"] = dict(os.environb)
-        return module
+        return self._codes[key]
 
     def _connect_streams(self) -> None:
         """Let ``io`` be its twin in Python, whose buffers can be read and whose files are virtual."""
@@ -274,43 +289,17 @@ class Modules:
         vars(self.loaded["io"]).update({name: getattr(twin, name) for name in (*_STREAMS, *_BUFFERS)})
         self.loaded["_io"] = self.loaded["io"]
         self.builtins["open"] = getattr(twin.open, "__func__", twin.open)
-        self.loaded["io"].open_code = library.REPLACED["codecs"]["open"]
+        self.loaded["io"].open_code = lambda path: self.builtins["open"](path, "rb")
+        self._importer.external._io = self.loaded["io"]
         twin.BufferedIOBase.register(io.BytesIO)
         twin.TextIOBase.register(io.StringIO)
 
 
-def _unbound(members: dict[str, Any]) -> dict[str, Any]:
-    """Like those in C, these functions must not become methods when a class holds them."""
-    return {name: staticmethod(value) if type(value) is FunctionType else value for name, value in members.items()}
+def _has_file(spec: Any) -> bool:
+    return bool(spec.has_location and spec.origin)
 
 
-def _is_installed(file: str, package: str) -> bool:
-    """Return whether a package stands among installed ones, as after ``pip install --target``."""
-    home = next((path.parent for path in (Path(file), *Path(file).parents) if path.stem == package), None)
-    return "-packages" in file or (home is not None and _has_record(home, package))
-
-
-@cache
-def _has_record(home: Path, package: str) -> bool:
-    return any(home.glob(f"{package}*.dist-info"))
-
-
-@cache
-def _rewriter_version() -> bytes:
-    return Path(rewriting.__file__).read_bytes() + Path(observed.__file__).read_bytes() + sys.version.encode()
-
-
-def _compile(file: str, is_library: bool) -> CodeType:
-    source = Path(file).read_bytes()
-    digest = hashlib.blake2b(_rewriter_version() + os.fsencode(file) + source, digest_size=16).hexdigest()
-    path = cache_directory() / "programs" / digest
-
-    if is_library and (cached := read_cached(path)) is not None:
-        code: CodeType = marshal.loads(cached)
-        return code
-
-    tree = observed.observe(ast.parse(source, file), is_own=not is_library and is_users(file))
-    code = compile(rewriting.rewrite(tree, is_library), file, "exec", dont_inherit=True)
-    if is_library:
-        write_cached(path, marshal.dumps(code))
-    return code
+@contextmanager
+def _outside_of_processes() -> Iterator[None]:
+    with without_collector(), using(Machine(None, World({"last_tick": 0, "tick_ms": 0, "fresh_values": 1}))):
+        yield

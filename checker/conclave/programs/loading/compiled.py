@@ -1,0 +1,206 @@
+"""Compiled packages. One that a library can do without is withheld; the others run for real, guarded by the kernel."""
+
+from __future__ import annotations
+
+import ast
+import importlib
+import os
+import sys
+from collections.abc import Iterator, Sequence
+from contextlib import contextmanager
+from functools import cache
+from itertools import takewhile
+from pathlib import Path
+from types import BuiltinFunctionType, FrameType, ModuleType
+
+import conclave
+from conclave.actors.import_draws import is_stdlib
+from conclave.actors.rewriting import HIDDEN
+from conclave.actors.sandbox import StepAborted, restart_watchdog
+from conclave.base.errors import ModelMistake
+from conclave.language.diagnostics.source_positions import LIBRARY_DIRS, is_checker_file
+from conclave.programs.loading import kernel
+from conclave.programs.loading.code import is_installed
+from conclave.programs.machine.scheduler import Machine, caller, frames_of, using
+
+_REMEDY = "use a library in Python, or replace the call in main"
+_OWN_DEPENDENCIES = ("greenlet", "numpy")
+"""Conclave imports these itself. NumPy starts threads as it is imported."""
+
+
+class NotVirtual(ModuleNotFoundError):
+    """A module in C is withheld. A library that has a fallback in Python takes that."""
+
+
+class Admitted(StepAborted):
+    """A package has turned out to need compiled code. Its import begins again, in the checker's own Python."""
+
+
+class CompiledPackages:
+    """The packages that are imported by the checker's own Python, and so would reach the real machine."""
+
+    def __init__(self, harmless: Sequence[str]) -> None:
+        self._harmless = set(harmless)
+        self.admitted: set[str] = set()
+        self.imported: set[str] = set()
+        self._is_wanted = False
+
+    def __contains__(self, name: str) -> bool:
+        top = name.partition(".")[0]
+        return top in self._harmless or top in self.admitted or name in self.admitted
+
+    def admit(self, name: str, file: str) -> None:
+        """Called when a compiled module is imported. Raise ``NotVirtual`` to withhold it."""
+        with kernel.guarded(None):
+            if _is_optional(frames_of(sys._getframe())) or kernel.guard() is None:
+                raise NotVirtual(f"No module named {name!r}", name=name)
+
+            # Compiled code imports the rest of its package from the checker's modules, so a package stays whole.
+            # The user's own code is what is checked, and stays on the virtual machine.
+            self.admitted.add(name.partition(".")[0] if is_installed(file) else name)
+
+    def load(self, name: str, path: Sequence[str]) -> ModuleType:
+        """Import a module of one of these packages. An attempt at input or output fails, which it may tolerate."""
+        top = name.partition(".")[0]
+        is_trusted = top in self._harmless or top in _OWN_DEPENDENCIES
+        deeds: list[str] = []
+        _let_read(top, path)
+
+        def deny(deed: str, only_reads: bool) -> bool:
+            deeds.append(deed)
+            return False
+
+        own_path = sys.path[:]
+        sys.path += [entry for entry in path if entry not in own_path]
+        try:
+            with using(None), _without_bytecode(), kernel.guarded(None if is_trusted else deny):
+                module = importlib.import_module(name)
+        except Exception:
+            if not deeds or Machine.current is None:
+                raise
+            remedy = f'use a library in Python; if that does no harm, write harmless = ("{top}",)'
+            Machine.current.halt(ModelMistake(f"the compiled package {top} {deeds[-1]} at import", remedy, caller()))
+        finally:
+            sys.path[:] = own_path
+            restart_watchdog()
+
+        self.imported.add(top)
+        self.switch_on()
+        return module
+
+    @contextmanager
+    def guarding(self, machine: Machine) -> Iterator[None]:
+        """Run a step, or a property, of a process."""
+        # A debugger reads and writes on the program's thread.
+        is_debugged = sys.gettrace() is not None and ("bdb" in sys.modules or "pydevd" in sys.modules)
+        before = kernel.Guard.listener
+        self._is_wanted = not is_debugged
+        writes_bytecode = not sys.dont_write_bytecode
+        try:
+            self.switch_on()
+            yield
+        finally:
+            self._is_wanted = before is not None
+            sys.dont_write_bytecode = not writes_bytecode
+            if self.imported:
+                machine.world.assumptions.update(f"the compiled package {name} only computes" for name in self.imported)
+                if guard := kernel.guard():
+                    guard.listen(before)
+
+    def switch_on(self) -> None:
+        """Guard the rest of the step. Until a compiled package is imported, that is not needed, and costs nothing."""
+        if self._is_wanted and self.imported and (guard := kernel.guard()):
+            sys.dont_write_bytecode = True  # the package may import more of itself
+            guard.listen(self._refuse)
+
+    def _refuse(self, deed: str, only_reads: bool) -> bool:
+        """Called in the midst of the system call, through which no exception can pass."""
+        frames = [frame for frame in frames_of(sys._getframe(1)) if frame.f_globals is not vars(kernel)]
+        real = list(takewhile(lambda frame: f"{HIDDEN}rewritten" not in frame.f_globals, frames))
+        packages = (str(frame.f_globals.get("__name__")).partition(".")[0] for frame in real)
+        package = next(filter(self.imported.__contains__, packages), None)
+        if only_reads and real and package is None:
+            return True  # Conclave reads a file for the program, or a shared module reads source for a traceback
+
+        machine = Machine.current
+        if machine is not None and not machine.is_halted:
+            problem = f"the compiled package {package or self._named_by(frames[0])} {deed}"
+            machine.error = ModelMistake(problem, _REMEDY, caller())
+            machine.is_halted = True
+        return False
+
+    def _named_by(self, frame: FrameType) -> str:
+        """Return the packages that a function may have called. A call of compiled code leaves no frame."""
+        variables = {**frame.f_globals, **frame.f_locals}
+        values = [variables.get(name) for name in (*frame.f_code.co_names, *frame.f_code.co_varnames)]
+        homes = [one.__name__ if type(one) is ModuleType else _module_of(one) for one in values]
+        named = self.imported.intersection(home.partition(".")[0] for home in homes)
+        return " or ".join(sorted(named or self.imported))
+
+
+def _module_of(value: object) -> str:
+    return str(value.__module__ if isinstance(value, type | BuiltinFunctionType) else type(value).__module__)
+
+
+def _let_read(package: str, path: Sequence[str]) -> None:
+    """Allow what an import reads: installed code, the package, and the list of each directory on the path."""
+    with kernel.guarded(None):
+        if guard := kernel.guard():
+            homes = [os.path.abspath(entry) for entry in (*path, *sys.path)]
+            guard.let_read([*LIBRARY_DIRS, os.path.dirname(conclave.__file__) + os.sep])
+            guard.let_read(home + os.sep for home in homes if "-packages" in home)
+            for ending in ("\0", f"/{package}\0", f"/{package}/", f"/{package}.", f"/__pycache__/{package}."):
+                guard.let_read(home + ending for home in homes)
+
+
+@contextmanager
+def _without_bytecode() -> Iterator[None]:
+    before = sys.dont_write_bytecode
+    sys.dont_write_bytecode = True
+    try:
+        yield
+    finally:
+        sys.dont_write_bytecode = before
+
+
+def is_dispensable() -> bool:
+    """Return whether the code that imports a compiled module of the standard library has a fallback."""
+    frames = [frame for frame in frames_of(sys._getframe()) if not is_checker_file(frame.f_code.co_filename)]
+    names = (frame.f_globals.get("__name__") or "" for frame in frames)
+    importer = next(name for name in names if not name.startswith(("importlib", "_frozen_importlib")))
+    with kernel.guarded(None):
+        return is_stdlib(importer) or _is_optional(frames)
+
+
+def _is_optional(frames: Sequence[FrameType]) -> bool:
+    """Return whether a library, between the user's code and an import, is prepared for that import to fail."""
+    for frame in frames:
+        file = frame.f_code.co_filename
+        if is_checker_file(file) or is_stdlib(frame.f_globals.get("__name__")) or not os.path.isfile(file):
+            continue
+        if not is_installed(file):
+            return False
+        if frame.f_lineno in _optional_lines(file):
+            return True
+    return False
+
+
+@cache
+def _optional_lines(file: str) -> set[int]:
+    """Return the lines of a file at which an ``ImportError`` is caught, and not raised again."""
+    lines: set[int] = set()
+    for node in ast.walk(ast.parse(Path(file).read_bytes())):
+        if isinstance(node, ast.Try):
+            handlers = (one for one in node.handlers if not isinstance(one.body[-1], ast.Raise))
+            caught = " ".join(ast.unparse(one.type) if one.type else "Exception" for one in handlers)
+        elif isinstance(node, ast.With):
+            caught = " ".join(text for text in map(ast.unparse, node.items) if "suppress(" in text)
+        else:
+            continue
+
+        # A handler of all exceptions around a call, as in a server's loop, is not meant for imports.
+        is_meant = "ImportError" in caught or "ModuleNotFoundError" in caught
+        for statement in node.body:
+            if is_meant or ("Exception" in caught and isinstance(statement, ast.Import | ast.ImportFrom)):
+                lines.update(range(statement.lineno, (statement.end_lineno or 0) + 1))
+    return lines
