@@ -43,29 +43,30 @@ class DirectoryProcess(VirtualProcess):
 
         result = self._execute(sender, call)
         if result is not None and call.thread is not None:
-            self.post(sender, replace(result, thread=call.thread))
+            self.post(sender, result)
 
         for waiter in list(self._waiting):
             process, thread, arguments = waiter
             if not self._blockers(process, arguments):
                 self._waiting.remove(waiter)
-                self.post(process, FileResult(thread, False))
+                self.post(process, FileResult(thread, "wait_for_lock", False))
         self._show()
 
     def _execute(self, sender: int, call: FileCall) -> FileResult | None:
         """Return the result of a call; None if it waits."""
+        result = FileResult(call.thread or 0, call.name)
         name = call.name.removeprefix("wait_for_")
         try:
             value = self._volume.call(Caller(*call.caller), name, *call.arguments)
         except OSError as error:
-            return FileResult(0, error=error.errno or errno.EIO)
+            return replace(result, error=error.errno or errno.EIO)
         except Unsupported as unsupported:
-            return FileResult(0, refusal=unsupported.args)
+            return replace(result, refusal=unsupported.args)
 
         if name == call.name or value or call.thread is None:
-            return FileResult(0, value)
+            return replace(result, value=value)
         if self._would_deadlock(sender, call.arguments):
-            return FileResult(0, error=errno.EDEADLK)
+            return replace(result, error=errno.EDEADLK)
         self._waiting = sorted([*self._waiting, (sender, call.thread, call.arguments)])
         return None
 

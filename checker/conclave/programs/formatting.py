@@ -55,7 +55,7 @@ def _format_call(call: FileCall) -> str:
 def _format_result(result: FileResult) -> str:
     if result.error:
         return os.strerror(result.error).lower()
-    if isinstance(result.value, bool):
+    if result.name in ("lock", "wait_for_lock"):
         return "locked" if result.value else "not locked"
     if isinstance(result.value, bytes):
         return format_bytes(result.value)

@@ -18,6 +18,7 @@ from conclave.actors.local import HiddenState
 from conclave.actors.sandbox import Retuned, without_collector
 from conclave.actors.subject import ActorSubject
 from conclave.base.deadline import interruptible
+from conclave.base.errors import ModelMistake
 from conclave.language.model import Model
 from conclave.programs.behavior import ProgramBehavior
 from conclave.programs.binder import ProgramBinder
@@ -91,12 +92,12 @@ class ProgramSubject(ActorSubject):
 
     @contextmanager
     def speculation(self) -> Iterator[None]:
-        """Give up the block if programs need a finer tick or the like in it: no reachable state has asked for that."""
+        """Give up the block if programs need a finer tick in it, or are refused: no reachable state has led to that."""
         world = self.model._constants.world
         tuning = deepcopy(vars(world))
         try:
             yield
-        except Retuned:
+        except (Retuned, ModelMistake):
             vars(world).update(tuning)
 
     def describe_change(self, change: Change) -> str:

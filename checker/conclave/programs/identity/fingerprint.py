@@ -41,6 +41,7 @@ from conclave.programs.machine import (
     threads,
     volume,
 )
+from conclave.programs.machine.addresses import Address
 from conclave.programs.machine.clock import NANOSECONDS, Age, Instant, Seconds
 from conclave.programs.machine.scheduler import Machine, Thread, frames_of, position_in
 from conclave.programs.machine.sockets import Socket
@@ -274,6 +275,7 @@ class Fingerprint:
         self.span = 0
         """The ticks after which all deadlines are over and all points in time are forgotten."""
         self._old: list[int] = []
+        self._addresses: list[int] = []
         self._deferred: list[tuple[int, bool, list[tuple[Any, ...]]]] = []
         """Entries of sets and weak collections, which wait until it is known what else is reachable."""
 
@@ -293,6 +295,7 @@ class Fingerprint:
         # Of forgotten points in time, only the order is left.
         ranks = sorted(set(self._old))
         self.tokens.append([ranks.index(value) for value in self._old])
+        self.tokens += map(self._object_at, self._addresses)
         return hashlib.blake2b(marshal.dumps(self.tokens, _MARSHAL_VERSION), digest_size=32).digest()
 
     def _walk(self, queue: list[Any]) -> None:
@@ -306,6 +309,9 @@ class Fingerprint:
                 emit(value)
             elif cls is Instant:
                 emit(self._instant(value))
+            elif cls is Address:
+                emit(...)
+                self._addresses.append(int(value))
             elif (key := id(value)) in seen:
                 emit((seen[key][0],))
             elif key in shared and cls not in _VALUES:
@@ -324,6 +330,12 @@ class Fingerprint:
         if id(cls) in self._shared or is_host_class(cls):
             self._shared_readers[cls] = reader
         return reader
+
+    def _object_at(self, address: int) -> Any:
+        if address in self.seen:
+            return (self.seen[address][0],)
+        # Of what is gone or has no identity, it matters only which addresses are equal.
+        return [address] if address in self._shared else self._addresses.index(address)
 
     def _weak(self, reference: Any) -> Parts:
         return self._defer(False, [(reference,)])
@@ -377,11 +389,12 @@ class Fingerprint:
         seen = len(self.seen)
         deferred = len(self._deferred)
         old = len(self._old)
+        addresses = len(self._addresses)
 
         self._walk([entry])
         trial = marshal.dumps(self.tokens[tokens:], _MARSHAL_VERSION)
 
-        del self.tokens[tokens:], self._deferred[deferred:], self._old[old:]
+        del self.tokens[tokens:], self._deferred[deferred:], self._old[old:], self._addresses[addresses:]
         while len(self.seen) > seen:
             self.seen.popitem()
         return trial

@@ -17,6 +17,7 @@ from conclave.actors.import_draws import is_stdlib
 from conclave.actors.rewriting import HIDDEN
 from conclave.programs.loading.kazoo import KAZOO
 from conclave.programs.machine import entropy, gaps, traits, users
+from conclave.programs.machine.addresses import address_of
 from conclave.programs.machine.clock import TIME
 from conclave.programs.machine.event_loop import adjust_timers
 from conclave.programs.machine.file_control import FCNTL, lock_section
@@ -179,7 +180,14 @@ def _let_others_run(hook: Any) -> None:
 
 
 _INPUT = refusal("input", "reads from the terminal", "give it arguments, or a thread that calls what the user would")
-BUILTINS: dict[str, Any] = {"print": _print, "locals": _locals, "input": _INPUT, "exit": sys.exit, "quit": sys.exit}
+BUILTINS: dict[str, Any] = {
+    "print": _print,
+    "id": address_of,
+    "locals": _locals,
+    "input": _INPUT,
+    "exit": sys.exit,
+    "quit": sys.exit,
+}
 BUILTINS |= {"hash": traits.salted_hash, **OBSERVERS}
 
 VIRTUAL: dict[str, dict[str, Any]] = {

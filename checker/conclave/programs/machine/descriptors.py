@@ -148,7 +148,7 @@ def is_opening_stream() -> bool:
     while frame and is_checker_file(frame.f_code.co_filename):
         frame = frame.f_back
     while frame and frame.f_globals.get("__name__") == "_pyio":
-        if frame.f_code.co_name == "__init__":
+        if frame.f_code.co_name in ("__init__", "open"):
             return True
         frame = frame.f_back
     return False

@@ -110,12 +110,13 @@ class FileSystem:
         """What each descriptor without ``FD_CLOEXEC`` stood for when it lost that."""
         self.is_client = False
         """Whether the process has called the shared directory, which then has to learn of its end."""
-        self._results: dict[int, FileResult] = {}
+        self._results: dict[int, FileResult | str] = {}
+        """For each thread in a call on the shared directory, the name of the call, and then its result."""
 
     # The state
 
     def state(self) -> tuple[Any, ...]:
-        results = [(thread, vars(result)) for thread, result in sorted(self._results.items())]
+        results = [(thread, repr(result)) for thread, result in sorted(self._results.items())]
         return self.volume.frozen(), self.directory, self.umask, self.inheritable, self.is_client, results
 
     def contents(self) -> Contents:
@@ -188,9 +189,11 @@ class FileSystem:
         thread = machine.running.ident
         machine.process.post(self._party, FileCall(thread, tuple(_caller(name)), name, arguments))
         del machine  # this frame is part of the state
-        current().wait(lambda: thread in self._results)
+        self._results[thread] = name
+        current().wait(lambda: self._results[thread] != name)
 
         result = self._results.pop(thread)
+        assert isinstance(result, FileResult)
         if result.refusal:
             _refuse(*result.refusal)
         if result.error:
@@ -198,7 +201,8 @@ class FileSystem:
         return result.value
 
     def receive(self, result: FileResult) -> None:
-        if self.is_client:
+        # To explain a counterexample, messages are also tried in states that do not wait for them.
+        if self._results.get(result.thread) == result.name:
             self._results[result.thread] = result
 
     def lock(self, place: Place, request: tuple[Any, ...], blocks: bool) -> bool:

@@ -34,7 +34,6 @@ from conclave.programs.machine.volume import Unread
 from conclave.programs.machine.volume import os_error as os_error
 
 _O_PATH = getattr(os, "O_PATH", 0)
-_O_TMPFILE = getattr(os, "O_TMPFILE", 0) & ~os.O_DIRECTORY
 _LOG_BUFFER = 128
 """A stream that has buffered so many bytes at once is taken for a log. One that appends is from the beginning."""
 
@@ -47,8 +46,6 @@ def _open(path: Any, flags: int, mode: int = 0o777, *, dir_fd: int | None = None
         refuse("the program opens a file with O_PATH, which is not virtual", "use O_RDONLY")
     is_exclusive = flags & os.O_CREAT and flags & os.O_EXCL
     with Naming(as_path(path)):
-        if flags & _O_TMPFILE:  # as on the file systems that lack it; tempfile then unlinks a named file
-            raise os_error(errno.EOPNOTSUPP)
         place = place_of(path, dir_fd, follows=not (is_exclusive or flags & os.O_NOFOLLOW))
         handle, kind, source = system().call(place, "open", flags, _masked(mode))
 

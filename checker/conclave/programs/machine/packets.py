@@ -95,6 +95,7 @@ class FileResult:
     """The value of a ``FileCall``, or the number of its error, or the problem and the remedy of a refusal."""
 
     thread: int
+    name: str
     value: Any = None
     error: int = 0
     refusal: tuple[str, ...] = ()

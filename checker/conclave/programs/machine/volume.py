@@ -23,6 +23,7 @@ LONG_AGO = 1_600_000_000 * 10**9
 _MAX_LINKS = 40
 _MAX_NAME = 255
 _MAX_SIZE = 1 << 26
+_O_TMPFILE = getattr(os, "O_TMPFILE", 0) & ~os.O_DIRECTORY
 _REAL_INODES = 1 << 20
 """The numbers of real files begin here."""
 
@@ -258,13 +259,14 @@ class Volume:
             raise os_error(errno.ENOENT)
         return place
 
-    def _create(self, place: str, mode: int, content: bytes = b"") -> Node:
+    def _create(self, place: str | None, mode: int, content: bytes = b"") -> Node:
         node = Node(mode, content)
         if self._caller.reads_inodes:  # as ext4 does, the number of a file that is gone is used again
             node.inode = lowest_free((one.inode for one in (*self.entries.values(), *self.handles.values()) if one), 2)
         if self._caller.now is not None:
             node.times = (self._caller.now,) * 3
-        self._enter({place: node})
+        if place is not None:
+            self._enter({place: node})
         return node
 
     # Calls on names
@@ -389,7 +391,12 @@ class Volume:
         if flags & os.O_CREAT and path.endswith("/"):
             raise os_error(errno.EISDIR)
 
-        if flags & os.O_CREAT and self._at(place) is None:
+        if flags & _O_TMPFILE:
+            if flags & os.O_ACCMODE == os.O_RDONLY:
+                raise os_error(errno.EINVAL)
+            self._directory(place).require(stat.S_IWUSR)
+            node = self._create(None, stat.S_IFREG | mode)
+        elif flags & os.O_CREAT and self._at(place) is None:
             node = self._create(place, stat.S_IFREG | mode)
         elif is_exclusive:
             raise os_error(errno.EEXIST)
