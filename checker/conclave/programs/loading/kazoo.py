@@ -30,14 +30,20 @@ def _adjust_connection(module: Any) -> None:
         # With three hosts, the handshake has a third of the session's timeout.
         return exact_invoke(self, _early(round(timeout * 1000)) / 1000, *request, **options)
 
+    def shuffle(addresses: list[tuple[str, str, int]]) -> None:
+        """Keep one address for each port: whatever the host is called, it is the one party."""
+        addresses[:] = {port: (host, address, port) for host, address, port in addresses[::-1]}.values()
+        exact_shuffle(addresses)
+
+    exact_shuffle = module.random.shuffle
     handler = module.ConnectionHandler
     exact_connect = handler._connect
     exact_invoke = handler._invoke
     handler._connect = connect
     handler._invoke = invoke
     # Replies come in the order of the requests, so all of these can have one number.
-    handler._xid = property(lambda self: 0, lambda self, number: None)
-    module.random = SimpleNamespace(randint=lambda least, most: 0, shuffle=module.random.shuffle)
+    handler._xid = property(lambda self: 1, lambda self, number: None)
+    module.random = SimpleNamespace(randint=lambda least, most: 0, shuffle=shuffle)
 
 
 class _Sleeper:

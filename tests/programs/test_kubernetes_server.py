@@ -1,0 +1,273 @@
+"""``KubernetesServer`` against a real ``kube-apiserver``, on generated sequences of requests."""
+
+import http.client
+import io
+import json
+import shutil
+import ssl
+import subprocess
+from contextlib import ExitStack, closing
+from copy import deepcopy
+from random import Random
+from types import SimpleNamespace
+
+import pytest
+
+from conclave import KubernetesServer
+from conclave.errors import ModelMistake
+from tests.programs.driven import PATIENCE, Driven, free_port, running
+
+LEASES = "/apis/coordination.k8s.io/v1/namespaces/default/leases"
+MAPS = "/api/v1/namespaces/default/configmaps"
+JSON = "application/json"
+MERGE = "application/merge-patch+json"
+STRATEGIC = "application/strategic-merge-patch+json"
+TOKEN = "test-token"
+
+MOMENTS = ["2024-01-02T03:04:05.000000Z", "2024-01-02T03:04:05.120000+02:00", "2024-05-06T07:08:09.654321+00:00"]
+BAD_MOMENTS = ["2024-01-02T03:04:05Z", "2024-01-02T03:04:05.123Z", "2024-01-02T03:04:05.123456", "", 17.5]
+FIELDS = {
+    ("spec", "holderIdentity"): (["a", "b", "", None], [1]),
+    ("spec", "leaseDurationSeconds"): ([1, 15, None], [0, -1, "3", 2.5, 3.0, True, 2**31]),
+    ("spec", "leaseTransitions"): ([0, 1, None], [-1]),
+    ("spec", "renewTime"): ([*MOMENTS, None], [*BAD_MOMENTS, "2024-13-02T03:04:05.000000Z"]),
+    ("spec", "acquireTime"): (MOMENTS, BAD_MOMENTS),
+    ("spec", "unknown"): ([1], [{}]),
+    ("spec",): ([{}, None], [[], "x"]),
+    ("data", "leader"): (["a", "b", "", None], [1, {}]),
+    ("data",): ([{}, None, {"x.y": "1"}], [{"a/b": "1"}, {"..": ""}]),
+    ("binaryData",): ([None, {"b": "eA=="}], [{"b": "!"}, {"leader": "eA=="}]),
+    ("metadata", "annotations"): ([{}, None, {"a.io/Leader": "{}"}, {"b": None}], [{"a": 1}, {"a b": ""}]),
+    ("metadata", "labels"): ([{}, {"app": "x"}, {"app": ""}], [{"app": "x y"}, {"A.io/x": "x"}]),
+    ("metadata", "ownerReferences"): ([[], None], [[{"name": "x"}]]),
+    ("metadata", "namespace"): (["default", ""], ["other"]),
+    ("metadata", "resourceVersion"): ([None, "", "0"], [5]),
+    ("metadata", "uid"): ([None], ["other"]),
+    ("kind",): ([None, ""], [7]),
+}
+"""For each field, good values and bad ones."""
+
+
+class RealKubernetes:
+    def __init__(self, folder):
+        self.folder = folder
+        self.port = free_port()
+        self.etcd = f"http://127.0.0.1:{free_port()}"
+        self.stack = ExitStack()
+        (folder / "tokens").write_text(f"{TOKEN},tester,1,system:masters\n")
+        subprocess.run(["openssl", "genrsa", "-out", folder / "key", "2048"], check=True, capture_output=True)
+
+    def restart(self):
+        self.stack.close()
+        folder = self.folder
+        peers = f"http://127.0.0.1:{free_port()}"
+        etcd = ["etcd", f"--data-dir={folder}/etcd", f"--listen-peer-urls={peers}"]
+        etcd += [f"--listen-client-urls={self.etcd}", f"--advertise-client-urls={self.etcd}"]
+        self.stack.enter_context(running(etcd, folder / "etcd.log", lambda: True))
+
+        options = {
+            "etcd-servers": self.etcd,
+            "bind-address": "127.0.0.1",
+            "advertise-address": "127.0.0.1",
+            "secure-port": self.port,
+            "cert-dir": folder,
+            "token-auth-file": folder / "tokens",
+            "endpoint-reconciler-type": "none",
+            "service-cluster-ip-range": "10.96.0.0/24",
+            "service-account-issuer": "test",
+            "service-account-key-file": folder / "key",
+            "service-account-signing-key-file": folder / "key",
+        }
+        command = ["kube-apiserver", *(f"--{name}={value}" for name, value in options.items())]
+        self.stack.enter_context(running(command, folder / "log", self.is_ready))
+
+    def is_ready(self):
+        with closing(self.connect()) as connection:
+            paths = ("/readyz", "/api/v1/namespaces/default")
+            return all(exchange(connection, "GET", path, parses=False)[0] == 200 for path in paths)
+
+    def connect(self):
+        context = ssl.create_default_context(cafile=self.folder / "apiserver.crt")
+        return http.client.HTTPSConnection("127.0.0.1", self.port, timeout=PATIENCE, context=context)
+
+
+@pytest.fixture(scope="module")
+def real(tmp_path_factory):
+    if not all(map(shutil.which, ("kube-apiserver", "etcd", "openssl"))):
+        pytest.skip("kube-apiserver, etcd or openssl is not installed")
+    server = RealKubernetes(tmp_path_factory.mktemp("kubernetes"))
+    with server.stack:
+        server.restart()
+        yield server
+
+
+def our_connection(driven, number=0):
+    """Return a client of the standard library whose socket is the server."""
+    connection = http.client.HTTPConnection("kubernetes")
+    connection.sock = SimpleNamespace(
+        sendall=lambda data: driven.server.on_data((number, 0), data),
+        makefile=lambda mode: io.BytesIO(driven.output.pop((number, 0))),
+    )
+    return connection
+
+
+def exchange(connection, method, path, body=None, media=JSON, parses=True):
+    headers = {"Authorization": f"Bearer {TOKEN}"} | ({"Content-Type": media} if media else {})
+    connection.request(method, path, None if body is None else json.dumps(body), headers)
+    reply = connection.getresponse()
+    data = reply.read()
+    return reply.status, json.loads(data) if parses else data
+
+
+def put(value, path, item):
+    for name in path[:-1]:
+        if not isinstance(value.get(name), dict):
+            value[name] = {}
+        value = value[name]
+    value[path[-1]] = deepcopy(item)
+
+
+class Both:
+    """Three clients of each server. Each remembers the objects that it has seen last, which may be out of date."""
+
+    def __init__(self, real, seed):
+        self.random = Random(seed)
+        self.names = [f"a{seed}", f"b{seed}"]
+        self.real = real
+        self.driven = Driven(KubernetesServer)
+        self.seen = [({}, {}) for _ in range(3)]
+        self.twins = {"uid": {}, "resourceVersion": {}}
+        self.history = []
+        self.statuses = set()
+        self.connect()
+
+    def connect(self):
+        self.connections = [(our_connection(self.driven, k), self.real.connect()) for k in range(3)]
+
+    def close(self):
+        for _, connection in self.connections:
+            connection.close()
+
+    def step(self):
+        who = self.random.randrange(3)
+        seed = self.random.random()
+        answers = []
+        for connection, seen in zip(self.connections[who], self.seen[who], strict=True):
+            key, request = self.request(Random(seed), seen)
+            status, value = exchange(connection, *request)
+            if value["kind"] != "Status":
+                seen[key] = deepcopy(value)
+            self.history.append(f"{request}\n    {status} {value}")
+            answers.append((status, value))
+
+        self.statuses.add(status)
+        try:
+            self.compare(*answers)
+        except AssertionError as error:
+            raise AssertionError("\n".join(self.history[-2:])) from error
+
+    def request(self, random, seen):
+        collection = random.choice([LEASES, LEASES, MAPS])
+        name = random.choice([self.names[0], *self.names])
+        path = f"{collection}/{name}"
+        method = random.choice(["GET", "GET", "POST", "POST", "PUT", "PUT", "PUT", "PATCH", "PATCH", "DELETE"])
+        known = deepcopy(seen.get(path, {"metadata": {"name": name}}))
+        known["metadata"].pop("managedFields", None)
+        tokens = {field: known["metadata"].get(field) for field in ("resourceVersion", "uid")}
+        tokens = {field: value for field, value in tokens.items() if random.random() < 0.5 and value}
+        if method in ("GET", "DELETE"):
+            return path, (method, path, {"preconditions": tokens} if method == "DELETE" and tokens else None)
+
+        body = known
+        if method == "PATCH":
+            body = {"metadata": tokens}
+        elif random.random() < (0.9 if method == "POST" else 0.2):
+            body = {"metadata": {"name": random.choice([name] * 20 + ["Not_valid", ""])}}
+        fields = [field for field in FIELDS if (field[0] == "spec") == (collection == LEASES) or field[0] == "metadata"]
+        mistakes = random.random() < 0.25
+        for k, field in enumerate(random.sample(fields, random.randint(0, 3))):
+            put(body, field, random.choice(FIELDS[field][mistakes and k == 0]))
+
+        media = random.choice([MERGE, MERGE, STRATEGIC] if method == "PATCH" else [JSON, JSON, None])
+        if "ownerReferences" in body["metadata"] and media == STRATEGIC:
+            media = MERGE
+        if random.random() < 0.03:
+            media = JSON if method == "PATCH" else "application/x-www-form-urlencoded"
+        return path, (method, collection if method == "POST" else path, body, media)
+
+    def compare(self, ours, theirs):
+        assert ours[0] == theirs[0]
+        ours, theirs = deepcopy((ours[1], theirs[1]))
+        if theirs["kind"] == "Status":
+            for field in ("kind", "status", "code", "reason"):
+                assert (ours.get(field) or None) == theirs.get(field)
+            return
+
+        # Versions and ids differ between servers. They must correspond, and versions in their order.
+        for field, twins in self.twins.items():
+            twin = theirs["metadata"].pop(field)
+            assert twins.setdefault(ours["metadata"].pop(field), twin) == twin
+            assert len(set(twins.values())) == len(twins)
+        versions = [int(self.twins["resourceVersion"][our]) for our in sorted(self.twins["resourceVersion"], key=int)]
+        assert versions == sorted(versions)
+        del ours["metadata"]["creationTimestamp"], theirs["metadata"]["creationTimestamp"]
+        theirs["metadata"].pop("managedFields", None)
+        assert ours == theirs
+
+
+@pytest.mark.full
+def test_it_answers_as_kubernetes_does(real):
+    statuses = set()
+    failures = []
+    for seed in range(60):
+        with closing(Both(real, seed)) as both:
+            try:
+                for _ in range(100):
+                    both.step()
+            except AssertionError as error:
+                failures.append(str(error))
+        statuses |= both.statuses
+    assert not failures, "\n\n".join(failures)
+    assert statuses >= {200, 201, 400, 404, 409, 415, 422}
+
+
+@pytest.mark.full
+def test_a_restart_keeps_what_kubernetes_keeps(real):
+    with closing(Both(real, 100)) as both:
+        for _ in range(100):
+            both.step()
+        both.close()
+        real.restart()
+        both.driven.restart()
+        both.connect()
+        for _ in range(100):
+            both.step()
+
+
+def test_of_two_updates_of_one_version_the_second_fails_even_after_a_restart():
+    driven = Driven(KubernetesServer)
+    status, lease = exchange(our_connection(driven), "POST", LEASES, {"metadata": {"name": "a"}})
+    assert status == 201
+    assert exchange(our_connection(driven), "PUT", f"{LEASES}/a", lease) == (200, lease)
+    assert exchange(our_connection(driven), "PUT", f"{LEASES}/a", lease | {"spec": {"holderIdentity": "x"}})[0] == 200
+
+    driven.restart()
+    status, failure = exchange(our_connection(driven), "PUT", f"{LEASES}/a", lease | {"spec": {"holderIdentity": "y"}})
+    assert (status, failure["reason"]) == (409, "Conflict")
+    assert driven.server.leases["default/a"]["spec"] == {"holderIdentity": "x"}
+
+
+@pytest.mark.parametrize(
+    ("request_", "words"),
+    [
+        (("GET", "/api/v1/namespaces/default/pods/a"), "GET /api/v1/namespaces/default/pods/a"),
+        (("GET", f"{LEASES}?watch=true"), "GET"),
+        (("PUT", f"{LEASES}/a?dryRun=All", {}), "the option dryRun"),
+        (("POST", MAPS, {"metadata": {"name": "a", "finalizers": ["x"]}}), "the field ConfigMap.metadata.finalizers"),
+        (("PATCH", f"{LEASES}/a", {}, "application/apply-patch+yaml"), "PATCH with"),
+        (("PATCH", f"{MAPS}/a", {"data": {"$patch": "replace"}}, STRATEGIC), "directives"),
+    ],
+)
+def test_what_is_not_modeled_is_refused(request_, words):
+    with pytest.raises(ModelMistake, match=f"KubernetesServer does not support {words}"):
+        exchange(our_connection(Driven(KubernetesServer)), *request_)
