@@ -20,7 +20,7 @@ PAGE = Path(__file__).parent.parent / "docs" / "reference.md"
 
 TOPICS = {
     "Base classes": "Model Election Actor Program Crashes FailureDetector Clocks UnreliableLinks Coordination override",
-    "Servers for programs": "RedisServer ZooKeeperServer KubernetesServer Server HttpServer",
+    "Servers for programs": "RedisServer PostgresServer ZooKeeperServer KubernetesServer Server HttpServer",
     "Parameters and variables": "Param UNLIMITED Var Map Timer Party Among Anything Permutations",
     "Types": "Bool Range Optional Record Set Bag Fifo Counter",
     "Networks": "Network Order FIFO ANY",

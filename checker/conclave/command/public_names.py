@@ -66,6 +66,7 @@ from conclave.programs.program import Program
 if TYPE_CHECKING:
     from conclave.programs.servers.http_server import HttpServer
     from conclave.programs.servers.kubernetes_server import KubernetesServer
+    from conclave.programs.servers.postgres.server import PostgresServer
     from conclave.programs.servers.redis_server import RedisServer
     from conclave.programs.servers.server import Server
     from conclave.programs.servers.zookeeper_server import ZooKeeperServer
@@ -73,6 +74,7 @@ else:
     _SERVERS = {
         "HttpServer": "http_server",
         "KubernetesServer": "kubernetes_server",
+        "PostgresServer": "postgres.server",
         "RedisServer": "redis_server",
         "Server": "server",
         "ZooKeeperServer": "zookeeper_server",
@@ -121,6 +123,7 @@ __all__ = [
     "Param",
     "Party",
     "Permutations",
+    "PostgresServer",
     "Program",
     "Range",
     "Record",

@@ -42,6 +42,7 @@ from conclave.programs.process import ProgramProcess, Remains, ServerProcess, as
 from conclave.programs.program import Program, SharedDirectory
 from conclave.programs.servers.parties import servers_of
 from conclave.programs.servers.server import Server
+from conclave.programs.servers.timed_process import TimedServerProcess
 from conclave.programs.walks import ProgramWalk
 
 _PROTOCOLS = {"net": "udp", "tcp": "tcp"}
@@ -96,6 +97,8 @@ class ProgramBehavior(Behavior):
             return ProgramProcess(self.config, me, self.modules)
         if cls is SharedDirectory:
             return DirectoryProcess(self.config, me)
+        if hasattr(cls, "__keeps_time__"):
+            return TimedServerProcess(self.config, me)
         if issubclass(cls, Server):
             return ServerProcess(self.config, me)
         return CheckedProcess(self.config, me)

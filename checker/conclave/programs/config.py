@@ -27,5 +27,6 @@ class ProgramConfig(ActorConfig):
         return cls(**{field.name: getattr(config, field.name) for field in fields(ActorConfig)}, world=world)
 
     def has_absolute_time(self, me: int) -> bool:
-        """Return whether a process counts time from the beginning, and not from its last step. No server does."""
-        return self.world.is_absolute and issubclass(self.classes[me], Program)
+        """Return whether a process counts time from the beginning, and not from its last step."""
+        cls = self.classes[me]
+        return self.world.is_absolute and (issubclass(cls, Program) or hasattr(cls, "__keeps_time__"))

@@ -66,7 +66,8 @@ class ProgramSystem(ProgramLinks):
         self.tcp_is_lossy[i] = False
         if not self._constants.is_absolute[i] and i < self.n:
             self.stopwatch[i] = self._machine(i, SPAN)
-        elif not self._constants.is_absolute[i]:
+        elif not self._constants.is_absolute[i] and (kind != CRASH or self._machine(i, SPAN) == 0):
+            # A server that keeps a span in a crash has data that ages while it is down.
             self.party_stopwatch[i - self.n] = self._machine(i, SPAN)
 
     def _reading(self, i: int) -> int:

@@ -1,0 +1,75 @@
+"""Has SQLite evaluate an expression. The functions that it lacks, or defines otherwise, are Python."""
+
+import sqlite3
+from collections.abc import Callable, Mapping
+from functools import cmp_to_key, partial
+from typing import Any
+
+from conclave.programs.servers.postgres.clock import Clock
+from conclave.programs.servers.postgres.errors import SqlError
+from conclave.programs.servers.postgres.values import TIMESTAMPS, convert, hash_text
+
+
+class Evaluator:
+    def __init__(self, clock: Clock) -> None:
+        self._clock = clock
+        self._error: Exception | None = None
+        self._sqlite: sqlite3.Connection | None = None
+
+    def __call__(self, expression: str, names: Mapping[str, Any]) -> Any:
+        if self._sqlite is None:
+            self._sqlite = self._connect()
+        try:
+            return self._sqlite.execute(f"SELECT {expression}", names).fetchone()[0]
+        except sqlite3.OperationalError as error:
+            raise self._error or error from None
+
+    def close(self) -> None:
+        if self._sqlite is not None:
+            self._sqlite.close()
+
+    def compare(self, kind: str, a: Any, b: Any) -> int:
+        """Return the sign of a difference. NULL is the largest value."""
+        if a is None or b is None:
+            return (a is None) - (b is None)
+        if kind in (*TIMESTAMPS, "interval"):
+            return self._clock.compare(a, b)
+        return int(a > b) - int(a < b)
+
+    def extreme(self, name: str, kind: str, *values: Any) -> Any:
+        """Return the ``min`` or ``max`` of the values that are not NULL."""
+        known = sorted((value for value in values if value is not None), key=cmp_to_key(partial(self.compare, kind)))
+        return known[0 if name == "min" else -1] if known else None
+
+    def _connect(self) -> sqlite3.Connection:
+        clock = self._clock
+        strict: dict[str, Callable[..., Any]] = {
+            "convert": partial(convert, clock),
+            "compare": clock.compare,
+            "shift": clock.shift,
+            "subtract": clock.subtract,
+            "exact": clock.exact,
+            "dated": clock.dated,
+            "clock_timestamp": clock.read,
+            "hashtext": hash_text,
+            "divisor": _divisor,
+        }
+        connection = sqlite3.connect(":memory:")
+        for name, function in strict.items():
+            connection.create_function(name, -1, partial(self._call, function, True))
+        connection.create_function("extreme", -1, partial(self._call, self.extreme, False))
+        return connection
+
+    def _call(self, function: Callable[..., Any], is_strict: bool, *arguments: Any) -> Any:
+        try:
+            return None if is_strict and None in arguments else function(*arguments)
+        except Exception as error:
+            self._error = error  # SQLite replaces it by one of its own
+            raise
+
+
+def _divisor(dividend: float, number: float) -> float:
+    """The dividend is an argument because NULL may be divided by zero."""
+    if number == 0:
+        raise SqlError("22012", "division by zero")
+    return number

@@ -1,0 +1,346 @@
+"""Executes SELECT, INSERT, UPDATE and DELETE at the level READ COMMITTED.
+
+A statement first finds its rows in a snapshot. To lock or change one, it waits for the transaction that holds it, and
+then tests the newest version again; subqueries keep the values of the snapshot (PostgreSQL's manual, 13.2.1).
+"""
+
+from collections.abc import Iterator
+from functools import cmp_to_key
+from typing import Any
+
+from conclave.programs.servers.postgres.clock import Moment
+from conclave.programs.servers.postgres.database import (
+    ACCESS_SHARE,
+    EXCLUSIVE,
+    ROW_EXCLUSIVE,
+    ROW_SHARE,
+    SHARE,
+    Database,
+    Job,
+    Lock,
+    Row,
+    Slot,
+    Values,
+    Wait,
+)
+from conclave.programs.servers.postgres.errors import SqlError, Unsupported
+from conclave.programs.servers.postgres.evaluation import Evaluator
+from conclave.programs.servers.postgres.plans import LOCKS_VIEW, Output, Plan, Schema
+from conclave.programs.servers.postgres.values import TIMESTAMPS
+from conclave.programs.servers.server import Connection
+
+Names = dict[str, Any]
+
+
+class Uncounted(Exception):
+    """The step depends on how often a session has taken a lock, and the state only says "more than once"."""
+
+
+def stored(value: Any, kind: str) -> Any:
+    return Moment(value) if kind in TIMESTAMPS and value is not None else value
+
+
+def plain(value: Any) -> Any:
+    return value.value if type(value) is Moment else value
+
+
+def process_id(connection: Connection) -> int:
+    return 1000 * (connection[0] + 1) + connection[1]
+
+
+def _named(prefix: str, values: Values, first: int = 0) -> Names:
+    return {f"{prefix}{k}": plain(value) for k, value in enumerate(values, first)}
+
+
+class Execution:
+    """One attempt to finish ``job``. After ``Wait``, the job holds the progress, and another attempt goes on."""
+
+    def __init__(
+        self, database: Database, connection: Connection, job: Job, evaluate: Evaluator, counts_locks: bool
+    ) -> None:
+        self.job = job
+        self.has_unordered_rows = False
+        self._database = database
+        self._me = connection
+        self._evaluate = evaluate
+        self._counts_locks = counts_locks
+
+        self._names = _named("p", job.arguments, 1) | _named("s", job.subqueries)
+        self._names["now"] = plain(database.sessions[connection].now)
+        self._names["started"] = plain(job.started)
+        self._names["pid"] = process_id(connection)
+
+    def run(self, plan: Plan) -> None:
+        if self.job.todo is None:
+            self._take_snapshot(plan)
+
+        while self.job.todo and len(self.job.results) != self._value(plan.limit):
+            item = self.job.todo[0]
+            if plan.verb == "INSERT":
+                self._insert(plan, item)
+            elif plan.locking:
+                self._change(plan, item)
+            else:
+                self._call_locks(plan)
+            self.job = self.job._replace(todo=self.job.todo[1:])
+
+    def take(self, lock: Lock, waits: bool = True) -> bool:
+        if self._database.blockers(lock, may_overtake=waits):
+            if waits:
+                raise Wait(lock)
+            return False
+
+        count = self._database.locks.get(lock, 0) + 1
+        if not lock.is_for_session:
+            count = 1
+        elif not self._counts_locks:
+            count = min(count, 2)  # or a leader that takes its lock in a loop would have no end of states
+        self._database.locks[lock] = count
+        return True
+
+    def _value(self, expression: str, row: Names | None = None) -> Any:
+        return self._evaluate(expression, self._names | (row or {}))
+
+    def _take_snapshot(self, plan: Plan) -> None:
+        readers = [query for _, query in plan.subqueries] + plan.source
+        mode = ROW_EXCLUSIVE
+        if plan.verb == "SELECT":
+            mode = ROW_SHARE if plan.locking else ACCESS_SHARE
+        for query in (plan, *readers):
+            if query.schema and query.schema.name != LOCKS_VIEW:
+                self.take(Lock((query.schema.name,), mode if query is plan else ACCESS_SHARE, self._me))
+            elif query.schema and (query.verb != "SELECT" or query.locking):
+                raise Unsupported("a change of pg_locks")
+
+        for kind, query in plan.subqueries:
+            rows = [self._project(query, row) for row in self._query(query)]
+            if kind == "EXPR_SUBLINK" and len(rows) > 1:
+                raise SqlError("21000", "more than one row returned by a subquery used as an expression")
+            value = int(bool(rows))
+            if kind == "EXPR_SUBLINK":
+                value = rows[0][0] if rows else None
+            self.job = self.job._replace(subqueries=(*self.job.subqueries, value))
+            self._names |= _named("s", self.job.subqueries)
+
+        todo: tuple[Any, ...] = ()
+        if plan.verb == "INSERT":
+            todo = tuple(self._proposed(plan, source, row) for source in plan.source for row in self._query(source))
+        elif plan.locking:
+            todo = tuple(row["slot"] for row in self._matches(plan))
+        elif any(output.function for output in plan.outputs or []):
+            todo = tuple(None for _ in self._query(plan))
+        else:
+            self.job = self.job._replace(results=tuple(self._project(plan, row) for row in self._query(plan)))
+        self.job = self.job._replace(todo=todo)
+
+        # Two statements may both read before either writes, as with INSERT ... WHERE NOT EXISTS.
+        if todo and any(query.schema for query in readers):
+            raise Wait
+
+    # Reading
+
+    def _scan(self, schema: Schema | None) -> Iterator[tuple[int, Values]]:
+        if schema is None:
+            yield 0, ()
+        elif schema.name == LOCKS_VIEW:
+            yield from enumerate(self._advisory_locks())
+        else:
+            for number, row in self._database.rows_of(schema.name):
+                if (values := row.seen_by(self._me)) is not None:
+                    yield number, values
+
+    def _advisory_locks(self) -> list[Values]:
+        database = self._database
+        awaited = [lock for lock in map(database.awaited_by, database.waiting) if isinstance(lock, Lock)]
+        rows = {
+            (*lock.key, process_id(lock.holder), "ShareLock" if lock.mode == SHARE else "ExclusiveLock", is_granted)
+            for is_granted, locks in enumerate((awaited, list(database.locks)))
+            for lock in locks
+            if len(lock.key) > 1
+        }
+        return sorted(rows)
+
+    def _matches(self, plan: Plan) -> list[Names]:
+        rows = [_named("c", values) | {"slot": number} for number, values in self._scan(plan.schema)]
+        rows = [row for row in rows if self._value(plan.where, row)]
+        if len(rows) > 1 and not plan.order and not plan.aggregates:
+            self.has_unordered_rows = True
+
+        def compare(a: Names, b: Names) -> int:
+            for term, descends, is_null_first in plan.order:
+                values = self._value(term.sql, a), self._value(term.sql, b)
+                is_reversed = is_null_first if None in values else descends
+                if sign := self._evaluate.compare(term.kind, *values):
+                    return -sign if is_reversed else sign
+            return 0
+
+        return sorted(rows, key=cmp_to_key(compare))
+
+    def _query(self, plan: Plan) -> list[Names]:
+        rows = self._matches(plan)
+        if plan.aggregates:
+            totals = []
+            for name, term in plan.aggregates:
+                values = [self._value(term.sql, row) for row in rows]
+                if name == "count":
+                    totals.append(len(values) - values.count(None))
+                else:
+                    totals.append(self._evaluate.extreme(name, term.kind, *values))
+            rows = [_named("a", tuple(totals))]
+
+        limit = self._value(plan.limit)
+        if limit is not None and limit < 0:
+            raise SqlError("2201W", "LIMIT must not be negative")
+        return rows[:limit]
+
+    def _project(self, plan: Plan, row: Names) -> Values:
+        return tuple(stored(self._value(output.term.sql, row), output.term.kind) for output in plan.outputs or [])
+
+    def _emit(self, plan: Plan, values: Values) -> None:
+        self.job = self.job._replace(results=(*self.job.results, self._project(plan, _named("c", values))))
+
+    # Writing
+
+    def _change(self, plan: Plan, number: int) -> None:
+        """Lock, update or delete a row of the snapshot."""
+        assert plan.schema is not None
+        slot = plan.schema.name, number
+        row = self._database.rows.get(slot)
+        if row is None:
+            return
+        if row.locker not in (None, self._me) and plan.locking == "LockWaitSkip":
+            return
+        if row.locker not in (None, self._me) and plan.locking == "LockWaitError":
+            raise SqlError("55P03", f'could not obtain lock on row in relation "{plan.schema.name}"')
+
+        # The lock stays even if the newest version fails the test.
+        values = self._lock_row(slot)
+        if values is None or not self._value(plan.where, _named("c", values)):
+            return
+        if plan.verb == "UPDATE":
+            values = self._update(plan, slot, _named("c", values))
+        elif plan.verb == "DELETE":
+            self._database.rows[slot] = self._database.rows[slot]._replace(pending=None, is_written=True)
+        self._emit(plan, values)
+
+    def _lock_row(self, slot: Slot) -> Values | None:
+        row = self._database.rows[slot]
+        if row.locker not in (None, self._me):
+            raise Wait(row.locker)
+        self._database.rows[slot] = row._replace(locker=self._me)
+        return row.pending
+
+    def _update(self, plan: Plan, slot: Slot, names: Names) -> Values:
+        assert plan.schema is not None
+        row = self._database.rows[slot]
+        assert row.pending is not None
+        values = self._filled(plan.schema, row.pending, plan.changes, names)
+        self._require_unique(plan.schema, values, slot[1])
+        self._database.rows[slot] = row._replace(pending=values, is_written=True)
+        return values
+
+    def _proposed(self, plan: Plan, source: Plan, row: Names) -> Values:
+        assert plan.schema is not None
+        defaults = {position: column.default for position, column in enumerate(plan.schema.columns)}
+        return self._filled(plan.schema, (None,) * len(defaults), defaults | source.changes, row)
+
+    def _insert(self, plan: Plan, values: Values) -> None:
+        schema = plan.schema
+        assert schema is not None
+        number = self._duplicate(schema, values, plan.arbiters)
+        if number is None:
+            self._require_unique(schema, values)
+            slot = self._database.free_slot(schema.name)
+            self._database.rows[slot] = Row(None, values, self._me, is_written=True)
+        elif not plan.changes:
+            return
+        elif number in self.job.written:
+            raise SqlError("21000", "ON CONFLICT DO UPDATE command cannot affect row a second time")
+        else:
+            slot = schema.name, number
+            names = _named("c", self._lock_row(slot) or ()) | _named("x", values)
+            if not self._value(plan.where, names):
+                return
+            values = self._update(plan, slot, names)
+
+        self.job = self.job._replace(written=(*self.job.written, slot[1]))
+        self._emit(plan, values)
+
+    def _filled(self, schema: Schema, old: Values, changes: dict[int, str | None], names: Names) -> Values:
+        """Return a version with new values in some columns, if the constraints allow it."""
+        values = list(old)
+        for position, expression in changes.items():
+            column = schema.columns[position]
+            value = self._value(expression, names) if expression else self._next_serial(schema.name, position)
+            if column.length and value and value[column.length :].strip(" "):
+                raise SqlError("22001", f"value too long for type character varying({column.length})")
+            values[position] = value[: column.length] if column.length and value else stored(value, column.kind)
+
+        for position in sorted(schema.required):
+            if values[position] is None:
+                name = schema.columns[position].name
+                raise SqlError("23502", f'null value in column "{name}" violates not-null constraint')
+        if any(self._value(check, _named("c", tuple(values))) == 0 for check in schema.checks):
+            raise SqlError("23514", f'new row for relation "{schema.name}" violates check constraint')
+        return tuple(values)
+
+    def _next_serial(self, name: str, position: int) -> int:
+        table = self._database.tables[name]
+        serials = dict(table.serials)
+        serials[position] = serials.get(position, 0) + 1
+        self._database.tables[name] = table._replace(serials=tuple(sorted(serials.items())))
+        return serials[position]
+
+    def _duplicate(self, schema: Schema, values: Values, keys: list[Values], own: int | None = None) -> int | None:
+        """Return the number of a row with an equal key. If that depends on an open transaction, wait for it."""
+
+        def is_equal(other: Values | None, key: Values) -> bool:
+            if other is None or any(values[k] is None for k in key):
+                return False
+            compare = self._evaluate.compare
+            return all(compare(schema.columns[k].kind, plain(values[k]), plain(other[k])) == 0 for k in key)
+
+        for key in keys:
+            for number, row in self._database.rows_of(schema.name):
+                is_open = row.locker not in (None, self._me) and row.is_written
+                if is_open and (is_equal(row.committed, key) or is_equal(row.pending, key)):
+                    raise Wait(row.locker)
+                if number != own and is_equal(row.seen_by(self._me), key):
+                    return number
+        return None
+
+    def _require_unique(self, schema: Schema, values: Values, own: int | None = None) -> None:
+        if self._duplicate(schema, values, schema.keys, own) is not None:
+            raise SqlError("23505", f'duplicate key value violates unique constraint of "{schema.name}"')
+
+    # Advisory locks
+
+    def _call_locks(self, plan: Plan) -> None:
+        """Compute the one row of a query from left to right. While it waits, ``written`` has the columns so far."""
+        for output in (plan.outputs or [])[len(self.job.written) :]:
+            value = self._advisory(output) if output.function else self._value(output.term.sql)
+            self.job = self.job._replace(written=(*self.job.written, stored(value, output.term.kind)))
+        self.job = self.job._replace(results=(self.job.written,))
+
+    def _advisory(self, call: Output) -> int | str | None:
+        numbers = [self._value(key) for key in call.keys]
+        locks = self._database.locks
+        if None in numbers:
+            return None
+        if not numbers:
+            self._database.release(self._me, is_for_session=True)
+            return ""
+
+        high = numbers[0] if len(numbers) == 2 else numbers[0] >> 32
+        key = "advisory", high % 2**32, numbers[-1] % 2**32, len(numbers)
+        lock = Lock(key, SHARE if "shared" in call.function else EXCLUSIVE, self._me, "xact" not in call.function)
+        if "unlock" not in call.function:
+            is_taken = self.take(lock, waits="try" not in call.function)
+            return int(is_taken) if "try" in call.function else ""
+
+        count = locks.pop(lock, 0)
+        if count > 1 and not self._counts_locks:
+            raise Uncounted
+        if count > 1:
+            locks[lock] = count - 1
+        return int(count > 0)
