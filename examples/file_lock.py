@@ -1,9 +1,8 @@
-"""A lock of filelock, unmodified. It holds; with tidy=true, a node deletes the file that another has locked."""
+"""A lock of filelock, unmodified. It holds; with early=true, a node still leads after it has released the lock."""
 
 import time
-from pathlib import Path
 
-import filelock
+from filelock import FileLock
 
 from conclave import Param, Program
 
@@ -11,12 +10,11 @@ from conclave import Param, Program
 class Node(Program):
     shared = "/var/lock"
     claims = ("uniqueness",)
-    tidy = Param(False)
+    early = Param(False)
 
     def main(self):
-        if self.tidy:
-            Path("/var/lock/leader").unlink(missing_ok=True)
-        with filelock.FileLock("/var/lock/leader", poll_interval=1):
+        with FileLock("/var/lock/leader", poll_interval=1):
             self.leader = self.me
             time.sleep(1)
-            self.leader = None
+            self.leader = self.me if self.early else None
+        self.leader = None

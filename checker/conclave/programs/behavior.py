@@ -31,7 +31,7 @@ from conclave.language.diagnostics.mistakes import raise_all
 from conclave.language.diagnostics.source_positions import class_position, position_of
 from conclave.language.tables import ROW_LOCK
 from conclave.programs.config import ProgramConfig
-from conclave.programs.directory import DirectoryProcess, private_path_notes, sharing_mistakes
+from conclave.programs.directory import DirectoryProcess, sharing_mistakes
 from conclave.programs.formatting import format_packet, format_program
 from conclave.programs.loading.modules import Modules
 from conclave.programs.machine.packets import Alarm, Reset
@@ -142,7 +142,7 @@ class ProgramBehavior(Behavior):
         return [hidden, *self.world.describe_assumptions(), *describe_network(self.config)]
 
     def portability_notes(self) -> Sequence[str]:
-        return private_path_notes(self.world)
+        return ()
 
     def _is_sandboxed(self, cls: type[Actor]) -> bool:
         return not issubclass(cls, Program)

@@ -5,7 +5,7 @@ from __future__ import annotations
 import errno
 import os
 import posixpath
-from collections.abc import Hashable, Iterator
+from collections.abc import Hashable, Iterable, Iterator
 from dataclasses import replace
 from typing import Any
 
@@ -119,9 +119,9 @@ def sharing_mistakes(config: ProgramConfig) -> Iterator[ModelMistake]:
             yield ModelMistake(f"shared names the file {mount}", remedy, class_position(cls))
 
 
-def private_path_notes(world: World) -> list[str]:
+def private_path_notes(worlds: Iterable[World]) -> list[str]:
     """Return a note if several processes create or lock one path, which is another file for each of them."""
-    paths = sorted(path for path, processes in world.private_paths.items() if len(processes) > 1)
+    paths = sorted({path for world in worlds for path, users in world.private_paths.items() if len(users) > 1})
     if not paths:
         return []
     names = ", ".join(paths[:_MAX_PATHS]) + ", ..." * (len(paths) > _MAX_PATHS)

@@ -24,6 +24,7 @@ from conclave.programs.behavior import ProgramBehavior
 from conclave.programs.binder import ProgramBinder
 from conclave.programs.checking import RunThenProve, search_alone, simulate
 from conclave.programs.config import ProgramConfig
+from conclave.programs.directory import private_path_notes
 from conclave.programs.idle_faults import reject_idle_faults
 from conclave.programs.links import BOOKKEEPING
 from conclave.programs.live.behavior import OverBudget
@@ -66,7 +67,8 @@ class ProgramSubject(ActorSubject):
         # The search and the live runs each have a world, and either may have met the closed port.
         worlds = [model._constants.world for model in (self.model, result.model) if isinstance(model, ProgramSystem)]
         missing = missing_servers(self.model._tables.behavior.config, worlds)
-        return replace(result, warnings=(*result.warnings, *missing))
+        notes = (*private_path_notes(worlds), *result.notes)
+        return replace(result, warnings=(*result.warnings, *missing), notes=notes)
 
     def _check(self, request: Request, engine: str, call: EngineCall) -> Run:
         return search_alone(request, partial(self._search, engine=engine, call=call))

@@ -360,6 +360,12 @@ def _set_times(
     call_on(path, "utime", follow_symlinks, ns, dir_fd=dir_fd, follows=follow_symlinks)
 
 
+def _list_attributes(path: Any = None, *, follow_symlinks: bool = True) -> list[str]:
+    """No file has extended attributes, since setting one is refused."""
+    status_of("." if path is None else path, follow_symlinks=follow_symlinks)
+    return []
+
+
 def _umask(mask: int, /) -> int:
     before = system().umask
     system().umask = integer(mask) & 0o777
@@ -389,6 +395,7 @@ FILES: dict[str, Any] = {
     "isatty": lambda fd: False,
     "link": _link,
     "listdir": lambda path=None: [entry.name for entry in Scan(path)],
+    "listxattr": _list_attributes,
     "lseek": _seek,
     "lstat": lambda path, *, dir_fd=None: status_of(as_path(path), dir_fd=dir_fd, follow_symlinks=False),
     "mkdir": _make_directory,

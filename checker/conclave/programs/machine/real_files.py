@@ -52,6 +52,9 @@ class RealFiles:
             names.update(os.listdir(directory))
         return names
 
+    def size_of(self, path: str) -> int:
+        return len(self._given[path]) if path in self._given else os.path.getsize(path)
+
     def read(self, path: str) -> bytes:
         if path in self._given:
             return self._given[path]

@@ -91,12 +91,6 @@ class Node:
     def is_directory(self) -> bool:
         return stat.S_ISDIR(self.mode)
 
-    @property
-    def size(self) -> Offset:
-        if self.source is not None and stat.S_ISREG(self.mode):
-            return os.path.getsize(self.source)
-        return self.content if isinstance(self.content, Unread) else len(self.content)
-
     def require(self, permission: int) -> None:
         if self.mode & permission != permission:
             raise os_error(errno.EACCES)
@@ -226,6 +220,11 @@ class Volume:
     def _content(self, node: Node) -> Content:
         return self._real.read(node.source) if node.source and stat.S_ISREG(node.mode) else node.content
 
+    def _size(self, node: Node) -> Offset:
+        if node.source and stat.S_ISREG(node.mode):
+            return self._real.size_of(node.source)
+        return node.content if isinstance(node.content, Unread) else len(node.content)
+
     def _stamp(self, node: Node, is_modified: bool = True) -> None:
         now = self._caller.now
         if now is not None:
@@ -276,7 +275,7 @@ class Volume:
         links = 1 if node.source and node.source not in self.entries else [*self.entries.values()].count(node)
         if node.is_directory:
             return Status(node.mode, node.inode, 2 * links, 4096, node.times)
-        return Status(node.mode, node.inode, links, node.size, node.times)
+        return Status(node.mode, node.inode, links, self._size(node), node.times)
 
     def path_of(self, path: str | int) -> str:
         """Return where a directory is."""
@@ -456,7 +455,7 @@ class Volume:
         """Write at an offset, or with None at the end, and return the next. A ``log`` is forgotten when it grows."""
         node = self._find(handle)
         content = self._content(node)
-        start = node.size if offset is None else offset
+        start = self._size(node) if offset is None else offset
         if isinstance(content, bytes) and isinstance(start, int) and not (log and start == len(content) > 0):
             _require_small(start)
             self._change(node, content[:start].ljust(start, b"\0") + data + content[start + len(data) :], is_synced)
