@@ -96,10 +96,14 @@ def test_each_name_has_one_topic() -> None:
 def test_the_keys_of_json_are_documented() -> None:
     """Compare the tables of output.md with the keys in the source, which include those that few runs have."""
     text = PAGE.with_name("output.md").read_text()
-    for function, heading in ((as_json.run_as_dict, "Keys of a run"), (as_json.verdict_as_dict, "Keys of a property")):
+    writers = {
+        "Keys of a run": [as_json.run_as_dict, as_json._statistics_as_dict],
+        "Keys of a property": [as_json.verdict_as_dict],
+    }
+    for heading, functions in writers.items():
         keys = set()
-        for node in ast.walk(ast.parse(inspect.getsource(function))):
-            if isinstance(node, ast.AnnAssign | ast.AugAssign) and isinstance(node.value, ast.Dict):
+        for node in ast.walk(ast.parse("".join(map(inspect.getsource, functions)))):
+            if isinstance(node, ast.AnnAssign | ast.Return) and isinstance(node.value, ast.Dict):
                 keys |= {key.value for key in node.value.keys}
             elif isinstance(node, ast.Subscript) and isinstance(node.ctx, ast.Store):
                 keys.add(node.slice.value)

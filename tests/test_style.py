@@ -3,6 +3,7 @@
 import ast
 from collections.abc import Iterator
 from pathlib import Path
+from typing import Any
 
 import pytest
 
@@ -19,10 +20,12 @@ INHERITED = {"programs": {"_tables"}}
 pytestmark = pytest.mark.quick
 
 
-def nodes_of(package: str) -> Iterator[tuple[str, ast.AST]]:
+def nodes_of(package: str, kinds: Any) -> Iterator[tuple[str, Any]]:
     for path in sorted((PACKAGE / package).rglob("*.py")):
+        file = path.relative_to(PACKAGE)
         for node in ast.walk(ast.parse(path.read_text())):
-            yield f"{path.relative_to(PACKAGE)}:{getattr(node, 'lineno', 0)}", node
+            if isinstance(node, kinds):
+                yield f"{file}:{node.lineno}", node
 
 
 def joins_unrelated_assignments(node: ast.AST) -> bool:
@@ -46,7 +49,7 @@ def nests_conditional_expressions(node: ast.AST) -> bool:
 @pytest.mark.parametrize("package", PACKAGES)
 def test_one_statement_says_one_thing(package: str) -> None:
     is_squeezed = lambda node: joins_unrelated_assignments(node) or nests_conditional_expressions(node)  # noqa: E731
-    assert [place for place, node in nodes_of(package) if is_squeezed(node)] == []
+    assert [place for place, node in nodes_of(package, ast.Assign | ast.IfExp) if is_squeezed(node)] == []
 
 
 @pytest.mark.parametrize(
@@ -67,7 +70,7 @@ def test_what_counts_as_squeezed(source: str, is_joined: bool, is_nested: bool) 
 
 def private_names_defined_in(package: str) -> set[str]:
     names = set()
-    for _, node in nodes_of(package):
+    for _, node in nodes_of(package, ast.Attribute | ast.Name | ast.FunctionDef):
         if isinstance(node, ast.Attribute | ast.Name) and isinstance(node.ctx, ast.Store):
             names.add(node.attr if isinstance(node, ast.Attribute) else node.id)
         elif isinstance(node, ast.FunctionDef):
@@ -78,12 +81,11 @@ def private_names_defined_in(package: str) -> set[str]:
 def test_no_private_attribute_is_read_from_another_package() -> None:
     defined = {package: private_names_defined_in(package) for package in PACKAGES}
     ours = set().union(*defined.values()) - FOREIGN
+    forbidden = {package: ours - defined[package] - INHERITED.get(package, set()) for package in PACKAGES}
     reads = [
         f"{place} {node.attr}"
         for package in PACKAGES
-        for place, node in nodes_of(package)
-        if isinstance(node, ast.Attribute)
-        and node.attr in ours - defined[package] - INHERITED.get(package, set())
-        and ast.unparse(node.value) not in ("self", "cls", "super()")
+        for place, node in nodes_of(package, ast.Attribute)
+        if node.attr in forbidden[package] and ast.unparse(node.value) not in ("self", "cls", "super()")
     ]
     assert reads == []

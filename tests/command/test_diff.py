@@ -147,7 +147,7 @@ def test_mistakes(repository: Path, words: list[str], message: str, capsys: pyte
 def test_an_interrupt_ends_it(capsys: pytest.CaptureFixture[str], monkeypatch: pytest.MonkeyPatch) -> None:
     """And not only the comparison in one configuration."""
 
-    def interrupted(old: Request, *_: object) -> BehaviorDifference:
+    def interrupted(old: Request, *_: object, **__: object) -> BehaviorDifference:
         old.deadline.is_interrupted = True
         return BehaviorDifference(unknown="interrupted after 2 s")
 

@@ -26,7 +26,7 @@ from tests.examples.coin import Counter, Greedy
 from tests.models import mutants_bully, mutants_chang_roberts, mutants_lamport, mutants_randomized, mutants_ring
 from tests.random_cases import some
 
-MEMORY = 256 << 20
+MEMORY = 2 << 30  # Z3 counts for the whole process, and so also what earlier tests have left to the collector
 CONFIGURATION = Configuration(Path("suite.toml"), 0, "model", "model", {}, {}, {}, (), False, {}, {})
 
 
@@ -61,7 +61,7 @@ def test_mutants(mutant: type[Election]) -> None:
     if not any(one.outcome in DEFINITE for one in opinions):  # engines that are out of time contradict nobody
         run = run_engine(Request(mutant(n=2), "model", ["uniqueness"], MEMORY))
         opinions, _ = run_cross_checks(run, ("bmc",), 120.0, MEMORY)
-    assert any(one.outcome in DEFINITE for one in opinions)
+    assert any(one.outcome in DEFINITE for one in opinions), [one.reason for one in opinions]
     assert not [*contradictions(run, opinions)]
 
 

@@ -21,7 +21,7 @@ from conclave.suites.suite import Configuration, find_suite, read_suite, suite_f
 from tests.random_cases import large
 
 PLAN = SuiteOptions(memory=256 << 20)
-COIN = Path(__file__).parents[2] / "examples" / "coin.py"
+COIN = Path(__file__).parents[1] / "examples" / "coin.py"
 
 
 def write(folder: Path, text: str) -> Path:

@@ -12,7 +12,7 @@ from conclave.suites.record import describe_changes, record
 from conclave.suites.suite import read_suite
 from tests.suites.test_suite import check, write
 
-RUNS = Path(__file__).parents[2] / "examples" / "runs.py"
+RUNS = Path(__file__).parents[1] / "examples" / "runs.py"
 
 COUNTED = """
 model = "chang-roberts"

@@ -177,12 +177,26 @@ def _parse(arguments: Sequence[str]) -> argparse.Namespace | None:
     command = arguments[0] if arguments else ""
     top, commands = build_parser(command)
     if command in commands:  # options may come between the model and its parameters
-        return with_defaults(commands[command].parse_intermixed_args(_without_dashes(arguments[1:])))
+        return with_defaults(_parse_subcommand(commands[command], _without_dashes(arguments[1:])))
 
     args = top.parse_args(arguments)
     if args.command is None:
         top.print_help()
         return None
+    return args
+
+
+def _parse_subcommand(parser: argparse.ArgumentParser, arguments: list[str]) -> argparse.Namespace:
+    args, unknown = parser.parse_known_intermixed_args(arguments)
+
+    # Newer Pythons take the value of an unknown option for a positional argument, but the hint needs both.
+    if len(unknown) == 1 and unknown[0] in arguments[:-1] and re.fullmatch(r"--?[\w-]+", unknown[0]):
+        value = arguments[arguments.index(unknown[0]) + 1]
+        if value in getattr(args, "parameters", ()) and "=" not in value:
+            unknown.append(value)
+
+    if unknown:
+        parser.error(f"unrecognized arguments: {' '.join(unknown)}")
     return args
 
 

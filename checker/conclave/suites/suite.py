@@ -29,6 +29,7 @@ from pathlib import Path
 from typing import Any
 
 from conclave.base.errors import UsageError
+from conclave.base.is_file import is_file
 from conclave.runs.election_properties import normalize_property_name
 from conclave.runs.trace_text import printable
 from conclave.runs.verdict import COST_KINDS, Outcome
@@ -111,7 +112,7 @@ def find_suite(name: str) -> Path:
     """Resolve a path or the name of a shipped suite. Raise ``UsageError`` if there is no such suite."""
     path = Path(name)
     if path.suffix.lower() == ".toml":
-        if not path.is_file():
+        if not is_file(path):
             raise UsageError(f"there is no suite file {name}")
         return path
 

@@ -17,7 +17,6 @@ from conclave.runs.verdict import Outcome, Verdict
 from tests.checking.engines.test_auto import MUCH, Patient, only
 from tests.checking.portfolio.test_scheduler import ALL_ROLES, TICK, play, steady
 
-
 Token = find_model(str(Path(__file__).parents[2] / "examples" / "one_token.py"))
 """A worker reports proofs only about a model whose file it can compare."""
 

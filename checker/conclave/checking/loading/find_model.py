@@ -16,6 +16,7 @@ from typing import Any
 
 from conclave.actors.actor import Actor
 from conclave.base.errors import ConclaveError, ModelMistake, Position, UsageError
+from conclave.base.is_file import is_file
 from conclave.base.sent_files import local_path
 from conclave.checking.loading.sibling_modules import (
     NoBytecodeLoader,
@@ -143,7 +144,7 @@ def _actors_in(module: ModuleType) -> list[type[Model]]:
 
 def models_in_file(path: Path) -> list[type[Model]]:
     path = local_path(path)
-    if not path.is_file():
+    if not is_file(path):
         close = difflib.get_close_matches(path.name, [file.name for file in path.parent.glob("*.py")], n=1)
         hint = f"; did you mean {path.with_name(close[0])}?" if close else ""
         if not hint and path.parts[:1] == ("examples",):
@@ -242,7 +243,7 @@ def explain_load_error(path: Path, problem: BaseException) -> ConclaveError:
 
     if isinstance(cause, SyntaxError):
         position = Position(cause.filename or str(path), cause.lineno or 1, cause.offset or 1)
-        if "codec can't decode" in str(cause.msg):
+        if re.search("codec can't decode|Non-UTF-8 code", str(cause.msg)):  # the words depend on Python's version
             return ModelMistake("this is not text in UTF-8", "save the file as UTF-8", position)
         return ModelMistake(f"Python cannot read this: {cause.msg}", "fix the syntax", position)
 
