@@ -19,6 +19,7 @@ from conclave.programs.loading.kazoo import KAZOO
 from conclave.programs.machine import entropy, gaps, traits, users
 from conclave.programs.machine.addresses import address_of
 from conclave.programs.machine.clock import TIME
+from conclave.programs.machine.console import CONSOLE, TERMINAL, read_terminal
 from conclave.programs.machine.event_loop import adjust_timers
 from conclave.programs.machine.file_control import FCNTL, lock_section
 from conclave.programs.machine.files import FILES, adjust_streams
@@ -74,23 +75,9 @@ def _nothing(*arguments: Any, **keywords: Any) -> None:
 
 def _unsupported(*arguments: Any, **keywords: Any) -> None:
     """Fails as on a kernel that lacks the call. The standard library then takes another way."""
+    if not is_stdlib(sys._getframe(1).f_globals.get("__name__")):
+        refuse("the program makes a call of the system that is not virtual", "use os.read and os.write, or shutil")
     raise OSError(errno.ENOTSUP, os.strerror(errno.ENOTSUP))
-
-
-class _Console:
-    """Standard output and error, which go where the checker's do at that moment."""
-
-    encoding = "utf-8"
-    closed = False
-    flush = _nothing
-    isatty = _nothing
-    reconfigure = _nothing
-
-    def write(self, text: str) -> int:
-        return sys.stdout.write(text)
-
-
-CONSOLE = _Console()
 
 
 def _print(*values: Any, file: Any = None, **options: Any) -> None:
@@ -179,12 +166,11 @@ def _let_others_run(hook: Any) -> None:
         current().suspend(None)
 
 
-_INPUT = refusal("input", "reads from the terminal", "give it arguments, or a thread that calls what the user would")
 BUILTINS: dict[str, Any] = {
     "print": _print,
     "id": address_of,
     "locals": _locals,
-    "input": _INPUT,
+    "input": read_terminal,
     "exit": sys.exit,
     "quit": sys.exit,
 }
@@ -211,7 +197,7 @@ VIRTUAL: dict[str, dict[str, Any]] = {
     "_warnings": {"warn": _nothing},
     "faulthandler": dict.fromkeys(("enable", "disable", "is_enabled", "register", "unregister"), _nothing),
     "posix": {
-        **dict.fromkeys(("sendfile", "copy_file_range", "listxattr", "pidfd_open"), _unsupported),
+        **dict.fromkeys(("sendfile", "copy_file_range", "pidfd_open"), _unsupported),
         **{name: refusal(f"os.{name}", *_SUBPROCESS) for name in ("fork", "forkpty", "posix_spawn", "posix_spawnp")},
         **FILES,
         **users.IDENTITY,
@@ -220,9 +206,7 @@ VIRTUAL: dict[str, dict[str, Any]] = {
         **dict.fromkeys(("putenv", "unsetenv", "register_at_fork"), _nothing),
         **dict.fromkeys(("getppid", "cpu_count"), lambda: 1),
         "_exit": lambda status: of_process().process.exit(status),
-        "_have_functions": [],
         "confstr": lambda name: "",
-        "get_terminal_size": lambda *_: os.terminal_size((80, 24)),
         "getpid": traits.getpid,
         "sched_getaffinity": lambda pid: {0},
         "sysconf": lambda name: 1024,
@@ -270,13 +254,14 @@ REPLACED: dict[str, dict[str, Any]] = {
     "sys": {
         **dict.fromkeys(("stdout", "stderr", "__stdout__", "__stderr__"), CONSOLE),
         **dict.fromkeys(("setprofile", "setrecursionlimit", "setswitchinterval"), _nothing),
-        **dict.fromkeys(("stdin", "__stdin__"), SimpleNamespace(read=_INPUT, readline=_INPUT, isatty=_nothing)),
+        **dict.fromkeys(("stdin", "__stdin__"), TERMINAL),
         "set_asyncgen_hooks": set_generator_hooks,
         "settrace": _let_others_run,
     },
     "warnings": dict.fromkeys(("warn", "simplefilter", "filterwarnings", "_deprecated"), _nothing),
 }
 """What a program's copy of a shared module has instead."""
+gaps.register(REPLACED | {"builtins": BUILTINS})
 
 REBOUND = {
     "codecs": ("open",),

@@ -24,6 +24,7 @@ from conclave.programs.loading.code import compile_file, is_installed
 from conclave.programs.loading.compiled import Admitted, CompiledPackages, NotVirtual, is_dispensable
 from conclave.programs.loading.importer import Importer
 from conclave.programs.machine import gaps
+from conclave.programs.machine.console import CONSOLE
 from conclave.programs.machine.scheduler import Impure, Machine, caught, fatal, is_alive, quiet, shown, using
 from conclave.programs.world import World
 
@@ -54,7 +55,7 @@ class Modules:
         self.builtins |= vars(builtins) | stand_ins.unbound(library.BUILTINS)
         self.builtins |= {HIDDEN + name: helper for name, helper in helpers.items()}
         self.builtins["__builtins__"] = self.builtins
-        self.journal.leave_alone([*vars(builtins).values(), library.CONSOLE])
+        self.journal.leave_alone([*vars(builtins).values(), CONSOLE])
 
         self.loaded: dict[str, Any] = {"builtins": names, "__main__": self.new_module("__main__")}
         self.sys: Any = self._copy(sys, "sys")

@@ -9,7 +9,7 @@ import errno
 import os
 import posixpath
 import stat
-from typing import Any
+from typing import Any, NoReturn
 
 from conclave.programs.machine.descriptors import (
     STANDARD_STREAMS,
@@ -34,6 +34,11 @@ from conclave.programs.machine.volume import Unread
 from conclave.programs.machine.volume import os_error as os_error
 
 _O_PATH = getattr(os, "O_PATH", 0)
+_VARIANTS = """
+FACCESSAT FCHDIR FCHMOD FCHMODAT FCHOWN FCHOWNAT FSTATAT FTRUNCATE FUTIMENS LINKAT MKDIRAT OPENAT READLINKAT RENAMEAT
+SYMLINKAT UNLINKAT UTIMENSAT
+"""
+"""From these, ``os`` tells which calls take descriptors. Without ``FDOPENDIR``, ``rmtree`` makes fewer calls."""
 _LOG_BUFFER = 128
 """A stream that has buffered so many bytes at once is taken for a log. One that appends is from the beginning."""
 
@@ -366,6 +371,10 @@ def _list_attributes(path: Any = None, *, follow_symlinks: bool = True) -> list[
     return []
 
 
+def _terminal_size(fd: int = 1, /) -> NoReturn:
+    raise os_error(errno.ENOTTY)
+
+
 def _umask(mask: int, /) -> int:
     before = system().umask
     system().umask = integer(mask) & 0o777
@@ -381,6 +390,7 @@ FILES: dict[str, Any] = {
     **dict.fromkeys(("chown", "fchown"), _chown),
     **dict.fromkeys(("chdir", "fchdir"), _change_directory),
     "DirEntry": DirEntry,
+    "_have_functions": [f"HAVE_{name}" for name in _VARIANTS.split()],
     "access": _access,
     "close": _close,
     "closerange": _close_range,
@@ -390,6 +400,7 @@ FILES: dict[str, Any] = {
     "fstat": status_of_open,
     "get_blocking": lambda fd: not opened(fd).flags & os.O_NONBLOCK,
     "get_inheritable": is_inheritable,
+    "get_terminal_size": _terminal_size,
     "getcwd": lambda: system().directory,
     "getcwdb": lambda: os.fsencode(system().directory),
     "isatty": lambda fd: False,

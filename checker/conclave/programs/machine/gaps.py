@@ -25,6 +25,7 @@ _ERRORS = (AttributeError, TypeError, RuntimeError, LookupError, NameError, Asse
 _MARK = "the virtual "
 """Begins the qualified name of each virtual function, which Python puts first in an error about arguments."""
 _MACHINE = os.path.dirname(__file__)
+_PACKAGES = ("conclave.programs.machine.", "conclave.programs.loading.")
 _RAISES = {dis.opmap["RAISE_VARARGS"], dis.opmap["RERAISE"]}
 _ORDINARY_METHODS = ("__init__", "__new__", "__enter__")
 _REMEDY = "replace that in main, or make the call in another way"
@@ -38,13 +39,15 @@ def register(tables: Mapping[str, Mapping[str, Any]]) -> None:
     for module, members in tables.items():
         for name, member in members.items():
             _mark(member, f"{'os' if module == 'posix' else module.lstrip('_')}.{name}")
-            if isinstance(member, type) and member.__module__.startswith("conclave."):
+            if isinstance(member, type) and member.__module__.startswith(_PACKAGES):
                 with suppress(ImportError):
-                    _counterparts.setdefault(member, getattr(importlib.import_module(module), name, None))
+                    real = getattr(importlib.import_module(module), name, None)
+                    if isinstance(real, type):
+                        _counterparts.setdefault(member, real)
 
 
 def _mark(member: Any, name: str) -> None:
-    if not (getattr(member, "__module__", None) or "").startswith("conclave."):
+    if not isinstance(member, FunctionType | type) or not member.__module__.startswith(_PACKAGES):
         return
     if isinstance(member, FunctionType) and not member.__qualname__.startswith(_MARK):
         member.__qualname__ = _MARK + name
@@ -57,6 +60,8 @@ def _mark(member: Any, name: str) -> None:
 
 def refusal_for(error: BaseException | None) -> ModelMistake | None:
     """Return the refusal that takes the place of an exception, if that is a gap."""
+    if isinstance(error, BaseExceptionGroup):  # as ``except*`` makes one
+        return next(filter(None, map(refusal_for, error.exceptions)), None)
     if not isinstance(error, _ERRORS) or isinstance(error, RecursionError) or error.__traceback__ is None:
         return None
     last = error.__traceback__
@@ -96,8 +101,11 @@ def _missing_attribute(error: BaseException, last: TracebackType) -> str | None:
     else:
         cls = owner if issubclass(type(owner), type) else type(owner)
         counterpart = next((_counterparts[base] for base in cls.__mro__ if base in _counterparts), None)
-        title = getattr(counterpart, "__name__", None)
-        is_real = isinstance(counterpart, type) and hasattr(counterpart, error.name)
+        title = (counterpart or cls).__name__
+        if counterpart is not None:
+            is_real = hasattr(counterpart, error.name)
+        else:  # nothing says what the real object has
+            is_real = cls.__module__.startswith(_PACKAGES) and not error.name.startswith("_")
     return f"the program uses {title}.{error.name}, which is not virtual" if is_real else None
 
 

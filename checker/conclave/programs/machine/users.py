@@ -1,39 +1,37 @@
-"""The modules ``pwd`` and ``grp`` of a program: there is one user, who is no root."""
+"""The modules ``pwd`` and ``grp`` of a program: besides root, there is only its own user."""
 
 from __future__ import annotations
 
 import grp
 import pwd
-from collections.abc import Callable
+from collections.abc import Sequence
 from typing import Any
 
 from conclave.programs.machine.file_status import USER
 
 NAME = "user"
+_NAMES = {0: "root", USER: NAME}
+_USERS = [
+    pwd.struct_passwd((name, "x", k, k, "", f"/home/{name}" if k else "/root", "/bin/sh")) for k, name in _NAMES.items()
+]
+_GROUPS = [grp.struct_group((name, "x", number, [])) for number, name in _NAMES.items()]
 
 
-def _user() -> pwd.struct_passwd:
-    return pwd.struct_passwd((NAME, "x", USER, USER, "", f"/home/{NAME}", "/bin/sh"))
-
-
-def _group() -> grp.struct_group:
-    return grp.struct_group((NAME, "x", USER, []))
-
-
-def _only(key: object, entry: Callable[[], Any]) -> Any:
-    if key not in (NAME, USER):
-        raise KeyError(f"name or number not found: {key!r}")
-    return entry()
+def _find(key: object, entries: Sequence[Any]) -> Any:
+    for entry in entries:
+        if key in (entry[0], entry[2]):
+            return entry
+    raise KeyError(f"name or number not found: {key!r}")
 
 
 PWD: dict[str, Any] = {
-    **dict.fromkeys(("getpwuid", "getpwnam"), lambda key: _only(key, _user)),
-    "getpwall": lambda: [_user()],
+    **dict.fromkeys(("getpwuid", "getpwnam"), lambda key: _find(key, _USERS)),
+    "getpwall": lambda: [*_USERS],
     "struct_passwd": pwd.struct_passwd,
 }
 GRP: dict[str, Any] = {
-    **dict.fromkeys(("getgrgid", "getgrnam"), lambda key: _only(key, _group)),
-    "getgrall": lambda: [_group()],
+    **dict.fromkeys(("getgrgid", "getgrnam"), lambda key: _find(key, _GROUPS)),
+    "getgrall": lambda: [*_GROUPS],
     "struct_group": grp.struct_group,
 }
 IDENTITY: dict[str, Any] = {
