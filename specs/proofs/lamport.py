@@ -1,6 +1,10 @@
-"""Proof that the election by Lamport clocks has at most one live leader, for every n.
+"""Proof that the election by Lamport clocks has at most one live leader, and that all live nodes come to follow one.
 
 ``conclave run lamport --engine every-n --property uniqueness``
+
+Suppose that no message is in transit, and that no node can stand or win. Then a live node leads, follows or waits for
+a live node. If there is a leader, every live node has heard its last victory. If there is none, all live nodes wait,
+each for a node that supports a higher claim, which is impossible among finitely many.
 """
 
 from __future__ import annotations
@@ -8,11 +12,14 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from conclave import lemma
+from conclave.specs.proofs import ENDS
 
 if TYPE_CHECKING:
     from conclave.models.lamport import Kind, Lamport, Status
 else:
     Lamport = object
+
+AGREEMENT = (*ENDS, "recovery", "no dead leader")
 
 
 class Proof(Lamport):
@@ -40,6 +47,92 @@ class Proof(Lamport):
     def candidates_support_themselves(self) -> bool:
         """A candidate supports its own claim."""
         return all(self.hope[i] == i for i in self.Node if self.status[i] == Status.CANDIDATE)
+
+    # Agreement.
+
+    @lemma(proves=AGREEMENT)
+    def roles_fit(self) -> bool:
+        """A node that is down is idle, and a node supports another one just if it waits or follows."""
+        return all(
+            (self.alive[i] or self.status[i] == Status.IDLE) and self.is_supporter(i) == (self.hope[i] != i)
+            for i in self.Node
+        )
+
+    @lemma(proves=AGREEMENT)
+    def clocks_are_ahead(self) -> bool:
+        """A node's clock has reached its stamp, and has passed it if the claim is that of another node."""
+        return all(
+            self.clock[i] > self.stamp[i] if self.is_supporter(i) else self.clock[i] >= self.stamp[i] for i in self.Node
+        )
+
+    @lemma(proves=AGREEMENT)
+    def messages_are_not_ahead(self) -> bool:
+        """A message goes to another node, and its sender has stood and has a stamp that is at least as high."""
+        return all(
+            i != j and message.time <= self.stamp[i] and not self.is_fresh(i)
+            for i in self.Node
+            for j in self.Node
+            for message in self.net.between(i, j)
+        )
+
+    @lemma(proves=AGREEMENT)
+    def supporters_are_not_ahead(self) -> bool:
+        """A node that is supported has stood, and its stamp is at least that of its supporter."""
+        return all(
+            self.stamp[j] <= self.stamp[i] and not self.is_fresh(i)
+            for i in self.Node
+            for j in self.Node
+            if i != j and self.hope[j] == i
+        )
+
+    @lemma(proves=AGREEMENT)
+    def winners_stay_leaders(self) -> bool:
+        """A live node that is followed, or whose victory is in transit, leads."""
+        return all(
+            not (self.status[j] == Status.FOLLOWER and self.hope[j] == i)
+            and not any(message.kind in (Kind.VICTORY, Kind.INCUMBENT) for message in self.net.between(i, j))
+            for i in self.Node
+            for j in self.Node
+            if self.alive[i] and not self.is_leader(i)
+        )
+
+    @lemma(proves=AGREEMENT)
+    def waiting_goes_upward(self) -> bool:
+        """A node that waits supports a higher claim than any of its own that another node waits for or may receive."""
+        return all(
+            (self.status[j] != Status.WAITING or self.hope[j] != i or self.has_given_up(i, self.stamp[j]))
+            and all(
+                self.has_given_up(i, message.time)
+                for message in self.net.between(i, j)
+                if message.kind in (Kind.CANDIDATE, Kind.OBJECTION)
+            )
+            for i in self.Node
+            for j in self.Node
+            if self.status[i] == Status.WAITING
+        )
+
+    @lemma(proves=AGREEMENT)
+    def victories_are_heard(self) -> bool:
+        """The last victory of a leader is in transit to each live node, or that node has heard it."""
+        return all(
+            any(message.kind == Kind.VICTORY and message.time >= self.stamp[i] for message in self.net.between(i, j))
+            or (self.status[j] == Status.FOLLOWER and self.stamp[j] == self.stamp[i])
+            or (self.status[j] != Status.IDLE and self.stamp[j] > self.stamp[i])
+            for i in self.Node
+            for j in self.Node
+            if i != j and self.is_leader(i) and self.alive[j]
+        )
+
+    def is_supporter(self, i: int) -> bool:
+        return self.status[i] == Status.WAITING or self.status[i] == Status.FOLLOWER
+
+    def is_fresh(self, i: int) -> bool:
+        """Return whether the node is live and has taken no part yet."""
+        return self.alive[i] and self.status[i] == Status.IDLE
+
+    def has_given_up(self, i: int, time: int) -> bool:
+        """Return whether the claim that ``i`` supports is higher than its own claim at ``time``."""
+        return self.beats(self.stamp[i], self.hope[i], time, i)
 
     def is_candidate(self, i: int) -> bool:
         return self.alive[i] and self.status[i] == Status.CANDIDATE

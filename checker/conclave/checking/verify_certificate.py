@@ -5,6 +5,7 @@ from pathlib import Path
 from conclave.base.errors import UsageError
 from conclave.bdd.proof import TITLE as DIAGRAMS
 from conclave.checking.engines.bdd.engine import require_bdd_library
+from conclave.checking.engines.symbolic.lemma_verdicts import check_lemma_certificate
 from conclave.checking.loading.find_model import find_model
 from conclave.checking.verdicts.certificates import SIZE_PREFIX
 from conclave.compiler.compile import compile_model
@@ -21,6 +22,7 @@ from conclave.smt.certificate import CertificateSubject, parse_subject
 from conclave.smt.certificate_check import verify
 from conclave.smt.encoding import Encoding
 from conclave.smt.goal import SafetyGoal
+from conclave.smt.lemmas.certificate import TITLE as SIGNALS
 from conclave.smt.limits import Limits
 from conclave.smt.script import CertificateCheck
 from conclave.smt.solvers import session
@@ -42,13 +44,16 @@ def check_certificate(
         raise UsageError(f"cannot read {path}: {problem}") from None
 
     # The first line says which engine wrote the certificate.
-    titles = (TITLE, FORM_2_TITLE, TERMINATION_TITLE, DIAGRAMS)
+    titles = (TITLE, FORM_2_TITLE, TERMINATION_TITLE, DIAGRAMS, SIGNALS)
     title = next((title for title in titles if text.startswith(title)), INVARIANT)
     origin = parse_subject(text, title)
     model = _rebuild_model(origin, name or origin.model)
 
     if title == INVARIANT:
         return origin, verify(text, _goal(origin, model), Limits(seconds))
+    if title == SIGNALS:
+        selection = select_properties(model, [origin.property])
+        return origin, check_lemma_certificate(text, model, selection, origin, Limits(seconds))
     if title == DIAGRAMS:
         require_bdd_library()
         from conclave.checking.engines.bdd.verdicts import check_bdd_certificate

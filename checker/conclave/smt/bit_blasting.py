@@ -198,7 +198,14 @@ class SystemCircuit:
             self._inputs += bits
             names[constant.decl().name()] = bits
 
+        self._names = names
         self._blaster = BitBlaster(self._circuit, names)
+        self._supports = [0, *(1 << bit for bit in range(self.bits))]
+
+    @property
+    def circuit(self) -> Circuit:
+        """The circuit itself. Callers may add gates, but no inputs."""
+        return self._circuit
 
     @property
     def bits(self) -> int:
@@ -208,6 +215,47 @@ class SystemCircuit:
     def cone(self, *terms: Term) -> Cone:
         """Bit-blast Boolean terms over the encoding's ``now``."""
         return cone_of(self._circuit, [self._blaster.truth(term) for term in terms])
+
+    def literal(self, term: Term) -> Literal:
+        """Bit-blast a Boolean term over the encoding's ``now``."""
+        return self._blaster.truth(term)
+
+    def terms(self, literals: Sequence[Literal]) -> list[Term]:
+        """The inverse of ``literal``."""
+        gates = [z3.BoolVal(False)]
+        for constant in self.encoding.now.terms:
+            if z3.is_bool(constant):
+                gates.append(constant)
+            else:
+                gates += [z3.Extract(k, k, constant) == 1 for k in range(constant.size())]
+        by_number = dict(enumerate(gates))
+
+        def term(literal: Literal) -> Term:
+            return z3.Not(by_number[literal >> 1]) if literal & 1 else by_number[literal >> 1]
+
+        for number, a, b in cone_of(self._circuit, literals).gates:
+            by_number[number] = z3.And(term(a), term(b))
+        return [term(literal) for literal in literals]
+
+    def cell_bits(self, cell: int) -> Bits:
+        """Return the bits of a cell: none for a constant; for a queue, the flags and then the elements."""
+        return [bit for term in self.encoding.now.cell_terms.get(cell, ()) for bit in self._names[term.decl().name()]]
+
+    @cached_property
+    def types(self) -> list[Literal]:
+        """The conjuncts of the type invariant."""
+        return [self.literal(part) for part in self.encoding.well_typed.children()]
+
+    def support(self, literal: Literal) -> int:
+        """Return the bit set of the state bits on which ``literal`` may depend."""
+        supports = self._supports
+        for number in range(len(supports), (literal >> 1) + 1):
+            a, b = self._circuit.gates[number]
+            supports.append(supports[a >> 1] | supports[b >> 1])
+        return supports[literal >> 1]
+
+    def may_change(self, step: CircuitStep, literal: Literal) -> bool:
+        return bool(self.support(literal) & step.write_mask)
 
     def at(self, cone: Cone, state: Sequence[Literal], circuit: Circuit) -> list[Literal]:
         """Instantiate ``cone`` in another circuit, over the bits ``state``."""

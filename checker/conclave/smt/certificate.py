@@ -21,7 +21,7 @@ import z3
 from conclave.base.deadline import GaveUp
 from conclave.base.errors import UsageError
 from conclave.base.version import VERSION
-from conclave.smt.encoding import EncodedInstance
+from conclave.smt.encoding import EncodedInstance, Encoding
 from conclave.smt.goal import SafetyGoal
 from conclave.smt.limits import Limits
 from conclave.smt.numbers import Term
@@ -136,11 +136,19 @@ def parse_subject(text: str, title: str = TITLE) -> CertificateSubject:
 
 def instance_name(goal: SafetyGoal, instance: EncodedInstance) -> str:
     """Return a name such as ``stand(i=0)``, plus the slot for a delivery from an unordered link."""
-    system = goal.encoding.system
-    step = instance.instance
-    name = f"{system.rules[step.rule].name}({', '.join(str(argument) for argument in step.arguments)})"
+    return _step_name(goal.encoding, instance)
 
-    same_rule = (i for i in goal.encoding.instances if i.instance.rule == step.rule)
+
+def step_names(encoding: Encoding) -> list[str]:
+    """Return the names of all instances."""
+    return [_step_name(encoding, instance) for instance in encoding.instances]
+
+
+def _step_name(encoding: Encoding, instance: EncodedInstance) -> str:
+    step = instance.instance
+    name = f"{encoding.system.rules[step.rule].name}({', '.join(str(argument) for argument in step.arguments)})"
+
+    same_rule = (i for i in encoding.instances if i.instance.rule == step.rule)
     slots = [i for i in same_rule if i.instance.arguments == step.arguments]
     if len(slots) == 1:
         return name

@@ -175,13 +175,13 @@ class TseitinEncoder:
 
     def add_clause(self, *literals: Literal) -> None:
         if TRUE not in literals:
-            self.solver.add([self._encode(literal) for literal in literals if literal != FALSE])
+            self.solver.add([self.encode(literal) for literal in literals if literal != FALSE])
 
     def is_sat(self, *literals: Literal) -> bool:
         """Return whether all ``literals`` can be true together. Raise ``GaveUp`` if that is unknown."""
         if FALSE in literals:
             return False
-        return self.solver.is_sat([self._encode(literal) for literal in literals if literal != TRUE])
+        return self.solver.is_sat([self.encode(literal) for literal in literals if literal != TRUE])
 
     def values(self, inputs: Iterable[Literal]) -> dict[int, bool]:
         """Return the value of each input in the last model, by gate number."""
@@ -189,7 +189,7 @@ class TseitinEncoder:
         encoded = self._encoded
         return {lit >> 1: lit >> 1 in encoded and self.solver.value((lit >> 1) + 1) for lit in inputs}
 
-    def _encode(self, literal: Literal) -> int:
+    def encode(self, literal: Literal) -> int:
         """Encode the cone of ``literal``, and return its DIMACS literal."""
         stack = [literal >> 1]
         encoded = self._encoded

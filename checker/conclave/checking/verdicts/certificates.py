@@ -31,17 +31,24 @@ def write_certificate(
     goal: builds the proof goal. That may be slow, so it is called only if there is a certificate.
     """
     from conclave.runs.verdict import Outcome
-    from conclave.smt.certificate import CertificateSubject, certificate
+    from conclave.smt.certificate import certificate
 
     if result.outcome is not Outcome.HOLDS:
         return f"no certificate is written: {prop.name} is not proved"
     if result.invariant is None:
         return f"no certificate is written: the proof of {prop.name} is not an inductive invariant"
 
+    save_certificate(path, certificate(goal(), result.invariant, subject_with_sizes(name, model, prop.name)))
+    return ""
+
+
+def subject_with_sizes(name: str, model: Model, property_name: str) -> CertificateSubject:
+    """Return the subject of a certificate about one configuration."""
+    from conclave.smt.certificate import CertificateSubject
+
     settings = tuple(f"{parameter}={value}" for parameter, value in shown_parameters(model).items())
     settings += tuple(f"{SIZE_PREFIX}{size}={value}" for size, value in size_overrides(model).items())
-    save_certificate(path, certificate(goal(), result.invariant, CertificateSubject(name, settings, prop.name)))
-    return ""
+    return CertificateSubject(name, settings, property_name)
 
 
 def parameters_except_n(model: Model) -> dict[str, str]:

@@ -416,8 +416,108 @@ class PdrEngine(SymbolicEngine):
 
 
 class InductionEngine(SymbolicEngine):
-    """k-induction, alternating with other methods (``smt/portfolio.py``)."""
+    """k-induction, alternating with other methods (``smt/portfolio.py``); for LTL, a proof that all runs end."""
 
     name = INDUCTION
-    summary = "k-induction with Z3 and the model's lemmas, up to --depth"
+    summary = "k-induction with the model's lemmas; liveness if all runs end"
     options = (*SymbolicEngine.options, NO_LEMMAS)
+    role = PortfolioRole(
+        trial_seconds=30,
+        memory_share=0.25,
+        outlasts_search=True,
+        keeps_trial=True,
+        pauses_others=False,
+        max_promising_seconds=60,
+    )
+
+    def can_finish(self, request: Request) -> bool:
+        """Return whether the model states lemmas, and the proof saves the explorer its search or its graph."""
+        chosen = request.selection
+        return bool(request.model.lemma_names) and (bool(chosen.temporal) or not chosen.errors)
+
+    def check(self, request: Request) -> Run:
+        if request.is_beside_explorer:
+            return self._prove_from_lemmas(request)
+        if request.option(NO_LEMMAS) or all(is_ctl(formula) for _, formula in request.selection.temporal):
+            return super().check(request)
+        return self._check_with_runs(request)
+
+    def _prove_from_lemmas(self, request: Request) -> Run:
+        """Try only the proof from lemmas: ``bmc --try-proofs`` has the other methods."""
+        from conclave.checking.engines.symbolic.lemma_verdicts import LemmaCheck
+        from conclave.smt.lemmas.prover import OpenErrors
+
+        request.report_activity("a proof from lemmas", is_promising=bool(request.model.lemma_names))
+        verdicts = []
+        for verdict in LemmaCheck(request).verdicts(request.deadline.remaining, OpenErrors.FULL_LINK):
+            verdicts.append(verdict)
+            if verdict.outcome is Outcome.HOLDS and request.on_verdict is not None:
+                request.on_verdict(verdict)
+        return timed_run(request, request.model, verdicts, ())
+
+    def _check_with_runs(self, request: Request) -> Run:
+        """Try the proof from lemmas, and the other methods on the state properties that it leaves."""
+        from conclave.checking.engines.symbolic.lemma_verdicts import LemmaCheck
+        from conclave.smt.lemmas.prover import OpenErrors
+
+        chosen = request.selection
+        model = request.model
+        certificate = request.option(CERTIFICATE)
+        states = [prop.name for prop in _state_properties(request)]
+        if certificate is not None and (states or len(chosen.temporal) != 1):
+            raise UsageError("--certificate is about one property: name it with --property, such as termination")
+
+        seconds = request.deadline.remaining
+        if seconds is not None and states:
+            seconds /= 2
+        # The other methods could exclude model errors only up to a lower limit of the counters.
+        tolerated = OpenErrors.FULL_LINK if model.counting else OpenErrors.ANY
+        check = LemmaCheck(request, certificate)
+        verdicts = {verdict.property: verdict for verdict in check.verdicts(seconds, tolerated)}
+
+        # A proof by the other methods says more, since it excludes all model errors.
+        needs_errors = chosen.errors or bool(check.conditional - {*states})
+        proved = {name for name, v in verdicts.items() if v.outcome is Outcome.HOLDS} - check.conditional
+        left = [name for name in states if needs_errors or name not in proved]
+        if needs_errors and not chosen.errors:
+            left.insert(0, NO_MODEL_ERROR.name)
+
+        interrupted = any(verdict.cause is Cause.INTERRUPT for verdict in verdicts.values())
+        left_out = dict(chosen.left_out)
+        others: dict[str, Verdict] = {}
+        if left and not interrupted:
+            options = {name: value for name, value in request.options.items() if name != CERTIFICATE.name}
+            result = super().check(replace(request, properties=left, options=options))
+            others = {verdict.property: verdict for verdict in result.verdicts}
+            left_out |= result.left_out
+            interrupted = result.interrupted
+
+        errors = others.get(NO_MODEL_ERROR.name)
+        verdicts = {name: _given_errors(v, errors, name in check.conditional) for name, v in verdicts.items()}
+        if errors is not None and not chosen.errors and errors.outcome is not Outcome.MODEL_ERROR:
+            del others[NO_MODEL_ERROR.name]
+        others = {name: v for name, v in others.items() if v.outcome is not Outcome.UNKNOWN or name not in proved}
+
+        notes = [f"the certificate is in {v.certificate}" for v in verdicts.values() if v.certificate is not None]
+        if certificate is not None and not notes:
+            notes.append(f"no certificate is written: {chosen.temporal[0][0].name} is not proved")
+        merged = {**others, **verdicts, **others}  # the state properties come first
+        return timed_run(request, model, merged.values(), notes, interrupted=interrupted, left_out=left_out)
+
+
+def _given_errors(verdict: Verdict, errors: Verdict | None, is_conditional: bool) -> Verdict:
+    """Adapt a proof that leaves model errors open to the verdict on them, if there is one."""
+    outcome = Outcome.UNKNOWN if errors is None else errors.outcome
+    if not verdict.extent.excludes_errors or (outcome is Outcome.UNKNOWN and not is_conditional):
+        return verdict
+
+    if outcome is not Outcome.HOLDS:
+        problem = "has" if outcome is Outcome.MODEL_ERROR else "may have"
+        reason = f"the proof is about runs without a model error, and the model {problem} one"
+        return replace(verdict, outcome=Outcome.UNKNOWN, reason=reason, certificate=None)
+
+    if errors is not None and errors.horizon != verdict.horizon:
+        return verdict
+    *details, caveat = verdict.extent.details
+    extent = replace(verdict.extent, details=tuple(details), excludes_errors=False)
+    return replace(verdict, extent=extent, scope=verdict.scope.replace(f", {caveat}", ""))

@@ -1,0 +1,140 @@
+"""Verdicts from the model's lemmas and from the end of all runs; see ``smt/lemmas/claims.py``."""
+
+from __future__ import annotations
+
+import time
+from collections.abc import Iterator
+from dataclasses import replace
+from functools import partial
+from pathlib import Path
+
+from conclave.audit.random_runs import RandomRunAudit
+from conclave.base.deadline import Cause, GaveUp, Interrupted, interruptible
+from conclave.base.numerals import plural
+from conclave.checking.verdicts.certificates import save_certificate, subject_with_sizes
+from conclave.checking.verdicts.states import inapplicable_properties
+from conclave.checking.verdicts.temporal import formula_errors
+from conclave.checking.verdicts.unknown import stopped_by
+from conclave.language.formulas.formula import Formula, StepAtom, is_ctl
+from conclave.language.model import Model
+from conclave.language.properties import Property, TemporalProperty
+from conclave.liveness.graph.step_names import matches_step_name, parse_step_names
+from conclave.liveness.resolve import resolve_atoms
+from conclave.runs.property_selection import PropertySelection
+from conclave.runs.request import Request
+from conclave.runs.scope_text import Extent, Method
+from conclave.runs.verdict import Outcome, Stop, Verdict, VerdictBuilder
+from conclave.smt.certificate import CertificateSubject
+from conclave.smt.effort import INDUCTION
+from conclave.smt.lemmas.certificate import certificate_text, verify
+from conclave.smt.lemmas.claims import Claim, ProofSystem
+from conclave.smt.lemmas.prover import LemmaProof, LemmaProver, OpenErrors
+from conclave.smt.limits import Limits
+from conclave.smt.script import CertificateCheck
+from conclave.smt.solvers import session
+
+_RUNS = {
+    OpenErrors.NONE: (),
+    OpenErrors.FULL_LINK: ("runs without a full link or queue",),
+    OpenErrors.ANY: ("runs without a model error",),
+}
+
+
+class LemmaCheck:
+    """Tries to prove the plain state properties and the LTL formulas of a request.
+
+    conditional: the proofs that stand only if the model has no error. An error can end a loop, or hide a bad state.
+    """
+
+    def __init__(self, request: Request, certificate: Path | None = None) -> None:
+        self._request = request
+        self._certificate = certificate
+        self._states = [prop for prop in request.selection.states if prop.is_plain]
+        self._formulas = linear_formulas(request.selection)
+        self._properties: dict[str, Property | TemporalProperty] = {prop.name: prop for prop in self._states}
+        self._properties |= {prop.name: prop for prop in self._formulas}
+        self.conditional: set[str] = set()
+
+    def verdicts(self, seconds: float | None, tolerated: OpenErrors) -> Iterator[Verdict]:
+        """Yield a verdict for each property that applies, as soon as it is known."""
+        request = self._request
+        limits = Limits(seconds, memory=request.memory >> 20)
+        pending = dict(self._properties)
+        started = time.perf_counter()
+        try:
+            with session(), interruptible(limits):
+                subject = ProofSystem(request.model, self._states, list(pending))
+                for name in inapplicable_properties(self._states, subject.system):
+                    del pending[name]
+
+                audit = RandomRunAudit(subject.system, self._states)
+                claims = [_claim(subject, prop, self._formulas) for prop in pending.values()]
+                for claim, result in LemmaProver(subject, limits).prove(claims, tolerated):
+                    if isinstance(result, str):
+                        verdict = self._unknown(claim.name, Stop(Cause.INCONCLUSIVE, f"no proof found: {result}"))
+                    else:
+                        audit.confirm([claim.name], request.deadline.elapsed)
+                        verdict = self._holds(subject, claim, result)
+                    del pending[claim.name]
+                    yield replace(verdict, seconds=time.perf_counter() - started)
+        except (GaveUp, KeyboardInterrupt) as problem:
+            stop = stopped_by(problem if isinstance(problem, GaveUp) else Interrupted("interrupted"), limits)
+            yield from (self._unknown(name, stop) for name in pending)
+
+    def _unknown(self, name: str, stop: Stop) -> Verdict:
+        builder = VerdictBuilder(INDUCTION, self._request.model, Extent(Method.SYMBOLIC))
+        return builder.unknown(self._properties[name], stop)
+
+    def _holds(self, subject: ProofSystem, claim: Claim, proof: LemmaProof) -> Verdict:
+        request = self._request
+        prop = self._properties[claim.name]
+        if proof.open_errors is OpenErrors.ANY:
+            self.conditional.add(claim.name)
+
+        details = ("by induction", *_RUNS[proof.open_errors])
+        extent = Extent(Method.SYMBOLIC, details=details, excludes_errors=proof.open_errors is not OpenErrors.NONE)
+        builder = VerdictBuilder(INDUCTION, request.model, extent, horizon=subject.horizon)
+
+        invariant = plural(len(proof.lemmas), "lemma") if proof.lemmas else "the types"
+        reason = f"by an invariant from {invariant}"
+        vacuous = None
+        if isinstance(prop, TemporalProperty):
+            reason = f"no run puts it off forever, by stabilizing signals; none ends too early, {reason}"
+        elif prop.lacking is not None and subject.predicates[prop.name].is_always_true:
+            vacuous = prop.lacking.missing
+
+        if self._certificate is not None:
+            origin = subject_with_sizes(request.name, request.model, prop.name)
+            save_certificate(self._certificate, certificate_text(subject, claim, proof, origin))
+        return builder.build(prop, Outcome.HOLDS, reason, vacuous=vacuous, certificate=self._certificate)
+
+
+def linear_formulas(selection: PropertySelection) -> dict[TemporalProperty, Formula]:
+    return {prop: formula for prop, formula in selection.temporal if not is_ctl(formula)}
+
+
+def check_lemma_certificate(
+    text: str, model: Model, selection: PropertySelection, origin: CertificateSubject, limits: Limits
+) -> CertificateCheck:
+    """Check a certificate about the one property in ``selection``."""
+    formulas = linear_formulas(selection)
+    if not formulas:
+        return CertificateCheck(False, f"no proof by stabilizing signals is about {origin.property}")
+
+    (prop,) = formulas
+    with session():
+        subject = ProofSystem(model, (), [prop.name])
+        return verify(text, subject, _claim(subject, prop, formulas), limits)
+
+
+def _claim(subject: ProofSystem, prop: Property | TemporalProperty, formulas: dict[TemporalProperty, Formula]) -> Claim:
+    if isinstance(prop, Property):
+        return subject.state_claim(prop)
+
+    model = subject.model
+    with formula_errors(prop):
+        formula = resolve_atoms(model, formulas[prop])
+        for part in formula.walk():
+            if isinstance(part, StepAtom):
+                parse_step_names(model, part.name)  # raises for an unknown name
+        return subject.temporal_claim(prop.name, formula, partial(matches_step_name, model))

@@ -1,0 +1,175 @@
+"""What a proof from lemmas has to show, and why that implies the property.
+
+The *invariant* is the conjunction of the types and of those lemmas that hold initially and that every step preserves.
+
+A state property holds if the invariant excludes the states that violate it. An LTL formula holds if
+
+1. no run takes infinitely many steps, unless that satisfies the formula: the run takes an *excused* step infinitely
+   often, such as a fault that is assumed to stop, or it visits a state that *fulfills* the formula. Unfair rules and
+   other faults are steps like any other. ``ranking.py`` shows this;
+2. the invariant excludes the *bad ends*: states in which no fair step is enabled, and in which stuttering forever may
+   violate the formula. This is the only use of fairness: a finite run that leaves a fair step enabled is unfair.
+
+A step that ``within`` cuts off does not prevent an end, since the bound may be all that stops an endless loop.
+
+Counters are not normalized, since then every step would change all of them. Each obligation is about one step from any
+state, and neither lemmas nor signals can observe a shift of all counters. So the proof covers every run in which the
+counters are at most ``counter_limit`` apart, however large they get. No signal depends on a counter, so that limit ends
+no loop, and a step beyond it does prevent an end.
+
+A step with a model error has no successor, and prevents an end. So the invariant must exclude model errors as well, or
+the verdict must say which it leaves open.
+"""
+
+from collections.abc import Sequence
+from contextlib import suppress
+from dataclasses import dataclass
+from functools import cached_property
+
+import z3
+
+from conclave.base.errors import ModelMistake
+from conclave.compiler.compile import compile_model
+from conclave.compiler.conversion import SpreadExceeded
+from conclave.language.data.counters import counter_types
+from conclave.language.data.sizes import open_sizes
+from conclave.language.formulas.final_conditions import excusing_steps, final_condition, witness_condition
+from conclave.language.formulas.formula import Formula, atoms_of
+from conclave.language.formulas.negation_normal_form import Literal, to_nnf
+from conclave.language.lemmas import lemmas_for
+from conclave.language.model import Model
+from conclave.language.properties import Property, Scope
+from conclave.runs.absolute_counters import absolute_model
+from conclave.runs.horizon import HORIZONS
+from conclave.runs.property_selection import state_properties
+from conclave.smt.encoding import Encoding
+from conclave.smt.lasso_search import StepMatcher
+from conclave.smt.numbers import Term
+from conclave.transitions.expr import Expr
+from conclave.transitions.state_formulas import StateFormulas
+from conclave.transitions.system import Instance, Predicate
+
+
+@dataclass(frozen=True, eq=False)
+class Claim:
+    """A property holds if no reachable state is ``bad``, and the steps in ``finite`` cannot go on forever.
+
+    finite: the indices of these steps in the encoding. None for a state property.
+    fulfilled: the states after which they may.
+    """
+
+    name: str
+    bad: Term
+    finite: frozenset[int] | None = None
+    fulfilled: Term | None = None
+
+
+class ProofSystem:
+    """A model as Z3 terms, with absolute counters, and with the state ``properties`` compiled.
+
+    targets: the names of all properties that are to be proved.
+    """
+
+    def __init__(self, model: Model, properties: Sequence[Property], targets: Sequence[str]) -> None:
+        self.model = model
+        self._targets = targets
+        self.counter_limit: int | None = None
+        if model.counting:
+            spread = max(kind.spread for kind in counter_types(model))
+            self.counter_limit = (1 << (spread + 1).bit_length()) - 1
+            model = absolute_model(model, self.counter_limit)
+
+        self.system = compile_model(model, list(properties))
+        self.predicates = dict(zip((prop.name for prop in properties), self.system.predicates, strict=True))
+
+    @cached_property
+    def encoding(self) -> Encoding:
+        return Encoding(self.system)
+
+    @cached_property
+    def steps(self) -> dict[int, Instance]:
+        """The instances that have a successor, by index."""
+        rules = self.system.rules
+        return {k: step for k, step in enumerate(self.system.instances) if rules[step.rule] not in HORIZONS}
+
+    @property
+    def horizon(self) -> str:
+        """The bounds up to which a proof holds."""
+        bounds = [text for text in self.system.horizon if not isinstance(text, SpreadExceeded)]
+        if self.counter_limit is not None:
+            bounds.append(f"counters are at most {self.counter_limit} apart")
+        return " and ".join(bounds)
+
+    @cached_property
+    def lemmas(self) -> dict[str, Term]:
+        """The candidates for the invariant by name: the model's invariants, and its lemmas that need no history."""
+        model = self.model
+        invariants = (prop for prop in state_properties(model) if prop.scope is Scope.ALWAYS and prop.is_plain)
+        functions = {prop.name: prop.function for prop in invariants}
+        for target in [*functions, *self._targets]:
+            functions |= {name: getattr(type(model), name) for name in lemmas_for(model, target)}
+
+        predicates: dict[str, Predicate] = {}
+        for name, function in functions.items():
+            with suppress(ModelMistake):
+                predicates[name] = self.system.compile_predicate(name, function)
+        return {name: self._holds(predicate) for name, predicate in predicates.items() if not predicate.is_always_true}
+
+    def state_claim(self, prop: Property) -> Claim:
+        blocking = [step.instance for step in self.encoding.instances if prop.scope not in step.checked_scopes]
+        is_asked = z3.Not(self._any([part for step in blocking for part in (step.guard, step.error)]))
+        return Claim(prop.name, z3.And(is_asked, z3.Not(self._holds(self.predicates[prop.name]))))
+
+    def temporal_claim(self, name: str, formula: Formula, matches: StepMatcher) -> Claim:
+        """Return the claim of an LTL formula with resolved atoms."""
+        nnf = to_nnf(formula)
+        formulas = StateFormulas(self.system)
+        truth = self.encoding.translator.truth
+        ends_well = truth(formulas.value(final_condition(nnf)))
+        fulfilled = truth(formulas.value(witness_condition(nnf)))
+        for atom in atoms_of(formula).values():  # each of them may have a model error
+            formulas.value(Literal(atom, True))
+
+        excused = list(excusing_steps(nnf))
+        finite = frozenset(
+            index
+            for index, step in self.steps.items()
+            if not any(matches(text, self.system.rules[step.rule].name, step.arguments) for text in excused)
+        )
+        bad = z3.Or(z3.And(self._may_end, z3.Not(ends_well)), truth(formulas.error))
+        return Claim(name, bad, finite=finite, fulfilled=fulfilled)
+
+    @cached_property
+    def error(self) -> Term:
+        """The condition that some step has a model error."""
+        return self.encoding.error
+
+    @cached_property
+    def grave_error(self) -> Term:
+        """The same, apart from a full link or queue. If a capacity is open, its value must not decide anything."""
+        if any(size.keyword for size in open_sizes(self.model)):
+            return self.error
+
+        terms = self.system.terms
+        errors = []
+        for step in self.steps.values():
+            room = (check for check in step.checks if check.capacity_of is not None)
+            is_full = terms.or_(*(terms.and_(check.path, check.guard, terms.not_(check.holds)) for check in room))
+            errors.append(terms.and_(step.error, terms.not_(is_full)))
+        return self._any(errors)
+
+    @cached_property
+    def _may_end(self) -> Term:
+        system = self.system
+        fair = [step for step in self.steps.values() if system.rules[step.rule].is_fair]
+        reasons = [part for step in fair for part in (step.guard, step.error)]
+        if all(isinstance(text, SpreadExceeded) for text in system.horizon):
+            reasons += [step.condition for step in system.cut_off if system.rules[step.block.rule].is_fair]
+        return z3.Not(self._any(reasons))
+
+    def _holds(self, predicate: Predicate) -> Term:
+        value, error = self.encoding.translator.values([predicate.value, predicate.error])
+        return z3.And(value, z3.Not(error))
+
+    def _any(self, conditions: Sequence[Expr]) -> Term:
+        return z3.Or(z3.BoolVal(False), *self.encoding.translator.values(conditions))
