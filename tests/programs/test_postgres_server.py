@@ -423,6 +423,9 @@ def test_at_the_tick_of_its_expiry_a_lease_may_be_either_but_does_not_come_back(
         "SELECT * FROM t OFFSET 1",
         "SELECT * FROM pg_class",
         "SELECT random()",
+        "SELECT (SELECT)",
+        "SELECT interval '99999999999 days'",
+        "SELECT timestamptz '9999-12-31' + interval '2 days'",
         "SELECT now() + interval '1 month'",
         "SELECT pg_try_advisory_lock(id) FROM t",
         "SELECT id FROM t WHERE EXISTS (SELECT 1 FROM log WHERE number = t.id)",
@@ -486,3 +489,12 @@ def test_timestamps_age_while_the_server_is_down():
     pytest.importorskip("pg8000")
     run = check(f"{ROOT}/tests/programs/samples/postgres_clients.py:Aging", n=1, engine="explorer")
     assert run.holds
+
+
+@pytest.mark.parametrize("name", ["psycopg2", large("psycopg"), large("asyncpg")])
+def test_the_refusal_of_a_compiled_client_names_pg8000(tmp_path, name):
+    (tmp_path / f"{name}.py").touch()
+    program = f"class Node(Program):\n    def main(self):\n        import {name}\n"
+    (tmp_path / "node.py").write_text(f"from conclave import Program\n{program}")
+    with pytest.raises(ModelMistake, match=f"(?s)node.py:4.*imports {name}.*use pg8000"):
+        check(tmp_path / "node.py", n=1, engine="explorer")

@@ -21,9 +21,11 @@ from conclave.base.errors import ModelMistake
 from conclave.language.diagnostics.source_positions import LIBRARY_DIRS, is_checker_file
 from conclave.programs.loading import kernel
 from conclave.programs.loading.code import is_installed
-from conclave.programs.machine.scheduler import Machine, caller, frames_of, using
+from conclave.programs.machine.scheduler import Machine, caller, frames_of, refuse, using
 
 _REMEDY = "use a library in Python, or replace the call in main"
+_POSTGRES_CLIENTS = ("asyncpg", "psycopg", "psycopg2")
+"""Their input and output is compiled code, or needs the real event loop."""
 _OWN_DEPENDENCIES = ("greenlet", "numpy")
 """Conclave imports these itself. NumPy starts threads as it is imported."""
 
@@ -161,6 +163,16 @@ def _without_bytecode() -> Iterator[None]:
         yield
     finally:
         sys.dont_write_bytecode = before
+
+
+def refuse_client(name: str) -> None:
+    """Called before any module is loaded. Withhold or refuse a client of which another one works."""
+    if name in _POSTGRES_CLIENTS:
+        with kernel.guarded(None):
+            if _is_optional(frames_of(sys._getframe())):
+                raise NotVirtual(f"No module named {name!r}", name=name)
+        remedy = "use pg8000 with PostgresServer: pg8000.dbapi.connect(...), or postgresql+pg8000:// in SQLAlchemy"
+        refuse(f"the program imports {name}, which is compiled: its input and output would be real", remedy)
 
 
 def is_dispensable() -> bool:

@@ -21,7 +21,7 @@ from conclave.actors.sandbox import restart_watchdog, without_collector
 from conclave.programs.identity.journal import Change, Journal
 from conclave.programs.loading import kernel, library, stand_ins
 from conclave.programs.loading.code import compile_file, is_installed
-from conclave.programs.loading.compiled import Admitted, CompiledPackages, NotVirtual, is_dispensable
+from conclave.programs.loading.compiled import Admitted, CompiledPackages, NotVirtual, is_dispensable, refuse_client
 from conclave.programs.loading.importer import Importer
 from conclave.programs.machine import gaps
 from conclave.programs.machine.console import CONSOLE
@@ -120,6 +120,7 @@ class Modules:
     def _load(self, original: Any, spec: Any) -> Any:
         """Load a module that the machinery has found: for all processes if possible."""
         name = spec.name
+        refuse_client(name)
         is_own = self._is_own(spec)
         if is_own and self._is_sharing:
             raise Impure  # a library that imports a module of one process cannot be shared

@@ -15,7 +15,7 @@ from conclave.programs.servers.postgres.errors import SqlError, Unsupported
 from conclave.programs.servers.postgres.evaluation import Evaluator
 from conclave.programs.servers.postgres.execution import Execution, plain, stored
 from conclave.programs.servers.postgres.plans import Plan, parse, plan_of, schema_of, split
-from conclave.programs.servers.postgres.values import OIDS, decode, encode, to_text
+from conclave.programs.servers.postgres.values import OIDS, convert, to_text
 from conclave.programs.servers.server import Connection
 
 _PLANNED = ("SelectStmt", "InsertStmt", "UpdateStmt", "DeleteStmt")
@@ -40,7 +40,7 @@ class Step(NamedTuple):
     has_unordered_rows: bool
 
 
-@lru_cache(maxsize=2**16)
+@lru_cache(maxsize=2**14)
 def step(state: State, timing: Timing, counts_locks: bool, event: str, *arguments: Any) -> Step | None:
     """Call the method ``event`` of ``Backend``. Return None if the outcome of a tie has to be chosen first."""
     clock = Clock(timing, list(moments_in(state)), state.late_at == timing.now)
@@ -185,9 +185,10 @@ class Backend:
                 return
             except SqlError as error:
                 self._fail(connection, error)
-            except Unsupported as error:
+            except (Unsupported, OverflowError) as error:
+                what = error if isinstance(error, Unsupported) else "such a large value"
                 place = f", in: {' '.join(self._statement.split())}" if self._statement else ""
-                raise ModelMistake(f"PostgresServer does not support {error}{place}", _REMEDY) from None
+                raise ModelMistake(f"PostgresServer does not support {what}{place}", _REMEDY) from None
 
     def _send(self, connection: Connection, code: bytes, body: bytes = b"") -> None:
         self.replies[connection] += wire.message(code, body)
@@ -240,7 +241,8 @@ class Backend:
         if self.database.name not in ("", name):
             raise Unsupported(f"two databases, {self.database.name} and {name}")
         self.database.name = name
-        timeouts = tuple(sorted(item for option in options.items() for item in commands.setting(*option).items()))
+        settings = (item for option in options.items() for item in commands.setting(*option).items())
+        timeouts = tuple(sorted(item for item in settings if item[1]))
         session.settings = timeouts, timeouts, timeouts
         session.is_open = True
 
@@ -271,8 +273,10 @@ class Backend:
             self._bind(connection, session, reader)
         elif code == b"E":
             job = self._portal(session, reader.string())
+            if reader.number(4):
+                raise Unsupported("fetching a part of a result")
             session.portal = None
-            self._start(session, job._replace(max_rows=reader.number(4)))
+            self._start(session, job)
         elif code == b"D" and reader.take(1) == b"S":
             job = self._prepared(session, reader.string())
             oids = [OIDS[kind] for kind in self._parameters(connection, job)]
@@ -324,16 +328,14 @@ class Backend:
                 raise SqlError("42P18", f"could not determine data type of parameter ${number}")
         return [kinds[number] for number in numbers]
 
-    def _columns(self, connection: Connection, job: Job) -> list[tuple[str, str, bool]] | None:
-        """Return the name and the type of each column of the result, and whether it is sent in binary form."""
+    def _columns(self, connection: Connection, job: Job) -> list[tuple[str, str]] | None:
+        """Return the name and the type of each column of the result."""
         plan = self._plan(connection, job)
         if plan and plan.outputs is not None:
-            columns = [(output.name, output.term.kind) for output in plan.outputs]
-        elif job.statement and parse(job.statement)[0] == "VariableShowStmt":
-            columns = [(parse(job.statement)[1]["name"], "text")]
-        else:
-            return None
-        return [(*column, _is_binary(job.formats, k)) for k, column in enumerate(columns)]
+            return [(output.name, output.term.kind) for output in plan.outputs]
+        if job.statement and parse(job.statement)[0] == "VariableShowStmt":
+            return [(parse(job.statement)[1]["name"], "text")]
+        return None
 
     def _prepare(self, connection: Connection, session: Session, reader: wire.Reader) -> None:
         name = reader.string()
@@ -360,21 +362,20 @@ class Backend:
         values = reader.values()
         if len(values) != len(kinds):
             raise SqlError("08P01", f"bind message supplies {len(values)} parameters, but {len(kinds)} are required")
+        if any(formats + reader.numbers(2)):
+            raise Unsupported("values in binary form")
 
-        arguments = []
-        for k, (data, kind) in enumerate(zip(values, kinds, strict=True)):
-            value = None if data is None else decode(self._clock, data, kind, _is_binary(formats, k))
-            arguments.append(stored(value, kind))
-        session.portal = job._replace(arguments=tuple(arguments), formats=reader.numbers(2))
+        arguments = (
+            None if data is None else stored(convert(self._clock, data.decode(), "unknown", kind), kind)
+            for data, kind in zip(values, kinds, strict=True)
+        )
+        session.portal = job._replace(arguments=tuple(arguments))
         self._send(connection, b"2")
 
     def _describe(self, connection: Connection, job: Job, has_no_data: bool = True) -> None:
         columns = self._columns(connection, job)
         if columns is not None:
-            fields = (
-                name.encode() + struct.pack("!xihihih", 0, 0, OIDS[kind], -1, -1, is_binary)
-                for name, kind, is_binary in columns
-            )
+            fields = (name.encode() + struct.pack("!xihihih", 0, 0, OIDS[kind], -1, -1, 0) for name, kind in columns)
             self._send(connection, b"T", struct.pack("!h", len(columns)) + b"".join(fields))
         elif has_no_data:
             self._send(connection, b"n")
@@ -411,19 +412,13 @@ class Backend:
 
     def _finish(self, connection: Connection, job: Job, tag: str) -> None:
         columns = self._columns(connection, job)
-        for row in job.results[: job.max_rows or None] if columns is not None else ():
+        for row in job.results if columns is not None else ():
             body = struct.pack("!h", len(row))
-            for value, (_, kind, is_binary) in zip(row, columns or (), strict=True):
-                data = None if value is None else encode(self._clock, plain(value), kind, is_binary)
+            for value, (_, kind) in zip(row, columns or (), strict=True):
+                data = None if value is None else to_text(self._clock, plain(value), kind).encode()
                 body += struct.pack("!i", -1) if data is None else struct.pack("!i", len(data)) + data
             self._send(connection, b"D", body)
-
-        if columns is not None and 0 < job.max_rows < len(job.results) and "FOR " in job.statement.upper():
-            raise Unsupported("a query that locks more rows than the client fetches")
-        if columns is not None and 0 < job.max_rows <= len(job.results):
-            self._send(connection, b"s")
-        else:
-            self._send(connection, b"C", tag.encode() + b"\0")
+        self._send(connection, b"C", tag.encode() + b"\0")
 
     def _wait(self, connection: Connection, session: Session, job: Job, wait: Wait) -> None:
         now = self._clock.read()
@@ -440,8 +435,3 @@ class Backend:
         session.job = job._replace(awaited=wait.awaited, deadline=stored(deadline, "timestamp"), timeout=timeout)
         self.database.refuse_deadlock(connection)
         raise wait
-
-
-def _is_binary(formats: tuple[int, ...], position: int) -> bool:
-    """One format stands for all columns, and none for text."""
-    return bool(formats and formats[min(position, len(formats) - 1)])

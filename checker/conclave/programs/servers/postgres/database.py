@@ -53,14 +53,13 @@ class Job(NamedTuple):
     """A statement that has begun, with all that it needs to go on after a wait.
 
     todo: the rows that are left; None until the statement has taken its snapshot.
+    written: the rows that an INSERT has written, or the columns that a query of advisory locks has computed.
     awaited: a lock, or a session whose transaction has to end. None if the job only lets others run.
     """
 
     statement: str
     declared: tuple[str, ...]
     arguments: Values
-    formats: tuple[int, ...] = ()
-    max_rows: int = 0
     started: Moment | None = None
     subqueries: Values = ()
     todo: tuple[Any, ...] | None = None

@@ -6,7 +6,7 @@ from functools import cmp_to_key, partial
 from typing import Any
 
 from conclave.programs.servers.postgres.clock import Clock
-from conclave.programs.servers.postgres.errors import SqlError
+from conclave.programs.servers.postgres.errors import SqlError, Unsupported
 from conclave.programs.servers.postgres.values import TIMESTAMPS, convert, hash_text
 
 
@@ -19,10 +19,11 @@ class Evaluator:
     def __call__(self, expression: str, names: Mapping[str, Any]) -> Any:
         if self._sqlite is None:
             self._sqlite = self._connect()
+        self._error = None
         try:
             return self._sqlite.execute(f"SELECT {expression}", names).fetchone()[0]
-        except sqlite3.OperationalError as error:
-            raise self._error or error from None
+        except sqlite3.Error as error:
+            raise self._error or Unsupported(f"this expression ({error})") from None
 
     def close(self) -> None:
         if self._sqlite is not None:

@@ -212,7 +212,8 @@ class _Planner:
 
         query = self.select(fields)
         self.subqueries.append((name, query))
-        assert query.outputs is not None
+        if not query.outputs or (name == "EXPR_SUBLINK" and len(query.outputs) > 1):
+            raise Unsupported("a subquery with this number of columns")
         return Term(f":s{len(self.subqueries) - 1}", "bool" if name == "EXISTS_SUBLINK" else query.outputs[0].term.kind)
 
     def select(self, fields: Node, into: list[Column] | None = None) -> Plan:

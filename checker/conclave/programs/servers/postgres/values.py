@@ -33,8 +33,6 @@ TEXTS = ("varchar", "text")
 """In each of these groups, a type is converted to the later ones implicitly."""
 
 _EPOCH = datetime(1970, 1, 1, tzinfo=UTC)
-_BINARY_EPOCH = 946_684_800 * 10**6
-_LAYOUTS = {"bool": "!b", "int2": "!h", "int4": "!i", "int8": "!q", "float8": "!d"} | dict.fromkeys(TIMESTAMPS, "!q")
 _MICROSECOND = timedelta(microseconds=1)
 _SPECIAL_DATES = {"epoch": 0, "infinity": INFINITY, "-infinity": -INFINITY}
 _UNITS = {
@@ -102,7 +100,7 @@ def parse_interval(text: str) -> int:
         text = f"{time[1]} h {time[2]} min {time[3] or 0} s"
     quantities = re.findall(_QUANTITY, text)
     parts = [float(n) * size for n, unit in quantities for names, size in _UNITS.items() if re.fullmatch(names, unit)]
-    if not parts or len(parts) != len(quantities) or re.sub(_QUANTITY, "", text):
+    if not parts or len(parts) != len(quantities) or re.sub(_QUANTITY, "", text) or abs(sum(parts)) > 1e17:
         raise Unsupported(f"the interval '{text}'")
     return round(sum(parts))
 
@@ -142,36 +140,6 @@ def _interval_text(value: int) -> str:
     minutes, seconds = divmod(span.seconds, 60)
     time = f"{sign}{minutes // 60:02}:{minutes % 60:02}:{seconds:02}.{span.microseconds:06}".rstrip("0").rstrip(".")
     return f"{sign}{span.days} days {time}" if span.days else time
-
-
-def encode(clock: Clock, value: Any, kind: str, is_binary: bool) -> bytes:
-    if not is_binary or kind in (*TEXTS, "void"):
-        return to_text(clock, value, kind).encode()
-    if kind == "uuid":
-        return UUID(value).bytes
-    if kind == "interval":
-        return struct.pack("!qii", clock.exact(value), 0, 0)
-    if kind in TIMESTAMPS:
-        value = clock.dated(value) - _BINARY_EPOCH
-    return struct.pack(_layout(kind, value), value)
-
-
-def decode(clock: Clock, data: bytes, kind: str, is_binary: bool) -> Any:
-    if not is_binary or kind in TEXTS:
-        return convert(clock, data.decode(), "unknown", kind)
-    if kind == "uuid":
-        return str(UUID(bytes=data))
-    if kind == "interval":
-        microseconds, days, months = struct.unpack("!qii", data)
-        return microseconds + parse_interval(f"{days} days {months} months".removesuffix(" 0 months"))
-    (value,) = struct.unpack(_layout(kind), data)
-    return clock.dated(value + _BINARY_EPOCH) if kind in TIMESTAMPS else value
-
-
-def _layout(kind: str, value: Any = 0) -> str:
-    if kind not in _LAYOUTS or (kind in TIMESTAMPS and abs(value) > INFINITY // 2):
-        raise Unsupported(f"the binary form of this {kind}")
-    return _LAYOUTS[kind]
 
 
 def hash_text(text: str) -> int:

@@ -86,10 +86,5 @@ def _describe(code: bytes, body: bytes) -> str:
         reader.numbers(2)
     elif code != b"D" or not body.startswith(b"\0"):
         return ""
-    values = ", ".join("NULL" if value is None else _shown(value) for value in reader.values())
+    values = ", ".join("NULL" if value is None else value.decode() for value in reader.values())
     return f"execute ({values})" if code == b"B" else f"({values})"
-
-
-def _shown(value: bytes) -> str:
-    text = value.decode(errors="replace")
-    return text if text.isprintable() and "\ufffd" not in text else f"0x{value.hex()}"
