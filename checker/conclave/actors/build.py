@@ -16,6 +16,7 @@ from conclave.actors.tables import GlobalPredicate, predicate_of
 from conclave.base.errors import ModelMistake
 from conclave.language.classes.declarations import SUBJECT
 from conclave.language.classes.marks import INVARIANT, MARK_KINDS, REACHABLE, put_mark
+from conclave.language.compatibility.additions import additions_of
 from conclave.language.diagnostics.source_positions import class_position, position_of
 from conclave.language.model import Model
 from conclave.language.params import Parameter
@@ -49,7 +50,9 @@ def model_class(cls: type[Actor]) -> type[Model]:
     system = subject.system
 
     for name, attr in attrs.items():
-        if hasattr(system, name) and not (isinstance(attr, Parameter) and name in system.declared_parameters):
+        is_added = any(name in addition.names for addition in additions_of(system) if addition.owner is system)
+        is_parameter = isinstance(attr, Parameter) and name in system.declared_parameters
+        if hasattr(system, name) and not is_parameter and not is_added:
             place = declared[name].position if name in declared else class_position(cls)
             raise ModelMistake(f"the name {name} belongs to Conclave", "choose another", place)
         party = declared.get(name)

@@ -49,6 +49,8 @@ class SuiteTable:
         if not is_new:  # recorded changes are listed at the end
             for difference in checked.differences:
                 print(f"       {colorize('differs', Outcome.VIOLATED)}: {difference}")
+        if checked.note and not self._is_recording:
+            print(fill(f"note: {checked.note}", 120, initial_indent=" " * 7, subsequent_indent=" " * 9))
 
         for warning in checked.warnings:
             shown = warning

@@ -119,7 +119,8 @@ class ProgramBehavior(Behavior):
         return bool(self.config.values["late_starts"])
 
     def environment_bits(self) -> int:
-        return self.config.size * (2 if has_silence(self.config.values, self.world) else 1)
+        has_upper_half = has_silence(self.config.values, self.world) or self.config.setting("preemptions")
+        return self.config.size * (2 if has_upper_half else 1)
 
     def time_at(self, local: LocalState, reading: int) -> int:
         return local.machine.span - reading

@@ -13,7 +13,7 @@ ADDED_SETTINGS = {"preemptions": 0, "skew": 0, "hash_seeds": 4}
 
 
 @lru_cache(maxsize=16)
-def own_names(cls: type[Actor]) -> frozenset[str]:
+def _own_names(cls: type[Actor]) -> frozenset[str]:
     """Return the names of the parameters and parties that a class declares."""
     return frozenset(declarations(cls))
 
@@ -25,6 +25,12 @@ class ProgramConfig(ActorConfig):
     @classmethod
     def of(cls, config: ActorConfig, world: World) -> "ProgramConfig":
         return cls(**{field.name: getattr(config, field.name) for field in fields(ActorConfig)}, world=world)
+
+    def setting(self, name: str) -> int:
+        """Return a parameter of ``ADDED_SETTINGS``; its default if the program uses the name for something else."""
+        if name in _own_names(self.classes[0]):
+            return ADDED_SETTINGS[name]
+        return int(self.values.get(name, ADDED_SETTINGS[name]))
 
     def has_absolute_time(self, me: int) -> bool:
         """Return whether a process counts time from the beginning, and not from its last step."""

@@ -5,10 +5,12 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, ClassVar
 
 from conclave.actors.model import CRASH, MESSAGE, Numbered
+from conclave.actors.tables import RUNNING
+from conclave.language.compatibility import flags
 from conclave.language.data.domains import Map, Range, Uniform
 from conclave.language.election import Election
 from conclave.language.params import Param
-from conclave.language.rules import receive, within
+from conclave.language.rules import fault, receive, when, within
 from conclave.language.tables import look_up
 from conclave.language.timers import Ticks
 from conclave.programs.config import ADDED_SETTINGS
@@ -26,7 +28,12 @@ class ProgramSystem(ProgramLinks):
     fresh_values = Param(3, "random ids that a line draws before they repeat", least=1)
     hash_seeds = Param(ADDED_SETTINGS["hash_seeds"], "seeds with which each process tries hash() of strings", least=1)
     skew = Param(0, "ticks by which the wall clocks of two processes may differ", least=0, most=1000)
+    preemptions = Param(0, "how often a thread loses the processor although it need not wait", least=0, unlimited=True)
+    __has_hash_seeds__ = flags.HASH_SEEDS
+    __has_skew__ = flags.SKEW
+    __has_preemptions__ = flags.PREEMPTIONS
 
+    preempting = Map(ProgramLinks.Member, bool, initial=False)
     stopwatch = Map(Election.Node, Ticks(lambda m: m._tables.shape.ticks), initial=lambda m: m._constants.spans[: m.n])
     party_stopwatch = Map(
         Range(lambda m: max(m._constants.size - m.n, 1)),
@@ -49,6 +56,17 @@ class ProgramSystem(ProgramLinks):
         self._admit_segment(i, sender)
         self._crash_in_message(i, sender, message, way)
 
+    @fault(i=ProgramLinks.Member)
+    def preemption(self, i: int) -> None:
+        """In the next step of a process, a thread may lose the processor at a lock, a queue, a socket or a file."""
+        when(self.preemptions != 0 and self._constants.is_program[i] and not self.preempting[i])
+        self.preempting[i] = True
+
+    def _environment(self, i: int) -> int:
+        # The status of a process itself needs no bit in the upper half of the mask.
+        is_struck = self.__has_preemptions__ and self.preemptions != 0 and self.preempting[i]
+        return super()._environment(i) + (1 << self._constants.size + i if is_struck else 0)
+
     def _is_held(self, i: int, timer: int) -> bool:
         """After a pause, a read does not time out if the bytes have reached the kernel meanwhile."""
         if not self._constants.has_tcp or self.pauses == 0:
@@ -64,6 +82,8 @@ class ProgramSystem(ProgramLinks):
             within(last_tick)
         super()._take(i, kind, payload, sender, way)
         self.tcp_is_lossy[i] = False
+        if self.__has_preemptions__ and self.preemptions != 0 and self._view(i, RUNNING) == 1:
+            self.preempting[i] = False
         if not self._constants.is_absolute[i] and i < self.n:
             self.stopwatch[i] = self._machine(i, SPAN)
         elif not self._constants.is_absolute[i] and (kind != CRASH or self._machine(i, SPAN) == 0):

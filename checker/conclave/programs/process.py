@@ -22,7 +22,7 @@ from conclave.actors.rewriting import HIDDEN
 from conclave.actors.sandbox import Retuned, StepAborted, without_collector
 from conclave.actors.snapshot import Snapshot
 from conclave.base.errors import ModelMistake, Position
-from conclave.programs.config import ADDED_SETTINGS, ProgramConfig, own_names
+from conclave.programs.config import ProgramConfig
 from conclave.programs.identity.fingerprint import Fingerprint, live_variables
 from conclave.programs.identity.journal import Change
 from conclave.programs.loading.compiled import NotVirtual
@@ -269,7 +269,9 @@ class ProgramProcess(VirtualProcess):
             machine.now = event.now * self.world.tick
         else:
             machine.now += event.now * self.world.tick
-        machine.is_early = event.kind is EventKind.MESSAGE and any(t.deadline == machine.now for t in machine.threads)
+
+        deadlines = (thread.deadline for thread in machine.threads if not thread.is_preempted)
+        machine.is_early = event.kind is EventKind.MESSAGE and machine.now in deadlines
 
     def remains(self) -> Remains:
         return self.files.frozen(), tuple(sorted(self._rounds.items())), self.network.remains()
@@ -386,10 +388,11 @@ class ProgramProcess(VirtualProcess):
             self.modules.resume()
 
     def setting(self, name: str) -> int:
-        """Return a parameter of ``ADDED_SETTINGS``; its default if the program has a parameter of that name."""
-        if name in own_names(self.config.classes[0]):
-            return ADDED_SETTINGS[name]
-        return int(self.config.values.get(name, ADDED_SETTINGS[name]))
+        return self.config.setting(name)
+
+    def is_struck_by_preemption(self) -> bool:
+        """The model says so with the upper bit of the process itself: see ``machine/peers.py``."""
+        return self.suspects(self.config.size + self.me)
 
     def open_choices(self) -> int:
         return len(self.chosen) if self._explored_from is None else self._explored_from

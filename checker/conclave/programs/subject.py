@@ -48,7 +48,8 @@ _SPECULATIVE_MOVES = 1000
 class ProgramSubject(ActorSubject):
     """Unmodified programs, each an actor on a virtual machine."""
 
-    hidden_variables = frozenset({"stopwatch", "party_stopwatch", *BOOKKEEPING})
+    machine_version = 2  # raise it in each release that changes the states of programs
+    hidden_variables = frozenset({"stopwatch", "party_stopwatch", "preempting", *BOOKKEEPING})
     system = ProgramSystem
 
     model: ProgramSystem

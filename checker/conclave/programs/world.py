@@ -19,6 +19,9 @@ class World:
     max_overshoots: ClassVar[float] = 800
     """An absolute clock is late by a little more with each tick, up to this one. The sum stays below 0.5 ms."""
 
+    odds_against_preemption: ClassVar[int] = 1
+    """How many options of a choice let a thread go on. With more, a random step is preempted later."""
+
     def __init__(self, values: Mapping[str, Any]) -> None:
         self._last_tick = values["last_tick"]
         self._given_tick = values["tick_ms"]

@@ -55,11 +55,16 @@ _FAULTS = {
     "wrong_suspicions": ("wrong suspicion", "wrong suspicions"),
     "pauses": ("pause", "pauses"),
     "hangs": ("hang", "hangs"),
+    "preemptions": ("preemption", "preemptions"),
+    "skew": ("tick of skew", "ticks of skew"),
     "drift": ("tick of drift", "ticks of drift"),
     "losses": ("lost message", "lost messages"),
     "cuts": ("lost connection", "lost connections"),
     "duplicates": ("duplicated message", "duplicated messages"),
 }
+
+_OF_PROGRAMS = ("preemptions", "skew")
+"""In a model, a parameter of such a name is the model's own."""
 
 NO_FAULTS = "no faults"
 
@@ -102,6 +107,8 @@ def _effective_faults(model: Model) -> list[str]:
 
     names = []
     for name in filter(model.parameters.__contains__, _FAULTS):
+        if name in _OF_PROGRAMS and not getattr(cls, f"__has_{name}__", False):
+            continue
         steps = [step for step in {*rules, *lost} if budget_parameter(step, model.declared_parameters) == name]
         steps = [step for step in steps if step in lost or rules[step].kind is RuleKind.FAULT]
         obeys = [
@@ -160,7 +167,7 @@ def describe_scope(model: Model, extent: Extent | None = None) -> str:
             parts.append("every n" if is_every_n and name == "n" else f"{name}={parameter.show(value)}")
 
     faults = describe_faults(model)
-    if faults != NO_FAULTS or any(name in model.declared_parameters for name in _FAULTS):
+    if faults != NO_FAULTS or any(name in model.declared_parameters for name in {*_FAULTS} - {*_OF_PROGRAMS}):
         parts.append(faults)
     if extent.method in (Method.EXHAUSTIVE, Method.PARTIAL):
         coverage = "exhaustive" if extent.method is Method.EXHAUSTIVE else "not exhaustive"

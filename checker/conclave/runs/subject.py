@@ -52,6 +52,8 @@ class Subject(ABC):
     """Whether states and messages are Python objects, which a sequence diagram alone does not show."""
     can_share_traces: ClassVar[bool] = True
     """Whether a trace also fits other bindings of the same configuration, such as one with larger sizes."""
+    machine_version: ClassVar[int | None] = None
+    """The version of the virtual machine, if the numbers of states depend on one."""
     hidden_variables: ClassVar[frozenset[str]] = frozenset()
     """Variables of the model that mean nothing to the author."""
 

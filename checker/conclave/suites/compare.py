@@ -10,6 +10,7 @@ from conclave.checking.loading.corrections import Correction, corrections_of
 from conclave.language.diagnostics.warnings import ModelWarning
 from conclave.language.properties import NO_MODEL_ERROR
 from conclave.runs.election_properties import normalize_property_name, unclaimed_properties
+from conclave.runs.subject import subject_class
 from conclave.runs.verdict import TRUE_INITIALLY, Bound, Outcome, Run, Verdict
 from conclave.suites.suite import SIZES, UNTIL, Configuration, suite_files
 
@@ -19,12 +20,16 @@ A_REASON = "a reason"
 
 @dataclass(frozen=True)
 class Mismatch:
-    """A result that differs from the expectation. ``is_permanent``: recording would not resolve it."""
+    """A result that differs from the expectation. ``is_permanent``: recording would not resolve it.
+
+    is_size: whether it is about the number of states or steps, and not about what can happen.
+    """
 
     subject: str
     expected: str
     actual: str
     is_permanent: bool = False
+    is_size: bool = False
 
     def __str__(self) -> str:
         return f"{self.subject}: expected {self.expected}, found {self.actual}"
@@ -45,6 +50,8 @@ class SuiteResult:
     is_cached: bool = False
     """Whether the result comes from the result cache."""
     position: Position | None = None
+    note: str = ""
+    """Why differences were excused."""
 
     @property
     def as_expected(self) -> bool:
@@ -98,7 +105,17 @@ def compare(configuration: Configuration, result: Run, selected: Sequence[str] =
     if result.figures is not None and result.figures.complete:
         differences.extend(_search_mismatches(configuration, result))
     differences.extend(_cost_mismatches(configuration, result))
+
+    are_sizes = bool(differences) and all(difference.is_size for difference in differences)
+    if are_sizes and _is_of_earlier_machine(configuration, result):
+        note = f"an earlier version recorded other sizes ({'; '.join(map(str, differences))}); --record renews them"
+        return SuiteResult(configuration, result, (), note=note)
     return SuiteResult(configuration, result, tuple(differences))
+
+
+def _is_of_earlier_machine(configuration: Configuration, result: Run) -> bool:
+    present = subject_class(type(result.model)).machine_version
+    return present is not None and (configuration.machine or 1) < present
 
 
 def _verdict_mismatches(configuration: Configuration, result: Run, verdict: Verdict) -> Iterator[Mismatch]:
@@ -119,7 +136,8 @@ def _verdict_mismatches(configuration: Configuration, result: Run, verdict: Verd
 
     length = configuration.counterexamples.get(name)
     if length is not None and verdict.trace is not None and len(verdict.trace) != length:
-        yield Mismatch(f"counterexample to {name}", plural(length, "step"), plural(len(verdict.trace), "step"))
+        actual = plural(len(verdict.trace), "step")
+        yield Mismatch(f"counterexample to {name}", plural(length, "step"), actual, is_size=True)
 
     is_vacuity_expected = name in configuration.vacuous or _predates_vacuity_check(configuration, result, verdict)
     if verdict.vacuous and not is_vacuity_expected:
@@ -184,12 +202,15 @@ def _search_mismatches(configuration: Configuration, result: Run) -> Iterator[Mi
     """Compare the sizes and the dead rules of a complete search."""
     for size, actual in sizes_entry(result).items():
         if configuration.sizes.get(size, actual) != actual:
-            yield Mismatch(size, str(configuration.sizes[size]), str(actual))
+            yield Mismatch(size, str(configuration.sizes[size]), str(actual), is_size=True)
 
     dead = set(dead_rules(result))
     expected = set(configuration.never)
-    yield from (Mismatch(f"rule {name}", "to be enabled", "never enabled") for name in sorted(dead - expected))
-    yield from (Mismatch(f"rule {name}", "never enabled", "enabled") for name in sorted(expected - dead))
+    # The rules of a program are Conclave's own, and change with the virtual machine as the sizes do.
+    for name in sorted(dead - expected):
+        yield Mismatch(f"rule {name}", "to be enabled", "never enabled", is_size=True)
+    for name in sorted(expected - dead):
+        yield Mismatch(f"rule {name}", "never enabled", "enabled", is_size=True)
 
 
 def dead_rules(result: Run) -> list[str]:

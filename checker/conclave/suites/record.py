@@ -15,6 +15,7 @@ from conclave.base.errors import UsageError
 from conclave.base.replace_file import replace_file
 from conclave.runs.election_properties import normalize_property_name
 from conclave.runs.engine_names import EXPLORER
+from conclave.runs.subject import subject_class
 from conclave.runs.verdict import Outcome, Run
 from conclave.suites.compare import (
     SuiteResult,
@@ -266,6 +267,7 @@ def _with_results(configuration: Configuration, result: Run) -> Configuration:
         never=tuple(dead_rules(result)),
         vacuous=tuple(_vacuous(configuration, result)),
         sizes=sizes_entry(result),
+        machine=subject_class(type(result.model)).machine_version,
         counterexamples=counterexample_lengths(result),
         bounds=bounds_entry(result) or configuration.bounds,
         chances=configuration.chances if result.chances is None else chances_entry(configuration, result),
@@ -281,6 +283,8 @@ def _entries(config: Configuration) -> dict[KeyPath, Any]:
     expect = {path: outcome.value for path, outcome in table("expect").items() if outcome is not Outcome.HOLDS}
     lists = {(key,): sorted({*names}) for key in ("properties", "never", "vacuous") if (names := getattr(config, key))}
     sizes = {(size,): number for size, number in config.sizes.items()}
+    if config.machine is not None:
+        sizes["machine",] = config.machine
     return expect | table("because") | lists | sizes | table("counterexamples") | table("bounds") | table("chances")
 
 

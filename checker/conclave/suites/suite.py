@@ -15,6 +15,7 @@ A suite is a TOML file::
     engine = "bdd"                        # for too many states to enumerate; no sizes are recorded
     properties = ["uniqueness"]           # the checked properties; dropping one is a difference
     states = 150                          # --record writes this and the other results
+    machine = 2                           # for programs, the version of the virtual machine that gave the sizes
     counterexamples = { uniqueness = 9 }  # lengths of shortest counterexamples
     bounds = { messages = [3, 6] }        # minimum and maximum until agreement; {} makes --record count them
     chances = { rounds = "8/3" }          # see conclave chance; {} makes --record compute them
@@ -43,7 +44,7 @@ UNTIL = "until"
 
 _KEYS = {
     "name", "parameters", "expect", "because", "never", "properties", "large", "engine", "vacuous", "counterexamples",
-    "bounds", "chances", *SIZES,
+    "bounds", "chances", "machine", *SIZES,
 }  # fmt: skip
 
 
@@ -70,6 +71,8 @@ class Configuration:
     properties: tuple[str, ...] = ()
     """The properties that were checked at the time of recording."""
     engine: str = "explorer"
+    machine: int | None = None
+    """The version of the virtual machine with which the sizes of a program were recorded. The first wrote none."""
 
     @property
     def line(self) -> int:
@@ -206,6 +209,7 @@ def _parse_configuration(path: Path, index: int, model: str, entry: Any, vacuous
         chances=_parse_chances(entry, place),
         properties=tuple(map(normalize_property_name, get_names(entry, "properties", place))),
         engine=_parse_engine(entry, place),
+        machine=as_int(entry["machine"], "machine", place) if "machine" in entry else None,
     )
 
 

@@ -21,3 +21,8 @@ HAS_LINK = added("has_link")
 POSITIONS = added("positions")
 NEWEST = added("newest")
 DELETE_AT = added("delete_at")
+
+# programs/model.py
+HASH_SEEDS = added("hash_seeds")
+SKEW = added("skew")
+PREEMPTIONS = added("preemptions", "preemption", "preempting")

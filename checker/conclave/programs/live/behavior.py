@@ -34,6 +34,7 @@ class LiveWorld(World):
     """A world that forgets nothing, since its states need not repeat: clocks are exact, and ids are never reused."""
 
     max_overshoots = math.inf
+    odds_against_preemption = 3
 
     def __init__(self, values: dict[str, Any]) -> None:
         super().__init__(values)

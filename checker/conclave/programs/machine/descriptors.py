@@ -13,7 +13,7 @@ from typing import Any
 
 from conclave.language.diagnostics.source_positions import is_checker_file
 from conclave.programs.machine.file_system import FileSystem, Place
-from conclave.programs.machine.scheduler import of_process, refuse
+from conclave.programs.machine.scheduler import may_preempt, of_process, refuse
 from conclave.programs.machine.volume import Offset, Unread, os_error
 
 STANDARD_STREAMS = range(3)
@@ -111,7 +111,7 @@ class Naming:
         self.paths = [path if isinstance(path, int) else as_path(path) for path in paths]
 
     def __enter__(self) -> None:
-        pass
+        may_preempt()
 
     def __exit__(self, kind: object, error: object, traceback: object) -> None:
         if isinstance(error, OSError):

@@ -29,7 +29,7 @@ from conclave.programs.machine.descriptors import (
 )
 from conclave.programs.machine.file_status import USER, DirEntry, Scan, StatResult, status_of, status_of_open
 from conclave.programs.machine.file_system import TIMES
-from conclave.programs.machine.scheduler import caller, current, is_users, of_process, refuse
+from conclave.programs.machine.scheduler import caller, current, is_users, may_preempt, of_process, refuse
 from conclave.programs.machine.volume import Unread
 from conclave.programs.machine.volume import os_error as os_error
 
@@ -122,6 +122,7 @@ def _read_at(fd: int, length: int, offset: int, /) -> bytes:
 
 
 def _read(fd: int, length: int, /) -> bytes:
+    may_preempt()
     file = opened(fd)
     offset = known(file.offset) if file.is_readable else 0
     data = _read_at(fd, length, offset)
@@ -163,6 +164,7 @@ def _write(fd: int, data: Any, /) -> int:
     if fd in (1, 2):  # standard output and error
         print(data.decode(errors="replace"), end="")
     else:
+        may_preempt()
         file = opened(fd)
         file.offset = _put(file, data, file.offset)
     return len(data)

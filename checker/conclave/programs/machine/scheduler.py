@@ -1,8 +1,9 @@
-"""The virtual machine of one process, and its scheduler. Threads are greenlets, which switch only when they wait."""
+"""The virtual machine of one process, and its scheduler. Threads are greenlets, which wait or are preempted."""
 
 from __future__ import annotations
 
 import math
+import os
 import re
 import sys
 from bisect import insort
@@ -29,9 +30,11 @@ from conclave.programs.world import World
 
 MAIN_THREAD = 1
 _MAX_SWITCHES = 10_000
+_MAX_PREEMPTION_POINTS = 100
+_FINALIZERS = ("__del__", "weakref_cb")
 _FIRST_DESCRIPTOR = 3
 """The lower ones are the standard streams."""
-_NOISE = 1e-5
+NOISE = 1e-5
 """Seconds that count as none, since clocks show a little more than their tick."""
 _REJECTED_TIME = re.compile(r"\b(Instant|Age|Seconds)\b|unmarshallable")
 """How an exception says that some code has not taken a value of ``clock.py`` for a float."""
@@ -71,6 +74,19 @@ class Thread:
         self.generator_hooks: tuple[Any, Any] = (None, None)
         """Python keeps the hooks of asynchronous generators for each thread of the system, which greenlets share."""
 
+    @property
+    def is_preempted(self) -> bool:
+        return self.is_ready is _has_processor
+
+
+def _has_processor() -> bool:
+    """The condition for which a preempted thread waits. Its deadline, which is now, ends the wait."""
+    return False
+
+
+def _is_ready(thread: Thread) -> bool:
+    return thread.is_ready is None or bool(thread.is_ready())
+
 
 class Machine:
     """One life of a process. ``now`` counts milliseconds."""
@@ -101,6 +117,8 @@ class Machine:
         """For each line that has drawn random numbers in this step, whether they tie with those of others."""
         self.spun: set[Hashable] = set()
         """The states of this step in which a thread was found to spin."""
+        self._preemption_points = 0
+        """At how many more places of this step a thread may be preempted."""
         self._scheduler: Any = None
         self._os_thread = get_ident()
 
@@ -119,11 +137,16 @@ class Machine:
         least = MAIN_THREAD if self._scheduler is None else MAIN_THREAD + 1
         thread = Thread(lowest_free((other.ident for other in self.threads), least), is_daemon, run)
         insort(self.threads, thread, key=attrgetter("ident"))
+        if len(self.threads) > 1 and self.process.setting("preemptions"):
+            self.world.assumptions.add("a thread is preempted only at a lock, a queue, a socket or a file")
+        elif len(self.threads) > 1:
+            self.world.assumptions.add("threads switch only where they wait (see preemptions=)")
         return thread
 
     def run(self) -> None:
         """Run the threads until all of them wait. Which of several ready ones goes on is a choice."""
         self._scheduler = getcurrent()
+        self._preemption_points = _MAX_PREEMPTION_POINTS if self.process.setting("preemptions") else 0
         self.spun.clear()
         self._stir()
 
@@ -135,7 +158,7 @@ class Machine:
 
     def _switch_threads(self) -> None:
         for _ in range(_MAX_SWITCHES):
-            ready = [thread for thread in self.threads if thread.is_ready is None or thread.is_ready()]
+            ready = [thread for thread in self.threads if _is_ready(thread)]
             if self.is_halted or not (ready or self.caught):
                 return
             if not ready:
@@ -152,6 +175,9 @@ class Machine:
                 self._stir(thread)
             if thread.greenlet.dead:
                 self.threads.remove(thread)
+            if thread.is_preempted:  # the step ends, so that any event can come before the thread goes on
+                self._drop_tracebacks()
+                return
 
         problem = "threads keep waking each other, so that a step does not end"
         raise ModelMistake(problem, "let time pass: time.sleep(0.1)", position_in(frames_of(thread.greenlet.gr_frame)))
@@ -177,7 +203,7 @@ class Machine:
     def is_no_time(self, seconds: Any) -> bool:
         if self.is_early:  # just before a deadline, the little that is left of it is a real wait
             return bool(seconds <= 0)
-        return bool(seconds < _NOISE)
+        return bool(seconds < NOISE)
 
     def suspend(self, is_ready: Callable[[], object] | None, timeout: Any = None) -> None:
         thread = self.running
@@ -195,8 +221,37 @@ class Machine:
     def wake_one(self) -> None:
         """End one of the waits whose time is over."""
         due = [thread for thread in self.threads if thread.deadline is not None and thread.deadline <= self.now]
-        if due:
-            due[self.process.choose([Unshown] * len(due), False)].is_ready = None
+        # After a preemption, other threads may be ready, and may run while the preempted one stays behind.
+        is_optional = any(thread.is_preempted for thread in due) and any(map(_is_ready, self.threads))
+        if due and (k := self.process.choose([Unshown] * (len(due) + is_optional), False)) < len(due):
+            due[k].is_ready = None
+
+    @property
+    def is_preemptible(self) -> bool:
+        return self._preemption_points > 0 and self.running is not None and not self.is_halted
+
+    def may_preempt(self) -> None:
+        """Let the running thread lose the processor here, if the fault ``preemption`` has struck this process."""
+        thread = self.running
+        if not self.is_preemptible or thread is None or not self.process.is_struck_by_preemption():
+            return
+        if not is_suspendable(sys._getframe()):
+            return
+
+        self._preemption_points -= 1
+        if not self._preemption_points:
+            limit = f"a thread is preempted only in the first {_MAX_PREEMPTION_POINTS} calls of a step"
+            self.world.assumptions.add(limit)
+
+        place = caller()
+        where = f" at {os.path.basename(place.file)}:{place.line}" if place else ""
+        options = [*[Unshown] * self.world.odds_against_preemption, Phrase(f"to preempt a thread{where}")]
+        if options[self.process.choose(options, False)] is not Unshown:
+            del place, where, options  # this frame is part of the state
+            thread.is_ready = _has_processor
+            thread.deadline = self.now
+            self._scheduler.switch()
+            thread.is_ready = thread.deadline = None
 
     def halt(self, error: BaseException | None = None) -> NoReturn:
         """End all threads at once, without running any more of their code."""
@@ -256,6 +311,12 @@ def using(machine: Machine | None) -> Iterator[None]:
 def is_alive() -> bool:
     """Return whether code runs on behalf of a process, and not because one is thrown away."""
     return Machine.current is not None and not Machine.current.is_halted
+
+
+def may_preempt() -> None:
+    """Called before each use of a socket or a file."""
+    if Machine.current is not None:
+        Machine.current.may_preempt()
 
 
 def fatal() -> type[BaseException]:
@@ -340,7 +401,7 @@ def is_suspendable(innermost: FrameType) -> bool:
             continue
         is_rewritten = f"{HIDDEN}rewritten" in frame.f_globals and code.co_filename[0] != "<"
         is_class_body = not code.co_flags & CO_OPTIMIZED and frame.f_locals is not frame.f_globals
-        if not is_rewritten or is_class_body or code.co_name == "__del__":
+        if not is_rewritten or is_class_body or code.co_name in _FINALIZERS:
             return False
     return True
 

@@ -6,7 +6,6 @@ seed of the process, so it is a choice. A process remembers each pair that it ha
 
 from __future__ import annotations
 
-import dataclasses
 from itertools import combinations
 from typing import Any
 
@@ -41,8 +40,9 @@ def _name(value: Any) -> str | None:
         parts = list(value)
     elif hasattr(cls, "__members__"):  # an enum
         parts = [value.name]
-    elif dataclasses.is_dataclass(cls) and cls.__hash__ is not object.__hash__:
-        parts = [getattr(value, field.name) for field in dataclasses.fields(cls) if field.compare]
+    elif hasattr(cls, "__dataclass_fields__") and cls.__hash__ is not object.__hash__:
+        # ``dataclasses.fields`` does not know the fields that a program's own copy of that module has made.
+        parts = [getattr(value, name, None) for name, field in value.__dataclass_fields__.items() if field.compare]
     else:
         return None
 

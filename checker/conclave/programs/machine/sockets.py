@@ -13,7 +13,7 @@ from conclave.programs.machine.endpoints import ANY_HOST, LOOPBACK, Endpoint
 from conclave.programs.machine.network import Network, require_permission
 from conclave.programs.machine.ports import port_of
 from conclave.programs.machine.resolver import RESOLVER, address_of, shown_address
-from conclave.programs.machine.scheduler import Machine, current, is_alive, of_process, refuse
+from conclave.programs.machine.scheduler import Machine, current, is_alive, may_preempt, of_process, refuse
 from conclave.programs.machine.socket_options import get_option, kernel_timeout, set_option
 from conclave.programs.machine.volume import os_error
 
@@ -193,6 +193,7 @@ class Socket:
 
     def connect(self, address: Any, /) -> None:
         host, port = address_of(address, self._family, "connect")
+        may_preempt()
         endpoint = self._endpoint
         if endpoint.protocol == "udp":
             if not port_of(endpoint):
@@ -268,6 +269,7 @@ class Socket:
 
     def _receive(self, size: int, flags: int) -> tuple[bytes, Any, bool]:
         """Return the data, its origin, and whether a datagram has been truncated."""
+        may_preempt()
         endpoint = self._endpoint
         _require_known(flags)
         if operator.index(size) < 0:
@@ -336,6 +338,7 @@ class Socket:
     # Writing
 
     def _send(self, data: bytes, flags: int, address: Any = None) -> int:
+        may_preempt()
         endpoint = self._endpoint
         _require_known(flags)
         if endpoint.protocol == "udp":

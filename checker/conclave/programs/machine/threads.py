@@ -2,12 +2,57 @@
 
 from __future__ import annotations
 
+import _thread
 import sys
 import weakref
 from collections.abc import Callable
 from typing import Any
 
-from conclave.programs.machine.scheduler import MAIN_THREAD, Machine, current, is_alive, of_process, refuse
+from conclave.programs.machine.scheduler import MAIN_THREAD, NOISE, Machine, current, is_alive, of_process, refuse
+
+_STARTING = {"Thread.start", "Thread._bootstrap_inner"}
+"""These use an event of their own."""
+
+
+def _limit(blocking: bool, timeout: Any) -> Any:
+    """Return the seconds for which ``acquire`` waits; None if forever."""
+    if not isinstance(timeout, int | float):
+        raise TypeError(f"'{type(timeout).__name__}' object cannot be interpreted as an integer or float")
+    if timeout == -1:
+        return None if blocking else 0
+
+    if not blocking:
+        raise ValueError("can't specify a timeout for a non-blocking call")
+    if timeout < -NOISE:
+        raise ValueError("timeout value must be a non-negative number")
+    if timeout > _thread.TIMEOUT_MAX:
+        raise OverflowError("timeout value is too large")
+    return timeout
+
+
+def _may_switch() -> None:
+    machine = Machine.current
+    if machine is not None and machine.is_preemptible and len(machine.threads) > 1 and not _is_internal():
+        machine.may_preempt()
+
+
+def _is_internal() -> bool:
+    """Return whether a lock is used in the middle of an operation of ``threading``, where a switch shows nothing new.
+
+    Events, semaphores and queues do all their work in the ``with`` of a condition, whose two ends are enough.
+    """
+    frame: Any = sys._getframe()
+    while frame.f_back is not None and frame.f_globals is globals():
+        frame = frame.f_back
+    if frame.f_globals is globals():
+        return True
+
+    names = []
+    while frame is not None and frame.f_globals.get("__name__") == "threading":
+        names.append(frame.f_code.co_qualname)
+        frame = frame.f_back
+    is_end = not names or names[0] in ("Condition.__enter__", "Condition.__exit__")
+    return not is_end or not _STARTING.isdisjoint(names[:3])
 
 
 class Lock:
@@ -15,13 +60,8 @@ class Lock:
         self._is_locked = False
 
     def acquire(self, blocking: bool = True, timeout: Any = -1) -> bool:
-        if not blocking:
-            limit = 0
-        elif timeout == -1:
-            limit = None
-        else:
-            limit = timeout
-
+        limit = _limit(blocking, timeout)
+        _may_switch()
         if self._is_locked and not current().wait(lambda: not self._is_locked, limit):
             return False
         self._is_locked = True
@@ -31,6 +71,7 @@ class Lock:
         if not self._is_locked:
             raise RuntimeError("release unlocked lock")
         self._is_locked = False
+        _may_switch()
 
     def locked(self) -> bool:
         return self._is_locked
@@ -50,13 +91,8 @@ class RLock:
         self._count = 0
 
     def acquire(self, blocking: bool = True, timeout: Any = -1) -> bool:
-        if not blocking:
-            limit = 0
-        elif timeout == -1:
-            limit = None
-        else:
-            limit = timeout
-
+        limit = _limit(blocking, timeout)
+        _may_switch()
         if self._count and not self._is_owned() and not current().wait(lambda: not self._count, limit):
             return False
         self._owner = get_ident()
@@ -69,6 +105,7 @@ class RLock:
         self._count -= 1
         if not self._count:
             self._owner = 0
+            _may_switch()
 
     def locked(self) -> bool:
         return bool(self._count)

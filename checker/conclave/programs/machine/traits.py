@@ -67,13 +67,13 @@ def salted_hash(value: Any, /) -> int:
     machine = Machine.current
     caller = sys._getframe(1)
     if machine is None or machine.process is None:
-        return hash(value)
+        return _real_hash(value)
     if caller.f_code.co_name == "__hash__" or not is_own_code(caller):
         machine.has_hashed_text |= _has_text(value)
-        return hash(value)
+        return _real_hash(value)
 
     machine.has_hashed_text = _has_text(value)
-    real = hash(value)
+    real = _real_hash(value)
     if not machine.has_hashed_text:
         return real
 
@@ -82,6 +82,13 @@ def salted_hash(value: Any, /) -> int:
     salted = int.from_bytes(hashlib.shake_128(text).digest(_HASH_BITS // 8), signed=True)
     # The complement reverses every comparison of two hashes, and changes the parity.
     return ~salted if is_inverted else salted
+
+
+def _real_hash(value: Any) -> int:
+    try:
+        return hash(value)
+    except TypeError as error:  # it is raised anew, or it would count as a gap of the machine
+        raise TypeError(*error.args) from None
 
 
 def _seed(machine: Machine) -> int:
