@@ -351,7 +351,10 @@ def _elapsed(machine: Machine, epoch: int, is_own: bool) -> int:
             world.assumptions.add("no wall clock is behind that of a server")
     elif not machine.is_quiet and process.config.size > 1:
         world.assumptions.add("wall clocks agree within microseconds, and that of node 0 is the earliest (see skew=)")
-    return int(elapsed + machine.traits.get("skew", 0) * world.tick * NANOSECONDS + process.me * _STAGGER)
+
+    # No clock shows a whole second: ``isoformat`` would leave the fraction out, which Kubernetes rejects.
+    place = process.me - process.config.size if machine.is_early else process.me + 1
+    return int(elapsed + machine.traits.get("skew", 0) * world.tick * NANOSECONDS + place * _STAGGER)
 
 
 def _read_nanoseconds(epoch: int) -> int:
