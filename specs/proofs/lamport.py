@@ -1,6 +1,7 @@
 """Proof that the election by Lamport clocks has at most one live leader, and that all live nodes come to follow one.
 
 ``conclave run lamport --engine every-n --property uniqueness``
+``conclave run lamport n=5 crashes=1 --engine induction --property recovery``
 
 Suppose that no message is in transit, and that no node can stand or win. Then a live node leads, follows or waits for
 a live node. If there is a leader, every live node has heard its last victory. If there is none, all live nodes wait,
@@ -12,14 +13,13 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from conclave import lemma
-from conclave.specs.proofs import ENDS
 
 if TYPE_CHECKING:
     from conclave.models.lamport import Kind, Lamport, Status
 else:
     Lamport = object
 
-AGREEMENT = (*ENDS, "recovery", "no dead leader")
+LIVENESS = ("termination", "recovery")
 
 
 class Proof(Lamport):
@@ -50,7 +50,7 @@ class Proof(Lamport):
 
     # Agreement.
 
-    @lemma(proves=AGREEMENT)
+    @lemma(proves=LIVENESS)
     def roles_fit(self) -> bool:
         """A node that is down is idle, and a node supports another one just if it waits or follows."""
         return all(
@@ -58,14 +58,14 @@ class Proof(Lamport):
             for i in self.Node
         )
 
-    @lemma(proves=AGREEMENT)
+    @lemma(proves=LIVENESS)
     def clocks_are_ahead(self) -> bool:
         """A node's clock has reached its stamp, and has passed it if the claim is that of another node."""
         return all(
             self.clock[i] > self.stamp[i] if self.is_supporter(i) else self.clock[i] >= self.stamp[i] for i in self.Node
         )
 
-    @lemma(proves=AGREEMENT)
+    @lemma(proves=LIVENESS)
     def messages_are_not_ahead(self) -> bool:
         """A message goes to another node, and its sender has stood and has a stamp that is at least as high."""
         return all(
@@ -75,7 +75,7 @@ class Proof(Lamport):
             for message in self.net.between(i, j)
         )
 
-    @lemma(proves=AGREEMENT)
+    @lemma(proves=LIVENESS)
     def supporters_are_not_ahead(self) -> bool:
         """A node that is supported has stood, and its stamp is at least that of its supporter."""
         return all(
@@ -85,7 +85,7 @@ class Proof(Lamport):
             if i != j and self.hope[j] == i
         )
 
-    @lemma(proves=AGREEMENT)
+    @lemma(proves=LIVENESS)
     def winners_stay_leaders(self) -> bool:
         """A live node that is followed, or whose victory is in transit, leads."""
         return all(
@@ -96,7 +96,7 @@ class Proof(Lamport):
             if self.alive[i] and not self.is_leader(i)
         )
 
-    @lemma(proves=AGREEMENT)
+    @lemma(proves=LIVENESS)
     def waiting_goes_upward(self) -> bool:
         """A node that waits supports a higher claim than any of its own that another node waits for or may receive."""
         return all(
@@ -111,7 +111,7 @@ class Proof(Lamport):
             if self.status[i] == Status.WAITING
         )
 
-    @lemma(proves=AGREEMENT)
+    @lemma(proves=LIVENESS)
     def victories_are_heard(self) -> bool:
         """The last victory of a leader is in transit to each live node, or that node has heard it."""
         return all(

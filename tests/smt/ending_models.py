@@ -3,6 +3,8 @@
 from enum import Enum
 
 from conclave import (
+    AG,
+    EF,
     Counter,
     Model,
     Network,
@@ -194,6 +196,25 @@ class MayLeap(Counts):
         self.clock += 20
 
 
+class MayArrive(IsPushed):
+    """Sound: faults need not end."""
+
+    @temporal
+    def arrives(self):
+        return AG(EF(self.is_on_top))
+
+
+class LeavesThePremise(EndsEarly):
+    """No run ends at the bottom, but none gets from there to the top."""
+
+    def is_at_bottom(self):
+        return self.x == 0
+
+    @temporal
+    def arrives(self):
+        return AG(implies(self.is_at_bottom, EF(self.is_on_top)))
+
+
 class Word(Enum):
     PING = 0
     PONG = 1
@@ -253,12 +274,13 @@ class FailsWithALongerLink(Climb):
         return self.net.count(0, 1) == self.sent
 
 
-SOUND = (Climb, IsPushedForAWhile, ArrivesOnce, Counts, Talks)
+SOUND = (Climb, IsPushedForAWhile, ArrivesOnce, Counts, MayArrive, Talks)
 FLAWED = {
     StuckAtFirst: "initiation",
     GetsStuck: "consecution of jam()",
     LosesItsPremise: "consecution of stir()",
     EndsEarly: "no bad state",
+    LeavesThePremise: "no bad state",
     NeedNotClimb: "no bad state",
     SlipsWithinABound: "no bad state",
     MayLeap: "no bad state",

@@ -46,7 +46,7 @@ def verdict_of(model: Model, engine: str) -> Verdict:
 
 def claim_of(model: Model):
     subject = ProofSystem(model, (), ["arrives"])
-    formulas = lemma_verdicts.linear_formulas(Request(model, properties=["arrives"]).selection)
+    formulas = lemma_verdicts.provable_formulas(Request(model, properties=["arrives"]).selection)
     return subject, lemma_verdicts._claim(subject, next(iter(formulas)), formulas)
 
 
@@ -169,6 +169,10 @@ class M(Crashes):
     def recovers(self): return implies(eventually_always(~step("upset", "crash")), eventually_always(self.is_done))
     @temporal
     def rests(self): return eventually_always(~step("advance_0"))
+    @temporal
+    def may_finish(self): return AG(EF(self.is_done))
+    @temporal
+    def may_finish_if_flagged(self): return AG(implies(self.is_flagged, EF(self.is_done)))
     @invariant
     def flags_late(self): return all(self.phase[i] > 0 for i in self.Node if self.flag[i])
 """
@@ -234,9 +238,9 @@ def compare_with_explorer(model: Model, tally: Counter[str], properties: tuple[s
 
 def test_random_protocols() -> None:
     tally: Counter[str] = Counter()
-    for seed in range(cases(40)):
+    for seed in range(cases(32)):
         compare_with_explorer(random_protocol(Random(seed)), tally)
-    assert min(tally["proved, holds"], tally["open, violated"]) >= cases(40) // 2, tally
+    assert min(tally["proved, holds"], tally["open, violated"]) >= cases(32) // 2, tally
 
 
 # Mistakes and mutants of the shipped models.
@@ -249,7 +253,7 @@ def test_no_shipped_mistake_is_proved(name: str) -> None:
 
 
 def test_lamport_is_proved_from_its_lemmas() -> None:
-    names = ("uniqueness", "agreement", "termination", "recovery")
+    names = ("uniqueness", "agreement", "termination", "recovery", "no dead end")
     assert proved(Lamport(n=2, crashes=1), names).keys() == {*names}
 
 

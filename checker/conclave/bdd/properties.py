@@ -11,8 +11,8 @@ from dataclasses import dataclass
 from conclave.bdd.encoding import EncodedStep, Encoding, spine
 from conclave.bdd.queues import contains
 from conclave.bdd.variables import Unsupported
-from conclave.language.formulas.formula import TRUE as ANY_STATE
-from conclave.language.formulas.formula import CtlFormula, Formula, Implies, is_ctl, is_propositional
+from conclave.language.formulas.final_conditions import reachability_parts
+from conclave.language.formulas.formula import Formula, is_ctl
 from conclave.language.formulas.negation_normal_form import to_nnf
 from conclave.language.formulas.patterns import MAX_CASES, Pattern, patterns_of
 from conclave.language.properties import Scope, is_checked_if_enabled
@@ -94,15 +94,14 @@ def negate_temporal_property(system: TransitionSystem, name: str, formula: Formu
 
 def _negate_reachability(formula: Formula, formulas: StateFormulas) -> BadRuns:
     """Negate ``AG(p -> EF q)``, which holds if fair steps alone lead from p to q on all fair runs."""
-    match formula:
-        case CtlFormula("A", "G", (inner,)):
-            premise, then = (inner.left, inner.right) if isinstance(inner, Implies) else (ANY_STATE, inner)
-            match then:
-                case CtlFormula("E", "F", (goal,)) if is_propositional(premise) and is_propositional(goal):
-                    start = formulas.value(to_nnf(premise))
-                    away = formulas.value(to_nnf(goal, positive=False))
-                    return BadRuns(from_start=False, trigger=(start,), within=(away,), fair_only=True)
-    raise Unsupported("of branching time, only AG(p -> EF q) is proved")
+    parts = reachability_parts(formula)
+    if parts is None:
+        raise Unsupported("of branching time, only AG(p -> EF q) is proved")
+
+    premise, goal = parts
+    start = formulas.value(to_nnf(premise))
+    away = formulas.value(to_nnf(goal, positive=False))
+    return BadRuns(from_start=False, trigger=(start,), within=(away,), fair_only=True)
 
 
 def _bad_runs(pattern: Pattern, formulas: StateFormulas) -> BadRuns:

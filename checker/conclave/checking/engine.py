@@ -31,8 +31,8 @@ class PortfolioRole:
     max_idle_seconds: it never works longer than this without showing progress.
     outlasts_search: whether it is still of use when the explorer has all states.
     keeps_trial: whether its trial goes on while another engine shows progress.
-    pauses_others: whether other engines pause while it shows progress. A proof from lemmas may still fail in its last
-        step, and then the others are needed to find the violation.
+    pauses_others: whether other engines pause while it shows progress, or take turns. A proof from lemmas may still
+        fail in its last step, and then the others are needed to find the violation.
     max_promising_seconds: after this much work, its reports of progress count for nothing.
     """
 

@@ -40,8 +40,9 @@ def test_a_violation_with_another_number_of_nodes_is_not_reported() -> None:
     assert run_engine(request, "every-n").violated
 
 
-def test_a_prover_makes_the_explorer_wait_for_a_while_and_pauses_no_other_engine() -> None:
+def test_a_prover_makes_the_explorer_wait_for_a_while_and_the_others_take_turns() -> None:
     ticks = play(steady(1e6, will_fit=False), 20, lambda name, worked: name == "every-n", roles=ALL_ROLES)
     waiting = [tick for tick in ticks if "explorer" not in tick]
-    assert all({"every-n", "bmc"} <= tick for tick in waiting)
+    assert all("every-n" in tick and len(tick) == 2 for tick in waiting)
+    assert min(sum(name in tick for tick in waiting) for name in ("bmc", "bdd", "por")) > len(waiting) / 6
     assert TICK * len(waiting) == pytest.approx(ALL_ROLES["every-n"].max_promising_seconds, abs=1)

@@ -30,16 +30,24 @@ def range_of(kind: ScalarKind, sizes: Mapping[Term, int]) -> range:
 
 def subterms(formula: Term, is_deep: bool = True) -> Iterator[Term]:
     """Yield each subterm once, in post-order. ``is_deep`` enters quantifiers, whose variables are de Bruijn indices."""
+    # The walk uses Z3's pointers, which ``formula`` keeps alive: a Python object for each edge would take most time.
+    context = formula.ctx
+    reference = context.ref()
     seen: set[int] = set()
-    stack = [(formula, False)]
+    stack = [(formula.as_ast(), False)]
     while stack:
-        term, is_ready = stack.pop()
+        ast, is_ready = stack.pop()
         if is_ready:
-            yield term
-        elif term.get_id() not in seen:
-            seen.add(term.get_id())
-            parts = term.children() if is_deep or not z3.is_quantifier(term) else []
-            stack += [(term, True), *((part, False) for part in parts)]
+            yield z3.z3._to_expr_ref(ast, context)
+        elif ast.value not in seen:
+            seen.add(ast.value)
+            stack.append((ast, True))
+            kind = z3.Z3_get_ast_kind(reference, ast)
+            if kind == z3.Z3_APP_AST:
+                count = z3.Z3_get_app_num_args(reference, ast)
+                stack += [(z3.Z3_get_app_arg(reference, ast, k), False) for k in range(count)]
+            elif kind == z3.Z3_QUANTIFIER_AST and is_deep:
+                stack.append((z3.Z3_get_quantifier_body(reference, ast), False))
 
 
 @lru_cache(maxsize=4096)

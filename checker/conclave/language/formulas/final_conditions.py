@@ -2,7 +2,7 @@
 
 from collections.abc import Iterator
 
-from conclave.language.formulas.formula import OR, Atom, StepAtom
+from conclave.language.formulas.formula import OR, TRUE, Atom, CtlFormula, Formula, Implies, StepAtom, is_propositional
 from conclave.language.formulas.negation_normal_form import (
     NNF_FALSE,
     NNF_TRUE,
@@ -79,6 +79,17 @@ def _immediate_condition(formula: Nnf) -> Nnf:
         case NnfUntil(_, right):
             return _immediate_condition(right)
     return NNF_FALSE
+
+
+def reachability_parts(formula: Formula) -> tuple[Formula, Formula] | None:
+    """Return the propositional p and q of ``AG(p -> EF q)``, or None for a formula of another form."""
+    match formula:
+        case CtlFormula("A", "G", (inner,)):
+            premise, then = (inner.left, inner.right) if isinstance(inner, Implies) else (TRUE, inner)
+            match then:
+                case CtlFormula("E", "F", (goal,)) if is_propositional(premise) and is_propositional(goal):
+                    return premise, goal
+    return None
 
 
 def excusing_steps(formula: Nnf) -> Iterator[str]:

@@ -10,6 +10,9 @@ A state property holds if the invariant excludes the states that violate it. An 
 2. the invariant excludes the *bad ends*: states in which no fair step is enabled, and in which stuttering forever may
    violate the formula. This is the only use of fairness: a finite run that leaves a fair step enabled is unfair.
 
+``AG(p -> EF q)`` holds if the same is true of the fair steps from states with p and without q, and no such step leads
+to a state with neither. Then any fair steps from p lead to q.
+
 A step that ``within`` cuts off does not prevent an end, since the bound may be all that stops an endless loop.
 
 Counters are not normalized, since then every step would change all of them. Each obligation is about one step from any
@@ -106,8 +109,10 @@ class ProofSystem:
         model = self.model
         invariants = (prop for prop in state_properties(model) if prop.scope is Scope.ALWAYS and prop.is_plain)
         functions = {prop.name: prop.function for prop in invariants}
-        for target in [*functions, *self._targets]:
-            functions |= {name: getattr(type(model), name) for name in lemmas_for(model, target)}
+        names = model.lemma_names  # all other properties are about the ends of runs, and so share their lemmas
+        if functions.keys() >= {*self._targets}:
+            names = tuple(name for target in functions for name in lemmas_for(model, target))
+        functions |= {name: getattr(type(model), name) for name in names}
 
         predicates: dict[str, Predicate] = {}
         for name, function in functions.items():
@@ -138,6 +143,19 @@ class ProofSystem:
         )
         bad = z3.Or(z3.And(self._may_end, z3.Not(ends_well)), truth(formulas.error))
         return Claim(name, bad, finite=finite, fulfilled=fulfilled)
+
+    def reachability_claim(self, name: str, premise: Formula, goal: Formula) -> Claim:
+        """Return the claim of ``AG(premise -> EF goal)``, for propositional formulas with resolved atoms."""
+        encoding = self.encoding
+        formulas = StateFormulas(self.system)
+        applies, is_reached = (encoding.translator.truth(formulas.value(to_nnf(part))) for part in (premise, goal))
+        is_owed = z3.And(applies, z3.Not(is_reached))
+        is_lost = z3.Not(z3.Or(applies, is_reached))
+
+        fair = {k: encoding.instances[k] for k, step in self.steps.items() if self.system.rules[step.rule].is_fair}
+        strays = [z3.And(step.enabled, encoding.after(is_lost, step)) for step in fair.values()]
+        bad = z3.Or(z3.And(is_owed, z3.Or(self._may_end, *strays)), encoding.translator.truth(formulas.error))
+        return Claim(name, bad, finite=frozenset(fair), fulfilled=z3.Not(is_owed))
 
     @cached_property
     def error(self) -> Term:

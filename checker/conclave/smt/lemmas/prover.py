@@ -112,11 +112,14 @@ class LemmaProver:
         if steps is None or claim.fulfilled is None:
             return Ranking((), ())
 
+        for ranked, ranking in self._plain_rankings.items():
+            if steps <= ranked and not ranking.endless:
+                return ranking
+
         if steps not in self._plain_rankings:
-            self._plain_rankings[steps] = find_ranking(self._system, self._signals, steps, (), self._limits)
-        plain = self._plain_rankings[steps]
-        if not plain.endless:
-            return plain
+            plain = self._plain_rankings[steps] = find_ranking(self._system, self._signals, steps, (), self._limits)
+            if not plain.endless:
+                return plain
 
         assumed = [*invariant, self._system.literal(claim.fulfilled) ^ 1]
         return find_ranking(self._system, self._signals, steps, assumed, self._limits)

@@ -15,6 +15,7 @@ from dataclasses import replace
 from functools import partial
 from typing import Any
 
+from conclave.base.cores import usable_cores
 from conclave.base.deadline import Cause, Deadline, GaveUp, OutOfTime, cancel_alarm, check_deadlines
 from conclave.base.errors import ConclaveError
 from conclave.base.thresholds import has_low_thresholds
@@ -164,6 +165,7 @@ class Portfolio:
         last = time.perf_counter()
         last_work = time.process_time()
         budget = self._request.budget
+        cores = self._request.threads or usable_cores()
         work = 0.0
         wall = 0.0
 
@@ -185,7 +187,7 @@ class Portfolio:
                 self._statuses = {name: replace(status, can_finish=True) for name, status in self._statuses.items()}
 
             old = replace(self._schedule, delay=pace * budget.spent)  # the explorer pays from it too
-            self._apply(schedule(explorer, self._statuses, old, pace * interval))
+            self._apply(schedule(explorer, self._statuses, old, pace * interval, cores))
             budget.spent += (self._schedule.delay - old.delay) / pace
             self._stop_if_decided()
 

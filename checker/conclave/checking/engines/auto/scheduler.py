@@ -54,7 +54,9 @@ class Schedule:
     delay: float = 0.0
 
 
-def schedule(explorer: Progress, engines: Mapping[str, EngineStatus], last: Schedule, interval: float) -> Schedule:
+def schedule(
+    explorer: Progress, engines: Mapping[str, EngineStatus], last: Schedule, interval: float, cores: int = 2
+) -> Schedule:
     """Return the schedule for the next moment, given the ``last`` one, which was in force for ``interval`` seconds."""
     # Waiting costs the explorer the whole interval; an engine that works beside it only slows it down.
     cost = 1.0 if last.explorer_waits else SLOWDOWN * len(last.running)
@@ -71,7 +73,9 @@ def schedule(explorer: Progress, engines: Mapping[str, EngineStatus], last: Sche
         on_trial = {name for name in trying if live[name].idle_seconds < live[name].role.trial_seconds}
         kept = {name for name in on_trial if live[name].role.keeps_trial}
         if not any(live[name].role.pauses_others for name in promising):
-            kept = trying
+            # Each proof gets a core. The others take turns on the rest, or share one if none is left.
+            waiting = sorted(trying - promising - stopped, key=lambda name: (live[name].work_seconds, name))
+            kept = set(waiting[: max(1, cores - len(promising))])
         return Schedule(promising | (kept - stopped), stopped, explorer_waits=True, delay=delay)
     return Schedule((promising | trying) - stopped, stopped, explorer_waits=False, delay=delay)
 

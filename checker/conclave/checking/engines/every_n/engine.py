@@ -15,10 +15,11 @@ from conclave.checking.engines.every_n.termination import TerminationVerdicts
 from conclave.checking.engines.symbolic.engine import CERTIFICATE
 from conclave.checking.verdicts.certificates import parameters_except_n, write_every_n_certificate
 from conclave.checking.verdicts.unknown import stopped_by
+from conclave.language.classes.marks import MEASURE, marked_names
 from conclave.language.coordination import FILES
 from conclave.language.data.sizes import open_sizes
 from conclave.language.formulas.formula import Formula, is_ctl
-from conclave.language.lemmas import check_lemma_targets
+from conclave.language.lemmas import check_lemma_targets, has_dedicated_lemma
 from conclave.language.model import Model
 from conclave.language.properties import Property, Scope, TemporalProperty
 from conclave.runs.engine_names import EVERY_N
@@ -65,20 +66,34 @@ class EveryNEngine(Engine):
     def _prove_in_turn(self, request: Request) -> Run:
         """Report each proof as soon as it is tested. A counterexample would be about another number of nodes."""
         model = request.model
+        if "n" not in model.declared_parameters:
+            return timed_run(request, model, (), ())
+
         chosen = request.selection
         states = [prop for prop in chosen.states if prop.is_plain]
         invariants = [prop.name for prop in states if prop.scope is Scope.ALWAYS]
         liveness = [prop.name for prop, _ in chosen.temporal] + [p.name for p in states if p.name not in invariants]
 
         verdicts = []
-        is_promising = bool(model.lemma_names)
+        is_promising = True
         for name in [*invariants, *liveness]:
+            state = next((prop for prop in states if prop.name == name), None)
+            if name in liveness and not _has_argument(model, name, is_temporal=state is None):
+                continue
+            if state is not None and _is_vacuous(model, state):
+                continue  # the other engines say so
+
+            # A proof that fails takes long, and most false properties fail with few nodes.
+            request.report_activity(f"a test of {name} with few nodes", is_promising and bool(model.lemma_names))
+            if small_violations(model, [name]):
+                is_promising = False
+                continue
+
             request.report_activity(f"a proof of {name} for every n", is_promising)
             try:
-                if any(prop.name == name and _is_vacuous(model, prop) for prop in states):
-                    continue  # the other engines say so
                 verdict = self._check(replace(request, properties=(name,))).verdict(name)
             except (ModelMistake, UsageError, KeyError):  # it cannot be translated, or is left out
+                is_promising = False
                 continue
 
             verdicts.append(verdict)
@@ -166,6 +181,13 @@ def proof_extent(model: Model) -> Extent:
     return Extent(Method.EVERY_N, details=(f"runs without a model error{files}",), excludes_errors=True)
 
 
+def _has_argument(model: Model, name: str, is_temporal: bool) -> bool:
+    """Return whether the model says why a property about the ends of runs holds."""
+    if is_temporal:
+        return bool(marked_names(type(model), MEASURE))
+    return has_dedicated_lemma(model, name)
+
+
 def _is_vacuous(model: Model, prop: Property) -> bool:
     from conclave.compiler.compile import compile_model
 
@@ -194,11 +216,14 @@ def _check_predicates(request: Request) -> None:
 
 
 def _test_proofs(request: Request, verdicts: list[Verdict]) -> list[Verdict]:
-    """Downgrade to "unknown" the proofs that a small instance refutes. May raise ``AuditError``."""
+    """Downgrade to "unknown" the proofs that a small instance refutes. May raise ``AuditError``.
+
+    Beside the explorer, the small instances have been searched before the proof.
+    """
     from conclave.audit.random_runs import RandomRunAudit
 
     proved = [v.property for v in verdicts if v.outcome is Outcome.HOLDS]
-    violated = small_violations(request.model, proved) if proved else {}
+    violated = small_violations(request.model, proved) if proved and not request.is_beside_explorer else {}
     unrefuted = [name for name in proved if name not in violated]
     if unrefuted:
         states = [prop for prop in request.selection.states if prop.name in unrefuted]

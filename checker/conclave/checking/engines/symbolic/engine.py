@@ -436,9 +436,11 @@ class InductionEngine(SymbolicEngine):
         return bool(request.model.lemma_names) and (bool(chosen.temporal) or not chosen.errors)
 
     def check(self, request: Request) -> Run:
+        from conclave.checking.engines.symbolic.lemma_verdicts import provable_formulas
+
         if request.is_beside_explorer:
             return self._prove_from_lemmas(request)
-        if request.option(NO_LEMMAS) or all(is_ctl(formula) for _, formula in request.selection.temporal):
+        if request.option(NO_LEMMAS) or not provable_formulas(request.selection):
             return super().check(request)
         return self._check_with_runs(request)
 

@@ -15,6 +15,7 @@ from conclave.checking.verdicts.certificates import save_certificate, subject_wi
 from conclave.checking.verdicts.states import inapplicable_properties
 from conclave.checking.verdicts.temporal import formula_errors
 from conclave.checking.verdicts.unknown import stopped_by
+from conclave.language.formulas.final_conditions import reachability_parts
 from conclave.language.formulas.formula import Formula, StepAtom, is_ctl
 from conclave.language.model import Model
 from conclave.language.properties import Property, TemporalProperty
@@ -41,7 +42,7 @@ _RUNS = {
 
 
 class LemmaCheck:
-    """Tries to prove the plain state properties and the LTL formulas of a request.
+    """Tries to prove the plain state properties and the temporal properties of a request.
 
     conditional: the proofs that stand only if the model has no error. An error can end a loop, or hide a bad state.
     """
@@ -50,7 +51,7 @@ class LemmaCheck:
         self._request = request
         self._certificate = certificate
         self._states = [prop for prop in request.selection.states if prop.is_plain]
-        self._formulas = linear_formulas(request.selection)
+        self._formulas = provable_formulas(request.selection)
         self._properties: dict[str, Property | TemporalProperty] = {prop.name: prop for prop in self._states}
         self._properties |= {prop.name: prop for prop in self._formulas}
         self.conditional: set[str] = set()
@@ -109,15 +110,16 @@ class LemmaCheck:
         return builder.build(prop, Outcome.HOLDS, reason, vacuous=vacuous, certificate=self._certificate)
 
 
-def linear_formulas(selection: PropertySelection) -> dict[TemporalProperty, Formula]:
-    return {prop: formula for prop, formula in selection.temporal if not is_ctl(formula)}
+def provable_formulas(selection: PropertySelection) -> dict[TemporalProperty, Formula]:
+    """Return the LTL formulas, and those of the form ``AG(p -> EF q)``."""
+    return {prop: formula for prop, formula in selection.temporal if not is_ctl(formula) or reachability_parts(formula)}
 
 
 def check_lemma_certificate(
     text: str, model: Model, selection: PropertySelection, origin: CertificateSubject, limits: Limits
 ) -> CertificateCheck:
     """Check a certificate about the one property in ``selection``."""
-    formulas = linear_formulas(selection)
+    formulas = provable_formulas(selection)
     if not formulas:
         return CertificateCheck(False, f"no proof by stabilizing signals is about {origin.property}")
 
@@ -134,6 +136,9 @@ def _claim(subject: ProofSystem, prop: Property | TemporalProperty, formulas: di
     model = subject.model
     with formula_errors(prop):
         formula = resolve_atoms(model, formulas[prop])
+        if parts := reachability_parts(formula):
+            return subject.reachability_claim(prop.name, *parts)
+
         for part in formula.walk():
             if isinstance(part, StepAtom):
                 parse_step_names(model, part.name)  # raises for an unknown name
