@@ -185,8 +185,13 @@ def _function(value: FunctionType) -> Parts:
     return _code(value.__code__), parts
 
 
+def is_resource(frame: FrameType) -> bool:
+    """Return whether a frame only keeps a file of a package at hand."""
+    return frame.f_globals.get("__name__") == "importlib.resources._common"
+
+
 def _frame(frame: FrameType) -> Parts:
-    if frame.f_globals.get("__name__") == "importlib.resources._common":  # only keeps a file of a package at hand
+    if is_resource(frame):
         return "resource", ()
     code = frame.f_code
     variables = live_variables(frame)

@@ -12,12 +12,12 @@ from contextlib import suppress
 from functools import cache
 from itertools import chain
 from operator import is_
-from types import CellType
+from types import CellType, GeneratorType
 from typing import Any, NamedTuple
 
 from conclave.actors.frames import UnreadableState
 from conclave.actors.snapshot import layout
-from conclave.programs.identity.fingerprint import PLAIN, is_host_class, reader_of
+from conclave.programs.identity.fingerprint import PLAIN, is_host_class, is_resource, reader_of
 
 _SEQUENCES = (list, deque, bytearray)
 _CHUNK = 100
@@ -70,6 +70,11 @@ def _is_same(items: Any, others: Any) -> bool:
     return len(items) == len(others) and all(map(is_, items, others))
 
 
+def _is_at_rest(value: Any) -> bool:
+    """Return whether a value is a generator that has ended, or that only keeps a file of a package at hand."""
+    return type(value) is GeneratorType and (value.gi_frame is None or is_resource(value.gi_frame))
+
+
 class Journal:
     def __init__(self) -> None:
         self.shared: dict[int, Any] = {}
@@ -99,7 +104,7 @@ class Journal:
                 with suppress(UnreadableState):
                     queue += self._reader_of(type(value))(value)[1]
 
-        kinds = {self._layout(cls)[0] for cls in set(map(type, found.values()))}
+        kinds = {self._layout(cls)[0] for cls in {type(value) for value in found.values() if not _is_at_rest(value)}}
         # The position of an iterator or of a random generator cannot be written back.
         if is_strict and any(issubclass(kind, Iterator | _random.Random) for kind in kinds):
             return False

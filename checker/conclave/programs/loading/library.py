@@ -16,6 +16,7 @@ from typing import Any
 from conclave.actors.import_draws import is_stdlib
 from conclave.actors.rewriting import HIDDEN
 from conclave.programs.loading.kazoo import KAZOO
+from conclave.programs.loading.packages import PACKAGES
 from conclave.programs.machine import entropy, gaps, traits, users
 from conclave.programs.machine.addresses import address_of
 from conclave.programs.machine.clock import TIME
@@ -363,6 +364,7 @@ ADJUSTMENTS: dict[str, Callable[[Any], None]] = {
     "concurrent.futures.thread": lambda module: setattr(module.ThreadPoolExecutor, "_counter", int),
     "concurrent.futures.process": _refuse_subprocesses("ProcessPoolExecutor", "__init__"),
     **KAZOO,
+    **PACKAGES,
     "logging": _adjust_logging,
     "multiprocessing.pool": _refuse_subprocesses("Pool", "_setup_queues"),
     "multiprocessing.process": _refuse_subprocesses("BaseProcess", "start"),

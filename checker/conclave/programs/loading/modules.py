@@ -9,24 +9,24 @@ import importlib
 import io
 import os
 import sys
-from collections.abc import Callable, Iterator, Sequence
-from contextlib import contextmanager
+from collections.abc import Callable, Sequence
+from contextlib import nullcontext
 from types import CodeType, ModuleType
 from typing import Any
 
 from conclave.actors import rewriting
 from conclave.actors.import_draws import is_stdlib
 from conclave.actors.rewriting import HIDDEN
-from conclave.actors.sandbox import restart_watchdog, without_collector
+from conclave.actors.sandbox import Retuned, restart_watchdog, without_collector
 from conclave.programs.identity.journal import Change, Journal
 from conclave.programs.loading import kernel, library, stand_ins
+from conclave.programs.loading.at_import import ImportMachine, answering
 from conclave.programs.loading.code import compile_file, is_installed
 from conclave.programs.loading.compiled import Admitted, CompiledPackages, NotVirtual, is_dispensable, refuse_client
 from conclave.programs.loading.importer import Importer
 from conclave.programs.machine import gaps
 from conclave.programs.machine.console import CONSOLE
-from conclave.programs.machine.scheduler import Impure, Machine, caught, fatal, is_alive, quiet, shown, using
-from conclave.programs.world import World
+from conclave.programs.machine.scheduler import Impure, caught, fatal, is_alive, quiet, shown, using
 
 _STREAMS = ("open", "FileIO", "IOBase", "RawIOBase", "BufferedIOBase", "TextIOBase", "TextIOWrapper")
 _BUFFERS = ("BufferedReader", "BufferedWriter", "BufferedRWPair", "BufferedRandom")
@@ -63,7 +63,7 @@ class Modules:
         vars(self.sys).update(meta_path=[], path_hooks=[], path_importer_cache={})
         self.loaded["sys"] = self.sys
 
-        with _outside_of_processes():
+        with without_collector(), using(ImportMachine(self.sys.path)):
             self._importer = Importer(self, path[0] if path else os.getcwd())
             self._hook("_find_and_load", self._find_and_load)
             self._hook("_load_unlocked", self._load)
@@ -132,7 +132,8 @@ class Modules:
             return module
 
         try:
-            module = original(spec)
+            with answering(name, self.import_module) if self._is_sharing else nullcontext():
+                module = original(spec)
         except Impure:
             self.impure.add(name)
             raise
@@ -200,14 +201,17 @@ class Modules:
         """Return False if the import has to begin again."""
         first_path = self.sys.path[:]
         self.sys.path[:] = path
+        machine = ImportMachine(path)
         try:
-            with _outside_of_processes():
+            with without_collector(), using(machine):
                 self.import_module(name)
                 self.sys.path[:] = [*first_path, *(entry for entry in self.sys.path if entry not in path)]
-                if not self.journal.accept([], is_strict=not is_stdlib(name)):
+                if machine.descriptors or not self.journal.accept([], is_strict=not is_stdlib(name)):
                     raise Impure
         except BaseException as error:
             self.journal.undo(self.journal.changes())
+            if isinstance(error, Retuned):  # it needs something of the world, such as the times of files
+                raise Impure from None
             if not isinstance(error, Admitted):
                 raise
             return False
@@ -299,9 +303,3 @@ class Modules:
 
 def _has_file(spec: Any) -> bool:
     return bool(spec.has_location and spec.origin)
-
-
-@contextmanager
-def _outside_of_processes() -> Iterator[None]:
-    with without_collector(), using(Machine(None, World({"last_tick": 0, "tick_ms": 0, "fresh_values": 1}))):
-        yield

@@ -13,7 +13,7 @@ from typing import Any
 
 from conclave.language.diagnostics.source_positions import is_checker_file
 from conclave.programs.machine.file_system import FileSystem, Place
-from conclave.programs.machine.scheduler import may_preempt, of_process, refuse
+from conclave.programs.machine.scheduler import current, may_preempt, of_process, refuse
 from conclave.programs.machine.volume import Offset, Unread, os_error
 
 STANDARD_STREAMS = range(3)
@@ -46,7 +46,8 @@ class OpenFile:
 
 
 def system() -> FileSystem:
-    files: FileSystem = of_process().process.files
+    # While a library is imported for all processes, it has the installed files.
+    files: FileSystem = getattr(current(), "installed", None) or of_process().process.files
     return files
 
 
@@ -71,7 +72,7 @@ def descriptor_of(file: Any) -> int:
 
 def resource_of(descriptor: Any) -> Any:
     """Return the file or the socket of a descriptor; None for a standard stream."""
-    resource = of_process().descriptors.get(integer(descriptor))
+    resource = current().descriptors.get(integer(descriptor))
     if resource is None and descriptor not in STANDARD_STREAMS:
         raise os_error(errno.EBADF)
     return resource
