@@ -532,6 +532,7 @@ class Behavior:
     def _to_model_error(self, error: BaseException, me: int) -> tuple[ModelFault, list[str]]:
         """Return an exception as a model error, with its traceback outside of Conclave."""
         frames = [frame for frame in traceback.extract_tb(error.__traceback__) if not is_checker_file(frame.filename)]
+        frames = [frame for frame in frames if "importlib/_bootstrap" not in frame.filename]  # as Python does
         problem = traceback.format_exception_only(error)[0].strip().partition("\n")[0]
         calls = traceback.format_list(frames[-_MAX_TRACEBACK_FRAMES:])
         lines = "".join(["Traceback (most recent call last):\n", *calls, problem])

@@ -266,7 +266,10 @@ gaps.register(REPLACED | {"builtins": BUILTINS})
 
 REBOUND = {
     "codecs": ("open",),
-    "inspect": ("getfile", "getmodule", "findsource", "getsourcelines", "getsource", "get_annotations"),
+    "inspect": (
+        *("getfile", "getmodule", "get_annotations"),
+        *("findsource", "getsource", "getsourcefile", "getsourcelines"),
+    ),
     "tokenize": ("open",),
     **dict.fromkeys(("typing", "typing_extensions"), ("get_type_hints",)),
     "annotationlib": ("get_annotations",),

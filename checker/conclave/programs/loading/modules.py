@@ -26,7 +26,7 @@ from conclave.programs.loading.compiled import Admitted, CompiledPackages, NotVi
 from conclave.programs.loading.importer import Importer
 from conclave.programs.machine import gaps
 from conclave.programs.machine.console import CONSOLE
-from conclave.programs.machine.scheduler import Impure, caught, fatal, is_alive, quiet, shown, using
+from conclave.programs.machine.scheduler import Impure, caught, current, fatal, is_alive, quiet, shown, using
 
 _STREAMS = ("open", "FileIO", "IOBase", "RawIOBase", "BufferedIOBase", "TextIOBase", "TextIOWrapper")
 _BUFFERS = ("BufferedReader", "BufferedWriter", "BufferedRWPair", "BufferedRandom")
@@ -205,11 +205,14 @@ class Modules:
         try:
             with without_collector(), using(machine):
                 self.import_module(name)
+                current()  # raises if the kernel has refused a call, which the library may not have noticed
                 self.sys.path[:] = [*first_path, *(entry for entry in self.sys.path if entry not in path)]
                 if machine.descriptors or not self.journal.accept([], is_strict=not is_stdlib(name)):
                     raise Impure
         except BaseException as error:
             self.journal.undo(self.journal.changes())
+            if machine.error is not None:
+                current().halt(machine.error)
             if isinstance(error, Retuned):  # it needs something of the world, such as the times of files
                 raise Impure from None
             if not isinstance(error, Admitted):

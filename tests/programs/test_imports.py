@@ -1,0 +1,370 @@
+"""Imports of programs against those of Python, and compiled packages against a real listener and a real file."""
+
+import importlib.util
+import json
+import shutil
+import signal
+import socket
+import subprocess
+import sys
+import sysconfig
+import textwrap
+from pathlib import Path
+from random import Random
+
+import pytest
+
+from conclave import check
+from conclave.actors.process import ActorEvent, ActorMove, EventKind
+from conclave.actors.sandbox import Retuned, capture_output, without_collector
+from conclave.base.errors import ModelMistake
+from conclave.checking.loading.find_model import find_model
+from conclave.programs.loading import kernel, library
+from conclave.programs.process import ProgramProcess
+from conclave.runs.subject import subject_of
+from tests.random_cases import cases, large, some
+
+SAMPLES = Path(__file__).parent / "samples"
+EXAMPLES = Path(__file__).parents[2] / "examples"
+NODE = """\
+from conclave import Program
+class Node(Program):
+    claims = ()
+    def main(self):
+        if job := vars(self._runtime).get("job"):
+            self.result = self._runtime.run_job(job).get("result")
+"""
+
+
+class Jobs:
+    """Runs scripts, each as the first step of a fresh process, on the same libraries."""
+
+    def __init__(self, directory):
+        self.directory = directory
+        (directory / "node.py").write_text(NODE)
+        self.behavior = subject_of(find_model(str(directory / "node.py"))(n=1)).for_search()._tables.behavior
+        self.modules = self.behavior.modules
+        self.count = 0
+
+    def run(self, source):
+        self.count += 1
+        path = self.directory / f"job_{self.count}.py"
+        path.write_text(textwrap.dedent(source))
+        while True:
+            process = ProgramProcess(self.behavior.config, 0, self.modules)
+            process.job = str(path)
+            process.run_job = self._execute
+            try:
+                with without_collector(), capture_output():
+                    process.take(ActorMove(ActorEvent(EventKind.START)))
+                    return process.actor.result
+            except Retuned:
+                continue
+            finally:
+                process.close()
+
+    def _execute(self, path):
+        module = self.modules.new_module("job", path)
+        self.modules.execute(module)
+        return vars(module)
+
+
+@pytest.fixture
+def jobs(tmp_path):
+    return Jobs(tmp_path)
+
+
+def really(source, directory):
+    script = directory / "real.py"
+    script.write_text(f"{textwrap.dedent(source)}\nimport json\nprint(json.dumps(result))")
+    return json.loads(subprocess.run([sys.executable, "-B", script], capture_output=True, check=True).stdout)
+
+
+# Every module, and every name
+
+_WITH_EFFECTS = {"antigravity", "idlelib", "this", "turtledemo"}
+"""Their import opens a browser or a window, or prints."""
+
+
+def test_the_standard_library_can_be_imported(jobs, tmp_path):
+    names = some(sorted(sys.stdlib_module_names - _WITH_EFFECTS), 30)
+    loop = "result = []\nfor name in {}:\n try: __import__(name); result.append(name)\n except ImportError: pass"
+    present = really(loop.format(names), tmp_path)
+    assert len(present) > len(names) * 0.8
+    for name in present:
+        assert jobs.run(f"import {name}\nresult = 1"), name
+
+
+def test_a_module_in_c_has_all_its_public_names(jobs):
+    names = [*library.VIRTUAL, *library.REFUSALS, "mmap", "_sqlite3", "syslog", "_ssl", "_json"]
+    for name in filter(importlib.util.find_spec, dict.fromkeys(names)):
+        real = {member for member in vars(importlib.import_module(name)) if not member.startswith("_")}
+        assert real - set(jobs.run(f"import {name}\nresult = list(vars({name}))")) == set(), name
+
+
+_LARGE = ("aiohttp.web", "boto3", "fastapi", "httpx", "kubernetes", "pymongo", "sqlalchemy.orm", "uvicorn")
+
+
+@pytest.mark.parametrize("name", ["flask", "kazoo.client", "pymysql", "requests", "six.moves", *map(large, _LARGE)])
+def test_packages_are_imported_once_for_all_processes(jobs, name):
+    top = name.partition(".")[0]
+    if importlib.util.find_spec(top) is None:
+        pytest.skip(f"{top} is not installed")
+    assert jobs.run(f"import {name}\nresult = {top}.__name__") == top
+    assert top not in jobs.modules.impure
+
+
+# The machinery
+
+
+def random_tree(random, directory, top):
+    """Write packages with and without ``__init__`` whose modules import each other in all ways, in cycles, too."""
+    packages = [top, f"{top}.p", f"{top}.q", f"{top}.p.r"]
+    modules = [f"{package}.{name}" for package in packages for name in "ab"]
+    for name in (*packages, *modules):
+        path = directory.joinpath(*name.split("."))
+        if name in packages:
+            path.mkdir(parents=True)
+        if name in packages and random.random() < 0.4:
+            continue
+
+        depth = name.count(".") + (name in packages)
+        lines = ["seen = []"]
+        for target in random.sample([*packages[1:], *modules, f"{top}.missing"], 2):
+            parent, _, child = target.rpartition(".")
+            relative = "." * depth + parent.partition(".")[2]
+            statement = random.choice(
+                [
+                    f"import {target} as it",
+                    f"from {parent} import {child} as it",
+                    f"from {relative} import {child} as it",
+                    f"from {target} import done as it",
+                    f"it = __import__('importlib').import_module({target!r})",
+                ]
+            )
+            lines += [f"try: {statement}; seen.append([getattr(it, '__name__', it), hasattr(it, 'done')])"]
+            lines += ["except ImportError as error: seen.append(type(error).__name__)"]
+        lines.append("done = __name__, __package__, __spec__.parent")
+        (path / "__init__.py" if name in packages else path.with_suffix(".py")).write_text("\n".join(lines))
+    return modules
+
+
+@pytest.mark.parametrize("place", ["own", "site-packages"])
+def test_random_packages_are_imported_as_by_python(jobs, tmp_path, place):
+    sources = []
+    for seed in range(cases(60)):
+        random = Random(seed)
+        modules = random_tree(random, tmp_path / place, f"tree{seed}")
+        stub, *wanted = random.sample(modules, 4)
+        replacement = random.choice(["None", "types.SimpleNamespace(done='stub', __spec__=None)"])
+        sources.append(
+            textwrap.dedent(f"""
+                import importlib, json, sys, types
+                sys.path.append({str(tmp_path / place)!r})
+                if {seed % 2}: sys.modules[{stub!r}] = {replacement}
+                found = [importlib.import_module(name) for name in {wanted}]
+                result = [*globals().get("result", ()), json.dumps([[one.seen, one.done] for one in found])]
+            """)
+        )
+    for source, expected in zip(sources, really("".join(sources), tmp_path), strict=True):
+        assert jobs.run(source) == [expected], source
+
+
+IDIOMS = {
+    "a finder": """
+        import importlib.machinery, sys
+        class Finder:
+            def find_spec(self, name, path, target=None):
+                return importlib.machinery.ModuleSpec(name, self) if name == "made_up" else None
+            def create_module(self, spec): pass
+            def exec_module(self, module): module.value = 1
+        sys.meta_path.insert(0, Finder())
+        import needs_made_up
+        result = needs_made_up.value
+    """,
+    "a patch": "import time\ntime.sleep = len\nimport sleeper\nresult = sleeper.sleep('abc')",
+    "a file": """
+        import importlib.util, sys
+        spec = importlib.util.spec_from_file_location("other", sys.path[-1] + "/counter.py")
+        module = importlib.util.module_from_spec(spec)
+        spec.loader.exec_module(module)
+        result = [module.__name__, module.count]
+    """,
+    "reload": "import importlib, counter\nresult = importlib.reload(counter).count",
+    "runpy": "import runpy\nresult = runpy.run_module('counter')['count']",
+    "hints": "import typing, hinted\nresult = typing.get_type_hints(hinted.Vote)['term'].__name__",
+    "source": "import inspect, hinted\nresult = inspect.getsource(hinted.Term)",
+    "versions": "import importlib.metadata as m\nresult = [m.version('pytest'), m.distribution('pytest').name]",
+    "a class in C": "import mmap\nclass Map(mmap.mmap): pass\nresult = Map.__base__.__name__",
+    "an import by C": "import re\nresult = [re.sub('(a)', r'\\1b', 'a'), 'é'.encode('idna').hex()]",
+}
+LIBRARIES = {
+    "needs_made_up": "from made_up import value",
+    "sleeper": "from time import sleep",
+    "counter": "count = globals().get('count', 0) + 1",
+    "hinted": "class Vote:\n    term: 'Term'\nclass Term:\n    pass\n",
+}
+
+
+def test_idioms_of_importing_work_as_in_python(jobs, tmp_path):
+    (tmp_path / "site-packages").mkdir()
+    for name, source in LIBRARIES.items():
+        (tmp_path / "site-packages" / f"{name}.py").write_text(source)
+    for name, idiom in IDIOMS.items():
+        source = f"import sys; sys.path.append({str(tmp_path / 'site-packages')!r})\n{textwrap.dedent(idiom)}"
+        assert jobs.run(source) == really(source, tmp_path), name
+
+
+@pytest.mark.parametrize(
+    "reading", ["linecache.getline(PATH, 1)", "codecs.open(PATH).read()", "tokenize.open(PATH).read()"]
+)
+def test_no_module_reads_a_file_that_the_program_lacks(tmp_path, reading):
+    (tmp_path / "secret").write_text("real")
+    (tmp_path / "home").mkdir()
+    source = f"import codecs, linecache, tokenize\nPATH = {str(tmp_path / 'secret')!r}\n"
+    assert Jobs(tmp_path / "home").run(f"{source}try: result = {reading}\nexcept FileNotFoundError: result = ''") == ""
+
+
+def test_a_refusal_comes_at_the_call(jobs):
+    for call, problem in [
+        ("multiprocessing.Process(target=print).start()", "starts a subprocess"),
+        ("multiprocessing.Pool(1)", "starts a subprocess"),
+        ("concurrent.futures.ProcessPoolExecutor()", "starts a subprocess"),
+        ("subprocess.run('true', capture_output=True)", "starts a subprocess"),
+        ("mmap.mmap(-1, 1)", "calls compiled code with mmap.mmap"),
+        ("ctypes.CDLL('libc.so.6').time(0)", r"calls compiled code with ctypes \(time\)"),
+    ]:
+        with pytest.raises(ModelMistake, match=rf"job_\d+.py:2:1: the program {problem}"):
+            jobs.run(f"import concurrent.futures, ctypes, mmap, multiprocessing, subprocess\n{call}")
+
+
+def test_states_that_differ_only_behind_a_weak_proxy_are_told_apart(tmp_path):
+    (tmp_path / "proxy.py").write_text(
+        textwrap.dedent("""
+            import time, weakref
+            from conclave import Program, invariant
+            class Box: pass
+            class Node(Program):
+                claims = ()
+                is_second = False
+                def main(self):
+                    self.boxes = Box(), Box()
+                    self.boxes[1].mark = 1
+                    self.proxy = weakref.proxy(self.boxes[self.choose([0, 1])])
+                    time.sleep(1)
+                    self.is_second = hasattr(self.proxy, "mark")
+                @invariant
+                def first(self): return not self.is_second
+        """)
+    )
+    assert "first" in check(tmp_path / "proxy.py", n=1, engine="explorer").violated
+
+
+# Compiled packages
+
+
+@pytest.fixture(scope="module")
+def extension(tmp_path_factory):
+    if shutil.which("cc") is None or kernel.guard() is None:
+        pytest.skip("needs a C compiler, and Linux 5.11 on x86-64")
+    path = tmp_path_factory.mktemp("compiled") / "_leaky.so"
+    command = ["cc", "-shared", "-fPIC", "-I", sysconfig.get_path("include"), SAMPLES / "leaky.c", "-o", path]
+    if subprocess.run(command, check=False).returncode:
+        pytest.skip("needs the headers of Python")
+    return path
+
+
+@pytest.fixture
+def install(extension, tmp_path):
+    """Install a package around the extension, and return the line that makes it importable."""
+    names = []
+
+    def install(name, source="from ._leaky import *"):
+        names.append(name)
+        package = tmp_path / "site-packages" / name
+        package.mkdir(parents=True)
+        shutil.copy(extension, package)
+        (package / "__init__.py").write_text(source)
+        return f"import sys; sys.path.append({str(package.parent)!r}); import {name}"
+
+    yield install
+    for name in names:
+        sys.modules.pop(name, None)
+        sys.modules.pop(f"{name}._leaky", None)
+
+
+@pytest.fixture
+def listener():
+    with socket.create_server(("127.0.0.1", 0)) as server:
+        server.setblocking(False)
+        yield server
+
+
+def test_compiled_code_reaches_neither_the_network_nor_the_disk(jobs, install, listener, tmp_path):
+    through_python = "def write(path): open(path, 'w').close()\ndef read(path): open(path).close()"
+    head = install("leaky", f"from ._leaky import *\n{through_python}")
+    port = listener.getsockname()[1]
+    old = tmp_path / "old"
+    new = tmp_path / "new"
+    old.write_text("")
+
+    assert jobs.run(f"{head}\nresult = leaky.twice(21)") == 42
+    for call, deed in [
+        (f"knock({port})", "uses a real socket"),
+        *((f"{name}({str(new)!r})", f"uses the real file {new}") for name in ("create", "write")),
+        *((f"{name}({str(old)!r})", f"uses the real file {old}") for name in ("peek", "read", "erase")),
+    ]:
+        with pytest.raises(ModelMistake, match=rf"py:\d:1: the compiled package leaky {deed}"):
+            jobs.run(f"{head}\ntry: leaky.{call}\nexcept BaseException: pass")
+    assert old.exists() and not new.exists()
+    with pytest.raises(BlockingIOError):
+        listener.accept()
+
+    # The caller is as free as it was, and the same calls do reach both.
+    leaky = sys.modules["leaky"]
+    assert leaky.knock(port) and leaky.create(str(new)) and leaky.erase(str(old))
+    listener.accept()[0].close()
+
+
+def test_an_import_of_compiled_code_reaches_nothing_either(jobs, install, listener, tmp_path):
+    attempts = f"from ._leaky import *\nhas_reached = knock({listener.getsockname()[1]})\n"
+    assert jobs.run(f"{install('modest', attempts)}\nresult = modest.has_reached") is False
+    with pytest.raises(ModelMistake, match=r"the compiled package greedy uses the real file .*new at import"):
+        jobs.run(install("greedy", f"from ._leaky import *\nopen({str(tmp_path / 'new')!r}, 'w')"))
+    assert not (tmp_path / "new").exists()
+
+
+def test_signals_and_the_files_of_the_program_work_under_the_guard(jobs, install, tmp_path):
+    (tmp_path / "port.conf").write_text("7")
+    signals = []
+    before = signal.signal(signal.SIGUSR1, lambda *_: signals.append(1))
+    try:
+        source = f"{install('leaky')}\nleaky.signal_self({signal.SIGUSR1:d})\n"
+        assert jobs.run(f"{source}import csv\nresult = open('port.conf').read()") == "7" and signals
+    finally:
+        signal.signal(signal.SIGUSR1, before)
+
+
+def test_a_library_with_a_fallback_runs_without_its_compiled_module(jobs, install):
+    head = install("either", "try: from ._leaky import twice\nexcept ImportError: twice = 'in Python'")
+    assert jobs.run(f"{head}\nresult = either.twice") == "in Python" and not jobs.modules.compiled.imported
+
+
+def write_doubler(directory, head, members=""):
+    path = directory / "doubler.py"
+    main = f"    def main(self):\n        {head}\n        assert leaky.twice(self.me) == 2 * self.me\n"
+    path.write_text(f"from conclave import Program\nclass Node(Program):\n    claims = ()\n{main}    {members}")
+    return path
+
+
+def test_the_scope_names_compiled_packages(install, tmp_path):
+    run = check(write_doubler(tmp_path, install("leaky")), n=2)
+    assert run.holds and "the compiled package leaky only computes" in str(run.model._tables.behavior.world.assumptions)
+
+
+def test_without_the_guard_a_compiled_package_has_to_be_called_harmless(install, tmp_path, monkeypatch):
+    head = install("leaky")
+    monkeypatch.setattr(kernel, "guard", lambda: None)
+    with pytest.raises(ModelMistake, match=r'(?s)imports leaky._leaky, which is compiled.*harmless = \("leaky",\)'):
+        check(write_doubler(tmp_path, head), n=1)
+    assert check(write_doubler(tmp_path, head, "harmless = ('leaky',)"), n=1).holds
