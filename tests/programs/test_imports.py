@@ -238,17 +238,19 @@ def test_a_refusal_comes_at_the_call(jobs):
             jobs.run(f"import concurrent.futures, ctypes, mmap, multiprocessing, subprocess\n{call}")
 
 
-def test_states_that_differ_only_behind_a_weak_proxy_are_told_apart(tmp_path):
+@pytest.mark.parametrize("kind", ["Box", large("types.ModuleType")])
+def test_states_that_differ_only_behind_a_weak_proxy_are_told_apart(tmp_path, kind):
     (tmp_path / "proxy.py").write_text(
-        textwrap.dedent("""
-            import time, weakref
+        textwrap.dedent(f"""
+            import time, types, weakref
             from conclave import Program, invariant
-            class Box: pass
+            class Box:
+                def __init__(self, name): pass
             class Node(Program):
                 claims = ()
                 is_second = False
                 def main(self):
-                    self.boxes = Box(), Box()
+                    self.boxes = {kind}("a"), {kind}("a")
                     self.boxes[1].mark = 1
                     self.proxy = weakref.proxy(self.boxes[self.choose([0, 1])])
                     time.sleep(1)

@@ -123,7 +123,8 @@ def _class(cls: type) -> Parts:
 
 
 def _module(module: ModuleType) -> Parts:
-    if is_guest(vars(module)):
+    # A namespace package, or a module that a program has made itself, has no built-in names that would tell.
+    if is_guest(vars(module)) or not any(module is other for other in list(sys.modules.values())):
         return "module", [vars(module)]
     return id(module), ()
 
