@@ -23,6 +23,11 @@ def some(every: Sequence[Case], most: int) -> Sequence[Case]:
     return every if is_full else every[:: max(1, -(-len(every) // most))]
 
 
+def share(every: Sequence[Case], turn: int) -> Sequence[Case]:
+    """A quarter of some cases, another in each of four turns, or all in a full test."""
+    return every if is_full else every[turn % 4 :: 4]
+
+
 def large(*case: Any) -> Any:
     """A case for ``parametrize`` that is looked at in a full test alone."""
     return pytest.param(*case, marks=pytest.mark.full)

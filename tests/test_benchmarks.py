@@ -17,6 +17,7 @@ from benchmarks.peers import Conclave, Spin, counts_of_pan, pan
 from benchmarks.process import Failed
 from benchmarks.ring import Ring
 from benchmarks.viewstamped import Viewstamped
+from tests.random_cases import large
 
 pytestmark = pytest.mark.skipif(not (shutil.which("spin") and shutil.which("gcc")), reason="needs SPIN and gcc")
 
@@ -39,8 +40,8 @@ def with_mistake(line: cases.Benchmark, right: str, wrong: str) -> cases.Benchma
 @pytest.mark.parametrize(
     "model",
     [
-        Paxos(3, 2),
-        KRaft(3, 1, max_epoch=1),
+        large(Paxos(3, 2)),
+        large(KRaft(3, 1, max_epoch=1)),
         Viewstamped(3, 1, 1),
         *(
             pytest.param(one, marks=pytest.mark.full)

@@ -146,6 +146,7 @@ def test_windows_is_pointed_to_wsl(line: str, status: int) -> None:
     assert ["WSL" in one for one in done.stderr.splitlines()] == [True] * bool(status)
 
 
+@pytest.mark.full
 @pytest.mark.skipif(not (TOP / ".git").exists() or not shutil.which("git"), reason="needs a checkout and git")
 def test_the_form_with_a_url_that_the_docs_give(tmp_path: Path) -> None:
     options = ("--quiet", "--no-index", "--no-deps", "--no-build-isolation", "--no-compile", "--target", "there")

@@ -58,10 +58,10 @@ def compare(seed: int, folder: Path, ways: list[str]) -> Counter[str]:
     return used
 
 
-@pytest.mark.parametrize("first", [1, *map(large, range(6, 200, 5))])
+@pytest.mark.parametrize("first", [1, *map(large, range(3, 200, 2))])
 def test_reductions_together(first: int, tmp_path: Path) -> None:
     ways = ["default alone", "default on disk", "por"]
-    used = sum((compare(seed, tmp_path, ways) for seed in range(first, first + 5)), Counter())
+    used = sum((compare(seed, tmp_path, ways) for seed in range(first, first + 2)), Counter())
     assert first > 1 or (used["default alone with symmetry"] and used["default on disk"] and used["por"]), used
 
 

@@ -11,6 +11,7 @@ import pytest
 from conclave.base.version import VERSION
 from conclave.command.main import main
 from conclave.search.disk import checkpoint
+from tests.random_cases import large
 
 TOP = Path(__file__).parent.parent
 
@@ -21,7 +22,7 @@ def test_the_package_takes_its_version_from_the_source() -> None:
     assert settings["tool"]["setuptools"]["dynamic"]["version"] == {"attr": "conclave.base.version.VERSION"}
 
 
-@pytest.mark.parametrize("engine", ["induction", "bdd"])
+@pytest.mark.parametrize("engine", ["induction", large("bdd")])
 def test_a_certificate_is_accepted_with_any_version(engine: str, tmp_path: Path) -> None:
     file = tmp_path / "proof.smt2"
     assert (

@@ -12,7 +12,7 @@ from conclave import check
 from conclave.actors import endless as endless_actors
 from conclave.base.deadline import OutOfTime
 from conclave.errors import UsageError
-from tests.random_cases import large
+from tests.random_cases import large, some
 
 from .test_hidden_state import refusal, written
 
@@ -36,7 +36,7 @@ def decision_tree(random, depth, is_plain):
     return (code, min(lows), max(highs)) if is_plain else (code, sum(lows) / len(lows), sum(highs) / len(highs))
 
 
-@pytest.mark.parametrize("seed", [0, 1, 2, large(3), large(4), large(5)])
+@pytest.mark.parametrize("seed", [0, *map(large, range(1, 6))])
 def test_probabilities_are_those_of_the_decision_tree(tmp_path, seed):
     code, low, high = decision_tree(Random(seed), 2 + seed % 2, is_plain=seed % 2)
     start, header = [
@@ -100,15 +100,18 @@ def test_actors_that_become_quiescent_check_recovery_only_on_request(tmp_path):
 
 @pytest.mark.parametrize(
     ("start", "step", "name"),
-    [
-        ("self.k = 100", "self.k += 1", "self.k"),
-        ("self.k = 0", "self.k -= 1", "-self.k"),
-        ("self.k = None", "self.k = (self.k or 0) + 1", "self.k"),
-        ("self.k = {1 - self.me: 0}", "self.k[1 - self.me] += 1", "self.k["),
-        ("self.k = []", "self.k.append(0)", "len(self.k)"),
-        ("self.k = [C()]", "self.k[0].seen += 1", "self.k[0].seen"),
-        ("pass", "self.disk['k'] = self.disk.get('k', 0) + 1", "self.disk['k']"),
-    ],
+    some(
+        [
+            ("self.k = 100", "self.k += 1", "self.k"),
+            ("self.k = 0", "self.k -= 1", "-self.k"),
+            ("self.k = None", "self.k = (self.k or 0) + 1", "self.k"),
+            ("self.k = {1 - self.me: 0}", "self.k[1 - self.me] += 1", "self.k["),
+            ("self.k = []", "self.k.append(0)", "len(self.k)"),
+            ("self.k = [C()]", "self.k[0].seen += 1", "self.k[0].seen"),
+            ("pass", "self.disk['k'] = self.disk.get('k', 0) + 1", "self.disk['k']"),
+        ],
+        2,
+    ),
 )
 def test_the_suggested_bound_ends_the_search(tmp_path, monkeypatch, start, step, name):
     monkeypatch.setattr(endless_actors, "_BATCHES", ((2, 20),))  # the advice does not come from the random runs

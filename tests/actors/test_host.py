@@ -28,6 +28,7 @@ from conclave.actors.serve import serve
 from conclave.actors.snapshot import Snapshot
 from conclave.actors.wire import Codec, Malformed
 from conclave.errors import UsageError
+from tests.random_cases import some
 
 RAFT = Path(__file__).parent.parent.parent / "examples" / "raft.py"
 
@@ -241,13 +242,16 @@ def cycle():
 
 @pytest.mark.parametrize(
     ("make", "words"),
-    [
-        (lambda: Ballot(deque([Role(3)], 1)), None),
-        (lambda: Text("a"), "an object of the class Text"),
-        (lambda: defaultdict(cycle), "a defaultdict whose factory"),
-        (cycle, "a value that contains itself"),
-        (lambda: "\ud83d\ude00", "would not come back the same"),
-    ],
+    some(
+        [
+            (lambda: Ballot(deque([Role(3)], 1)), None),
+            (lambda: Text("a"), "an object of the class Text"),
+            (lambda: defaultdict(cycle), "a defaultdict whose factory"),
+            (cycle, "a value that contains itself"),
+            (lambda: "\ud83d\ude00", "would not come back the same"),
+        ],
+        3,
+    ),
 )
 def test_run_says_what_serve_cannot_send_or_store(make, words):
     class Node(Actor):

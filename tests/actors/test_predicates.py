@@ -7,6 +7,7 @@ import pytest
 
 from conclave import check
 from conclave.errors import ModelMistake
+from tests.random_cases import large, share
 
 pytestmark = pytest.mark.usefixtures("short_audit")
 
@@ -65,7 +66,8 @@ def line_at(position):
 
 @pytest.mark.parametrize("use", USES)
 def test_a_result_that_ignores_its_conditions_is_refused(tmp_path, use):
-    for k, body in enumerate(WRONG[:-1] if "return True" in use else WRONG):
+    bodies = WRONG[:-1] if "return True" in use else WRONG
+    for k, body in enumerate(share(bodies, USES.index(use))):
         with pytest.raises(ModelMistake, match=r"not a truth value|always returns None|ignores its elements") as caught:
             checked(tmp_path, f"{VOTES}{use}\n    {body}", engine=("explorer", "simulate")[k % 2])
         assert line_at(caught.value.position) in (body, use.partition("\n")[0])
@@ -97,11 +99,11 @@ def test_a_bound_that_passes_none_on_is_refused(tmp_path):
     "body",
     [
         "return [j for j in range(2) if self.votes < 2]",
-        "return {j for j in range(2) if self.votes < 2}",
-        "return [(j, False) for j in range(2) if self.votes < 2]",
-        "return 2 - self.votes",
+        large("return {j for j in range(2) if self.votes < 2}"),
+        large("return [(j, False) for j in range(2) if self.votes < 2]"),
+        large("return 2 - self.votes"),
         "if self.votes < 2: return True",
-        "return True if self.votes < 2 else None",
+        large("return True if self.votes < 2 else None"),
     ],
 )
 def test_emptiness_and_none_on_some_paths_count_as_false(tmp_path, body):
@@ -116,7 +118,8 @@ def test_a_bound_that_excludes_the_start_is_named(tmp_path):
 
 
 @pytest.mark.parametrize(
-    "header", ["def on_timeout(self, timer):", "def on_message(self, sender, message):", "async def run(self):"]
+    "header",
+    ["def on_timeout(self, timer):", large("def on_message(self, sender, message):"), large("async def run(self):")],
 )
 @pytest.mark.parametrize("call", ["self.win()", "self.sleep(1)", "later = self.win()", "return self.win()"])
 def test_a_coroutine_that_is_never_awaited(tmp_path, header, call):

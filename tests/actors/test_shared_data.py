@@ -10,7 +10,7 @@ import pytest
 from conclave import check
 from conclave.actors import sandbox
 from conclave.errors import ModelMistake
-from tests.random_cases import some
+from tests.random_cases import large, some
 
 from .test_hidden_state import line_of, refusal, written
 
@@ -25,7 +25,7 @@ SINGLETONS = [
 
 
 @pytest.mark.parametrize(
-    ("cache", "singleton", "warm"), some(list(itertools.product(CACHES, SINGLETONS, ["", "shared()"])), 4)
+    ("cache", "singleton", "warm"), some(list(itertools.product(CACHES, SINGLETONS, ["", "shared()"])), 2)
 )
 def test_a_cached_object_that_changes_is_refused(tmp_path, cache, singleton, warm):
     file = written(tmp_path, singleton[1], top=f"@{cache}\n{singleton[0]}\n{warm}")
@@ -41,15 +41,18 @@ def test_a_cached_object_that_is_only_read_is_accepted(tmp_path):
 @pytest.mark.parametrize("name", ["count", "fresh"])
 @pytest.mark.parametrize(
     ("start", "more", "path"),
-    [
-        ("self.m = beside", {}, "self.m"),
-        ("self.m = [beside]", {}, "self.m[0]"),
-        ("self.m = __import__('beside')", {}, "self.m"),
-        ("pass", {"body": "m = beside"}, "self.m"),
-        ("pass", {"top": "ALL = {1: beside}"}, "ALL[1]"),
-        ("pass", {"top": "class C:\n    count = 0\nALL = [C]"}, "ALL[0]"),
-        ("pass", {"top": "import sys\ncount = 0"}, "sys.modules[__name__]"),
-    ],
+    some(
+        [
+            ("self.m = beside", {}, "self.m"),
+            ("self.m = [beside]", {}, "self.m[0]"),
+            ("self.m = __import__('beside')", {}, "self.m"),
+            ("pass", {"body": "m = beside"}, "self.m"),
+            ("pass", {"top": "ALL = {1: beside}"}, "ALL[1]"),
+            ("pass", {"top": "class C:\n    count = 0\nALL = [C]"}, "ALL[0]"),
+            ("pass", {"top": "import sys\ncount = 0"}, "sys.modules[__name__]"),
+        ],
+        3,
+    ),
 )
 def test_a_namespace_is_watched_however_it_is_reached(tmp_path, start, more, path, name):
     mistake = refusal(written(tmp_path, f"{path}.{name} = 1", start=start, **more))
@@ -106,7 +109,7 @@ def accept(*arguments):
 
 
 @pytest.mark.parametrize("wait", ["with {}: pass", "{}.acquire()"])
-@pytest.mark.parametrize("lock", ["self.lock", "LOCK", "self.locks[0]"])
+@pytest.mark.parametrize("lock", ["self.lock", large("LOCK"), large("self.locks[0]")])
 def test_waiting_for_a_held_lock_is_refused(tmp_path, monkeypatch, lock, wait):
     monkeypatch.setattr(sandbox, "STEP_TIMEOUT_SECONDS", 1.0)
     start = "self.lock, self.locks = threading.Lock(), [threading.Lock()]"
@@ -119,7 +122,9 @@ def test_the_remedy_for_a_held_lock_works(tmp_path):
     assert check(file, properties="uniqueness", n=2).holds
 
 
-@pytest.mark.parametrize("lines", list(itertools.permutations(["time.time()", "random.choice([1])", "open('x')"])))
+@pytest.mark.parametrize(
+    "lines", some(list(itertools.permutations(["time.time()", "random.choice([1])", "open('x')"])), 2)
+)
 def test_a_refusal_lists_all_forbidden_calls(tmp_path, lines):
     file = written(tmp_path, "\n".join(["beside.count = ID", *lines]), top="ID = os.getpid()")
     text, source = str(refusal(file)), [line.strip() for line in file.read_text().splitlines()]

@@ -8,6 +8,7 @@ import pytest
 from conclave import check
 from conclave.actors.process import ActorEvent, EventKind, InternedMessage
 from conclave.actors.unreached import unreached_lines
+from tests.random_cases import large, some
 
 pytestmark = pytest.mark.usefixtures("short_audit")
 
@@ -51,7 +52,7 @@ def random_block(random, indent, counts, depth):
     return lines, counts
 
 
-@pytest.mark.parametrize("seed", range(12))
+@pytest.mark.parametrize("seed", some(range(12), 3))
 def test_random_branches_are_reported_exactly(tmp_path, seed):
     random = Random(seed)
     messages = random.randrange(1, 5)
@@ -142,7 +143,7 @@ class Variant(Node):
 
 
 @pytest.mark.parametrize("careful", [False, True])
-@pytest.mark.parametrize("faults", [{}, {"retries": 1}, {"crashes": 1}, {"crashes": 1, "restarts": 1}])
+@pytest.mark.parametrize("faults", [{}, large({"retries": 1}), large({"crashes": 1}), {"crashes": 1, "restarts": 1}])
 def test_code_that_the_configuration_excludes_is_not_reported(tmp_path, careful, faults):
     run = checked(tmp_path, SWITCHES, ":Node", careful=careful, **faults)
     assert lines_in(run.unreached) == marked(SWITCHES, *["# careful"] * careful)

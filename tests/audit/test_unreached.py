@@ -11,6 +11,7 @@ from conclave import check
 from conclave.command.as_json import run_as_dict
 from conclave.reports.run_page import run_report
 from conclave.runs.interpreter import Interpreter
+from tests.random_cases import some
 
 pytestmark = pytest.mark.quick
 
@@ -120,7 +121,7 @@ def random_block(random, depth, indent):
 
 
 @pytest.mark.filterwarnings("ignore:the model has only one state")
-@pytest.mark.parametrize("seed", range(25))
+@pytest.mark.parametrize("seed", some(range(25), 8))
 def test_the_lines_are_those_that_python_never_runs(tmp_path, seed):
     head = "class Random(Model):\n    x = Var(Range(4))\n    y = Var(Range(4))\n"
     head += "    @rule(k=Range(2))\n    def go(self, k):"

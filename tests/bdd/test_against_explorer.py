@@ -98,7 +98,7 @@ def is_proved(model, name: str) -> bool:
 
 
 @pytest.mark.parametrize(
-    "catch", some([one for family in CAUGHT.values() for one in family], 3), ids=lambda c: c.mutant.__name__
+    "catch", some([one for family in CAUGHT.values() for one in family], 1), ids=lambda c: c.mutant.__name__
 )
 def test_no_seeded_mistake_is_proved(catch) -> None:
     assert not is_proved(catch.model(), catch.violates)

@@ -176,7 +176,7 @@ def test_z3_leaves_time_to_report_and_memory_for_the_diagrams(monkeypatch) -> No
     assert seconds_left > 2.5 and megabytes < 1024
 
 
-@pytest.mark.parametrize(("limit", "memory"), [(1500, None), (2500, "64G")])
+@pytest.mark.parametrize(("limit", "memory"), [(1500, None), large(2500, "64G")])
 def test_the_diagrams_fit_into_a_limited_address_space(limit: int, memory: str | None) -> None:
     code = f"""
 import resource, conclave

@@ -10,7 +10,7 @@ from conclave.base.deadline import Deadline
 from conclave.checking.run_engine import run_engine
 from conclave.runs.request import Request
 from conclave.runs.verdict import Outcome
-from tests.random_cases import large
+from tests.random_cases import large, share
 from tests.random_models import RandomModel
 
 MODEL = """
@@ -117,7 +117,7 @@ def bodies(seed):
 @pytest.mark.parametrize("seed", [0, *map(large, range(1, 10))])
 def test_nothing_is_proved_that_fails_with_many_messages(seed, is_assertion):
     name, proved = "no model error" if is_assertion else "short", []
-    for body in bodies(2 * seed + is_assertion):
+    for body in share([*bodies(2 * seed + is_assertion)], 2 * is_assertion):
         answers = verdicts(model(body, first_false(body) + 1, is_assertion))
         proved += [body for answer in answers if answer.property == name and answer.outcome is Outcome.HOLDS]
     assert not proved

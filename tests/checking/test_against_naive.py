@@ -22,7 +22,7 @@ from tests.checking.fair_models import MODELS, renamed, with_random_fairness
 from tests.checking.naive import Faulty, Naive, TooLarge
 from tests.liveness import oracle
 from tests.liveness.generate import branching_formula, common_formula, random_formula
-from tests.random_cases import cases
+from tests.random_cases import cases, some
 from tests.random_models import model_of
 
 MEMORY = 64 << 20
@@ -98,7 +98,7 @@ def compare_model(
     return verdicts
 
 
-@pytest.mark.parametrize("name", MODELS)
+@pytest.mark.parametrize("name", some([*MODELS], 4))
 def test_models_with_random_fairness(name: str) -> None:
     verdicts = [holds for seed in range(2) for holds in compare(name, seed)]
     assert any(verdicts) and not all(verdicts)

@@ -10,6 +10,7 @@ from conclave.models.ring import Beginning as RingBeginning
 from conclave.models.ring import Ring
 from conclave.runs.request import Request
 from conclave.suites.compare import bounds_entry
+from tests.random_cases import large
 
 
 def all_messages(model: Bully | Ring) -> list[int | str]:
@@ -17,7 +18,7 @@ def all_messages(model: Bully | Ring) -> list[int | str]:
     return bounds_entry(run)["all messages"]
 
 
-@pytest.mark.parametrize("n", [3, 4, 5])
+@pytest.mark.parametrize("n", [3, large(4), large(5)])
 def test_bully_at_its_best(n: int) -> None:
     # the second highest notices: n - 2 messages (G. Coulouris et al., Distributed Systems: Concepts and Design, 15.3)
     asks_nobody = Bully(n=n, beginning=Beginning.FAILED_LEADER, initiators=(n - 2,), asks_suspects=False)
@@ -43,7 +44,7 @@ def test_bully_where_the_lowest_notices(n: int, most: int) -> None:
 
 
 @pytest.mark.parametrize("n", [3, 4])
-@pytest.mark.parametrize("initiators", [(0,), (0, 1)])
+@pytest.mark.parametrize("initiators", [large((0,)), (0, 1)])
 def test_a_ring_takes_two_rounds_for_each_election(n: int, initiators: tuple[int, ...]) -> None:
     # who is told before it has noticed holds none
     assert all_messages(Ring(n=n, initiators=initiators)) == [2 * n, 2 * n * len(initiators)]

@@ -12,6 +12,7 @@ from conclave.checking.verdicts import simplification
 from conclave.models.bully import Bully
 from conclave.runs.request import Request
 from conclave.suites.toml_values import read_toml
+from tests.random_cases import large, some
 
 
 def nested(operator, depth):
@@ -35,7 +36,9 @@ def nested(operator, depth):
     return Nested
 
 
-@pytest.mark.parametrize("operator", [lambda p, q: next_(q), lambda p, q: q & p, lambda p, q: p | q, implies])
+@pytest.mark.parametrize(
+    "operator", [lambda p, q: next_(q), lambda p, q: q & p, large(lambda p, q: p | q), large(implies)]
+)
 def test_deep_formulas_and_those_beyond_the_limit(operator):
     assert check(nested(operator, 400)).holds
     with pytest.raises(ModelMistake, match="nests more than 1000 operators"):
@@ -80,7 +83,7 @@ def checked(body, path):
     return check(path)
 
 
-@pytest.mark.parametrize("shape", SHAPES)
+@pytest.mark.parametrize("shape", some([*SHAPES], 3))
 def test_deep_methods_and_those_beyond_the_limit(shape, tmp_path):
     assert checked(SHAPES[shape](200), tmp_path / "deep.py").holds
     with pytest.raises(ModelMistake, match=r"deeper.py:\d+:\d+: .* is nested"):

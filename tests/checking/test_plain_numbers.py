@@ -11,7 +11,7 @@ from conclave.checking.run_engine import run_engine
 from conclave.runs.request import Request
 from conclave.runs.verdict import Outcome
 from tests.checking.plain_numbers import Found, Plain, Written
-from tests.random_cases import cases
+from tests.random_cases import cases, some
 from tests.random_models import RandomModel
 
 TEMPORAL = ("stays", "comes", "comes_again", "settles")
@@ -51,7 +51,7 @@ def compare(seed: int, engine: str = "explorer") -> Counter[str]:
     return counts
 
 
-@pytest.mark.parametrize("first", range(0, cases(80), 10))
+@pytest.mark.parametrize("first", some(range(0, cases(80), 10), 1))
 def test_explorer(first: int) -> None:
     total = sum((compare(seed) for seed in range(first, first + 10)), Counter[str]())
     assert any("HOLDS" in answer for answer in total) and any("VIOLATED" in answer for answer in total)

@@ -15,7 +15,7 @@ from conclave.checking.loading.sibling_modules import forget_folders_under
 from conclave.command.common import EXIT_FAILED, EXIT_OK, EXIT_USAGE
 from conclave.command.main import main
 from tests.command.test_diff import git
-from tests.random_cases import is_full
+from tests.random_cases import is_full, large, some
 
 CLASS = """
 from conclave import Model, Param, Range, Var, invariant, rule, when
@@ -108,7 +108,7 @@ def raise_limit(files: dict[str, str]) -> None:
     Path(name).write_text(files[name].replace(LIMIT, "LIMIT = 3\n"))
 
 
-@pytest.mark.parametrize("layout", LAYOUTS)
+@pytest.mark.parametrize("layout", some([*LAYOUTS], 4))
 def test_a_change_is_found(
     layout: str, tmp_path: Path, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
 ) -> None:
@@ -176,12 +176,14 @@ def test_a_submodule(tmp_path: Path, monkeypatch: pytest.MonkeyPatch, capsys: py
     ("now", "status", "words"),
     [
         ({"moved.py": "LIMIT = 3" + CLASS}, EXIT_FAILED, "CHANGED  main:m.py:Base → moved.py:Base"),
-        ({"m.py": "LIMIT = 3" + CLASS.replace("Base", "Other")}, EXIT_FAILED, "CHANGED  main:m.py:Base → m.py:Other"),
+        large(
+            {"m.py": "LIMIT = 3" + CLASS.replace("Base", "Other")}, EXIT_FAILED, "CHANGED  main:m.py:Base → m.py:Other"
+        ),
         ({"m.py": LIMIT + CLASS + "class Second(Base): pass"}, EXIT_OK, "  new  m.py:Second"),
         ({}, EXIT_FAILED, "  REMOVED  m.py:Base"),
-        ({"m.py": LIMIT + CLASS.replace("    @invariant\n", "")}, EXIT_FAILED, "small: holds → not checked"),
+        large({"m.py": LIMIT + CLASS.replace("    @invariant\n", "")}, EXIT_FAILED, "small: holds → not checked"),
         ({"m.py": CLASS + "("}, EXIT_USAGE, "  ERROR  m.py\n"),
-        ({"m.py": LIMIT + CLASS.replace("self.x += 1", "self.y += 1")}, EXIT_USAGE, "  ERROR  m.py:Base\n"),
+        large({"m.py": LIMIT + CLASS.replace("self.x += 1", "self.y += 1")}, EXIT_USAGE, "  ERROR  m.py:Base\n"),
     ],
 )
 def test_models_that_come_go_and_break(

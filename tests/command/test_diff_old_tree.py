@@ -13,6 +13,7 @@ from conclave.command.common import EXIT_FAILED
 from conclave.command.main import main
 from conclave.comparing import old_tree
 from tests.command.test_diff import git
+from tests.random_cases import some
 
 HEADER = """
 import importlib, pathlib, sys
@@ -60,7 +61,7 @@ MODELS = {
 
 
 @pytest.mark.parametrize(("read", "old", "new"), [("file", "6", "9"), ("import", "9", "6")])
-@pytest.mark.parametrize("model", MODELS)
+@pytest.mark.parametrize("model", some([*MODELS], 1))
 def test_each_version_reads_its_own_files(model, read, old, new, tmp_path, monkeypatch, capsys):
     monkeypatch.chdir(tmp_path)
     monkeypatch.syspath_prepend(tmp_path)

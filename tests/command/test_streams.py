@@ -56,7 +56,7 @@ def test_closed_streams(tmp_path: Path, closed: str) -> None:
         assert page.read_text("utf-8").startswith("<!")
 
 
-@pytest.mark.parametrize("encoding", ["ascii", "latin-1"])
+@pytest.mark.parametrize("encoding", ["ascii", large("latin-1")])
 def test_a_limited_encoding_gets_ascii(encoding: str) -> None:
     done = shell(f"conclave run {COIN}:Greedy n=2 --all", PYTHONIOENCODING=encoding)
     assert (done.returncode, done.stderr) == (1, "")

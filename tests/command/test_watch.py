@@ -11,6 +11,7 @@ import pytest
 
 from conclave.command.main import main
 from conclave.command.since_last import PreviousCheck
+from tests.random_cases import large
 
 MODEL = """
 from conclave import Model, Range, Var, invariant, rule
@@ -89,7 +90,7 @@ def test_a_line_for_each_configuration_that_has_changed(tmp_path: Path, capsys: 
 
 
 @pytest.mark.skipif(sys.platform == "win32", reason="needs process groups")
-@pytest.mark.parametrize("names", [["."], ["suites"], ["suites", "counter.toml"]])
+@pytest.mark.parametrize("names", [large(["."]), large(["suites"]), ["suites", "counter.toml"]])
 def test_folders_of_suites_are_watched(tmp_path: Path, names: list[str]) -> None:
     (tmp_path / "suites").mkdir()
     (tmp_path / "counter.py").write_text(MODEL)

@@ -22,6 +22,7 @@ from tests.models import mutants_itai_rodeh as itai_rodeh
 from tests.models import mutants_lamport as lamport
 from tests.models import mutants_randomized as randomized
 from tests.models import mutants_ring as ring
+from tests.random_cases import some
 from tests.random_models import model_of
 
 
@@ -41,17 +42,20 @@ def lengths(found: BehaviorDifference) -> tuple[int | None, int | None]:
 
 @pytest.mark.parametrize(
     ("mutant", "given"),
-    [
-        (bully.TrustsItsLeader, {"n": 2, "crashes": 1}),
-        (bully.AsksTheNextOnly, {"n": 2, "crashes": 1}),
-        (chang_roberts.ParticipantsSwallow, {"n": 3}),
-        (chang_roberts.TellsOneOnly, {"n": 2, "announcement": True}),
-        (garcia_molina.DoesNotWaitForAnswers, {"n": 2, "crashes": 1}),
-        (itai_rodeh.IgnoresTheBit, {"n": 2}),
-        (lamport.GivesNoWay, {"n": 2}),
-        (randomized.FollowsTheFirstHigher, {"n": 2, "crashes": 1}),
-        (ring.DoesNotSkip, {"n": 2, "crashes": 1}),
-    ],
+    some(
+        [
+            (bully.TrustsItsLeader, {"n": 2, "crashes": 1}),
+            (bully.AsksTheNextOnly, {"n": 2, "crashes": 1}),
+            (chang_roberts.ParticipantsSwallow, {"n": 3}),
+            (chang_roberts.TellsOneOnly, {"n": 2, "announcement": True}),
+            (garcia_molina.DoesNotWaitForAnswers, {"n": 2, "crashes": 1}),
+            (itai_rodeh.IgnoresTheBit, {"n": 2}),
+            (lamport.GivesNoWay, {"n": 2}),
+            (randomized.FollowsTheFirstHigher, {"n": 2, "crashes": 1}),
+            (ring.DoesNotSkip, {"n": 2, "crashes": 1}),
+        ],
+        3,
+    ),
     ids=lambda value: getattr(value, "__name__", None),
 )
 def test_seeded_mistakes(mutant: type[Election], given: dict[str, Any]) -> None:

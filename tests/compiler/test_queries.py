@@ -63,10 +63,10 @@ def both(model: Model, monkeypatch: pytest.MonkeyPatch) -> tuple[list[Any], list
     "model",
     [
         Bully(n=4, crashes=1),
-        Bully(n=3, order=ANY, duplicates=1),
+        large(Bully(n=3, order=ANY, duplicates=1)),
         large(GarciaMolina(n=3, crashes=1, restarts=1)),
         Lamport(n=2),
-        Raft(n=3, early_timeouts=1),
+        large(Raft(n=3, early_timeouts=1)),
         Ring(n=3, crashes=1, time_outs=True),
         large(Zookeeper(n=2, crashes=1)),
     ],

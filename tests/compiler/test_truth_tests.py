@@ -4,6 +4,7 @@ import pytest
 
 from conclave import check
 from conclave.errors import ModelMistake
+from tests.random_cases import large, share
 
 MODEL = """\
 from conclave import *
@@ -86,14 +87,14 @@ def checked(tmp_path, use, body, engine="explorer"):
 
 @pytest.mark.parametrize("use", USES)
 def test_a_result_that_ignores_its_conditions_is_refused_in_the_authors_file(tmp_path, use):
-    for body in WRONG:
+    for body in share(WRONG, [*USES].index(use)):
         with pytest.raises(ModelMistake, match=r"truth value|always returns None") as caught:
             checked(tmp_path, use, body)
         assert caught.value.position.file.startswith(str(tmp_path)), body
         assert "bool(" not in caught.value.remedy, body
 
 
-@pytest.mark.parametrize("engine", ["auto", "bmc", "bdd", "simulate", "every-n"])
+@pytest.mark.parametrize("engine", ["auto", "bmc", "bdd", "simulate", large("every-n")])
 def test_no_engine_says_holds(tmp_path, engine):
     for use, body in zip(
         ("invariant", "is_leader", "when", "lemma"), (WRONG[0], WRONG[2], WRONG[7], WRONG[-1]), strict=True

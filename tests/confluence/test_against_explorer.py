@@ -59,13 +59,14 @@ def compare_protocol(seed: int, is_symmetric: bool = False, is_ring: bool = Fals
     return shown
 
 
-@pytest.mark.parametrize("first", [0, 20, *map(large, range(40, 2000, 20))])
+@pytest.mark.parametrize("first", [0, *map(large, range(20, 2000, 20))])
 def test_random_protocols(first: int) -> None:
     shown = sum(map(compare_protocol, range(first, first + 20)), Counter())
     assert shown["fewer states"] and shown["states holds"], shown
 
 
-@pytest.mark.parametrize("first", [0, *map(large, range(20, 600, 20))])
+@pytest.mark.full
+@pytest.mark.parametrize("first", range(0, 600, 20))
 def test_random_rings(first: int, monkeypatch: pytest.MonkeyPatch) -> None:
     """A node that hears from one other has a stubborn set whenever a message waits for it."""
     sizes, prove = [], reduced_check.find_reduction
@@ -80,7 +81,8 @@ def test_random_rings(first: int, monkeypatch: pytest.MonkeyPatch) -> None:
     assert shown["states holds"] and sum(map(bool, sizes)) >= 5, (shown, sizes)
 
 
-@pytest.mark.parametrize("first", [0, *map(large, range(10, 300, 10))])
+@pytest.mark.full
+@pytest.mark.parametrize("first", range(0, 300, 10))
 def test_random_symmetric_protocols(first: int, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(symmetry_reduction, "DETECT_AFTER", 0)
     monkeypatch.setattr(symmetry_reduction, "MIN_DETECTION_SECONDS", 1000)
@@ -106,21 +108,21 @@ def compare_actors(seed: int) -> bool:
 
 
 @pytest.mark.filterwarnings("ignore:no node leads", "ignore:the model has only one state")
-@pytest.mark.parametrize("first", [0, *map(large, range(5, 100, 5))])
-def test_random_actors(first: int) -> None:
-    are_reduced = [compare_actors(seed) for seed in range(first, first + 5)]
-    assert first or any(are_reduced)
+@pytest.mark.parametrize("seed", [1, *map(large, [0, *range(2, 100)])])
+def test_random_actors(seed: int) -> None:
+    is_reduced = compare_actors(seed)
+    assert is_reduced or seed != 1
 
 
 @pytest.mark.parametrize(
-    "catch", some([catch for family in CAUGHT.values() for catch in family], 4), ids=lambda c: c.mutant.__name__
+    "catch", some([catch for family in CAUGHT.values() for catch in family], 1), ids=lambda c: c.mutant.__name__
 )
 def test_seeded_mistakes_are_found(catch) -> None:
     run = run_engine(Request(catch.model(), "model", [catch.violates], MEMORY), "por")
     assert run.verdict(catch.violates).outcome in (Outcome.VIOLATED, Outcome.MODEL_ERROR)
 
 
-@pytest.mark.parametrize("name", some(list(shipped_mistakes()), 2))
+@pytest.mark.parametrize("name", some(list(shipped_mistakes()), 1))
 def test_shipped_mistakes_are_found(name: str) -> None:
     mistake = find_model(name)
     model = mistake(**parameters_from_keywords(mistake, mistake.where))

@@ -30,6 +30,7 @@ from conclave import (
 )
 from conclave.base.deadline import Cause
 from conclave.runs.verdict import Outcome
+from tests.random_cases import large
 
 
 class Sender(Model):
@@ -368,7 +369,7 @@ def test_a_counterexample_is_shortened_but_not_called_shortest() -> None:
 
 @pytest.mark.parametrize(
     ("name", "parameters", "sampled"),
-    [("franklin", {"n": 5}, 4_920), ("ring", {"n": 3, "crashes": 1}, 61_390)],
+    [("franklin", {"n": 5}, 4_920), large("ring", {"n": 3, "crashes": 1}, 61_390)],
 )
 def test_no_more_states_than_with_sampled_conditions(name: str, parameters: dict, sampled: int) -> None:
     """The figures are those of an independent search that tested the same conditions on random states."""

@@ -79,7 +79,7 @@ def test_blocking_steps_are_relevant() -> None:
 @pytest.mark.parametrize(
     ("name", "words"),
     [
-        ("raft-vote-not-on-disk", "because node 1 forgets voted_for in step 3, when it goes down"),
+        large("raft-vote-not-on-disk", "because node 1 forgets voted_for in step 3, when it goes down"),
         large("raft-vote-forgotten", "because voted_for[2] is none again since step 5."),
         ("lease-counted-from-answer", "Node 0 is paused from step 2 to 6; "),
         large("raft-vote-counted-twice", "because VOTE_RESP (term=1) from node 0 to node 1 is duplicated in step "),

@@ -26,7 +26,7 @@ from conclave.smt.limits import Limits
 from conclave.smt.smtlib import NotSmtLib, commands, tokenize
 from conclave.specs.election import uniqueness
 from tests.every_n.small_models import Chosen
-from tests.random_cases import large
+from tests.random_cases import large, some
 
 MODEL = f"{Path(__file__).parent / 'small_models.py'}:Promoted"
 
@@ -52,7 +52,7 @@ def test_it_is_accepted(proof: Path) -> None:
     assert origin.parameters == ()
 
 
-@pytest.mark.parametrize("of", [Chosen, ItaiRodeh, large(Redlock)])
+@pytest.mark.parametrize("of", [Chosen, large(ItaiRodeh), large(Redlock)])
 def test_lemmas_are_written_as_they_are_read(of: type[Model]) -> None:
     """Z3 reads some formulas in a simpler form than they were made in; on a ring, they need a remainder.
 
@@ -83,14 +83,17 @@ def test_cvc5_cross_checks_the_certificate(proof: Path) -> None:
 
 @pytest.mark.parametrize(
     ("old", "new"),
-    [
-        (r"(lemma 1. \(\) Bool\n).*?\n(?=\()", r"\1true)\n"),
-        (r"\(assert \|lemma 1\|\)", "(assert false)"),
-        (r"(\(assert .*?)\(and ", r"\1(or "),
-        (r"\(check-sat\)\n", ""),
-        ("property: uniqueness", "property: validity"),
-        (":Promoted", ":TwoFromFiveOn"),
-    ],
+    some(
+        [
+            (r"(lemma 1. \(\) Bool\n).*?\n(?=\()", r"\1true)\n"),
+            (r"\(assert \|lemma 1\|\)", "(assert false)"),
+            (r"(\(assert .*?)\(and ", r"\1(or "),
+            (r"\(check-sat\)\n", ""),
+            ("property: uniqueness", "property: validity"),
+            (":Promoted", ":TwoFromFiveOn"),
+        ],
+        3,
+    ),
 )
 def test_changes_are_noticed(proof: Path, tmp_path: Path, old: str, new: str) -> None:
     text, count = re.subn(old, new, proof.read_text(), count=1, flags=re.S)
@@ -100,7 +103,7 @@ def test_changes_are_noticed(proof: Path, tmp_path: Path, old: str, new: str) ->
     assert not check_certificate(changed)[1].accepted
 
 
-@pytest.mark.parametrize("seed", range(3))
+@pytest.mark.parametrize("seed", some(range(3), 1))
 def test_the_order_of_operands_is_no_change(proof: Path, tmp_path: Path, seed: int) -> None:
     """Z3 orders operands by numbers that it reuses, so two runs may write the same formula differently."""
     rng = Random(seed)

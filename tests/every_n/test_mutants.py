@@ -32,7 +32,7 @@ from conclave.runs.trace import Trace
 from conclave.specs.election import uniqueness
 from tests.every_n.against_interpreter import Instance
 from tests.models import mutants_paxos
-from tests.random_cases import is_full, large
+from tests.random_cases import is_full, large, some
 
 
 def violated(model: Model) -> Trace | None:
@@ -58,7 +58,7 @@ def refusal(model: Model, trace: Trace) -> str | None:
     return None if instance.begins(wrong, last) else "that the last state is wrong"
 
 
-@pytest.mark.parametrize(("of", "one_in"), [(Bully, 16), (ChangRoberts, 1)])
+@pytest.mark.parametrize(("of", "one_in"), some([(Bully, 16), (ChangRoberts, 1)], 1))
 def test_formulas_allow_runs_that_break_uniqueness(of: type[Model], one_in: int) -> None:
     looked_at = 0
     for mutant in mutants_of(of)[:: 1 if is_full else one_in]:
@@ -71,6 +71,7 @@ def test_formulas_allow_runs_that_break_uniqueness(of: type[Model], one_in: int)
     assert looked_at > 0
 
 
+@pytest.mark.full
 @pytest.mark.parametrize(
     "of",
     [

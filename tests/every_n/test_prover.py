@@ -41,6 +41,7 @@ def proved(model: Model) -> bool:
     return isinstance(InvariantProver(model).prove(uniqueness), dict)
 
 
+@pytest.mark.full
 def test_nobody_passes_a_larger_identity() -> None:
     prover = InvariantProver(ChangRoberts())
     proof = prover.prove(uniqueness)
@@ -93,7 +94,7 @@ def test_false_properties_are_not_proved(of: type[Model]) -> None:
     ("of", "parameters"),
     [
         (Ring, {"restarts": 1, "crashes": 1}),  # a node that was down missed an election
-        (Ring, {"wrong_suspicions": 1}),
+        large(Ring, {"wrong_suspicions": 1}),
         large(Zookeeper, {"disk": False, "crashes": 2, "restarts": 2}),
     ],
 )
@@ -160,12 +161,14 @@ class Half(Zookeeper):
 @pytest.mark.parametrize(
     ("of", "parameters", "wrong"),
     [
-        (Lamport, {"crashes": UNLIMITED, "restarts": UNLIMITED, "duplicates": UNLIMITED}, Mute if is_full else None),
+        large(
+            Lamport, {"crashes": UNLIMITED, "restarts": UNLIMITED, "duplicates": UNLIMITED}, Mute if is_full else None
+        ),
         (ItaiRodeh, {"losses": UNLIMITED, "duplicates": 2}, Deaf),
         (Kubernetes, {"crashes": UNLIMITED, "restarts": UNLIMITED, "outages": UNLIMITED}, Impatient),
-        (Lock, {"cuts": UNLIMITED, "crashes": UNLIMITED, "restarts": UNLIMITED}, Greedy),
-        (Ring, {"crashes": UNLIMITED}, Vain),
-        (HirschbergSinclair, {}, Meek if is_full else None),
+        large(Lock, {"cuts": UNLIMITED, "crashes": UNLIMITED, "restarts": UNLIMITED}, Greedy),
+        large(Ring, {"crashes": UNLIMITED}, Vain),
+        large(HirschbergSinclair, {}, Meek if is_full else None),
         large(Randomized, {}, mutants_randomized.PrefersItself),
         large(Zookeeper, {"crashes": UNLIMITED, "restarts": UNLIMITED, "losses": UNLIMITED}, Half),
     ],

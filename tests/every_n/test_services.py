@@ -59,7 +59,7 @@ class Generous(Sentinel):
 @pytest.mark.parametrize(
     ("of", "parameters", "claim"),
     [
-        (Lease, {"pauses": UNLIMITED, "losses": UNLIMITED, **NODES_FAIL, **CLOCKS_DRIFT}, uniqueness),
+        large(Lease, {"pauses": UNLIMITED, "losses": UNLIMITED, **NODES_FAIL, **CLOCKS_DRIFT}, uniqueness),
         large(Lease, {"pauses": UNLIMITED}, Lease.no_late_write),
         (Redlock, {"store_crashes": 1, **CLOCKS_DRIFT}, uniqueness),
         large(Redlock, {"stores": 5, "pauses": UNLIMITED, **NODES_FAIL}, uniqueness),
@@ -95,7 +95,7 @@ def test_it_holds_for_every_n(of: type[Model], parameters: dict[str, Any], claim
         large(Herd, {"cuts": 1}, Latch.one_wakes_up),
         large(DeletesTheLockOfOthers, {"cuts": 1}, uniqueness),
         large(Lock, {"cuts": 1, "drift": 1}, uniqueness),
-        (Asynchronous, {"crashes": 1}, Promotion.no_lost_write),
+        large(Asynchronous, {"crashes": 1}, Promotion.no_lost_write),
         large(NoFencing, {"crashes": 1, "restarts": 1}, uniqueness),
     ],
 )

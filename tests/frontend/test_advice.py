@@ -16,6 +16,7 @@ from conclave.base.errors import ModelMistake
 from conclave.compiler.compile import compile_model
 from conclave.runs.trace_text import budget_names
 from tests.frontend.beside_python import load
+from tests.random_cases import some
 
 HEADER = """\
 import copy
@@ -148,7 +149,7 @@ def pasted(body, code):
     return re.sub("«.*?»", "", re.sub("«.*?»", lambda _: code, body, count=1, flags=re.S), flags=re.S)
 
 
-@pytest.mark.parametrize("case", CASES, ids=lambda case: case[1][:30])
+@pytest.mark.parametrize("case", some(CASES, 20), ids=lambda case: case[1][:30])
 def test_the_code_of_a_hint_leads_to_a_verdict(tmp_path, case):
     body, code, *fillers = case
     message = message_of(tmp_path, unmarked(body))
@@ -185,7 +186,7 @@ USES = [
 ]
 
 
-@pytest.mark.parametrize("helper", HELPERS, ids=lambda helper: helper[:12])
+@pytest.mark.parametrize("helper", some(HELPERS, 4), ids=lambda helper: helper[:12])
 def test_a_refused_construct_draws_no_second_error(helper):
     for use in USES:
         definition = (

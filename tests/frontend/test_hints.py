@@ -11,6 +11,7 @@ from conclave.compiler.compile import compile_model
 from conclave.frontend.lowering import REFUSED
 from conclave.language.diagnostics.warnings import warnings_of
 from tests.frontend.beside_python import compare, load
+from tests.random_cases import some
 
 MADE = "{j for j in self.Node if self.a[j]}"
 
@@ -87,7 +88,7 @@ HINTS = [
 ]  # fmt: skip
 
 
-@pytest.mark.parametrize(("refused", "hint", "followed"), HINTS, ids=lambda text: " ".join(text.split())[:30])
+@pytest.mark.parametrize(("refused", "hint", "followed"), some(HINTS, 29), ids=lambda text: " ".join(text.split())[:30])
 def test_a_hint_leads_to_what_is_accepted(refused: str, hint: str, followed: str) -> None:
     try:
         (told,) = {one.remedy for one in compare(refused, states=0).warnings}

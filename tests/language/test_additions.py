@@ -17,6 +17,7 @@ from conclave.language.classes.referenced_names import reachable_names
 from conclave.language.diagnostics.warnings import warnings_of
 from conclave.runs.scope_text import describe_scope
 from tests.language.own_names import NEUTRAL, ROLES, compiled_size, define, derive, meaning
+from tests.random_cases import some
 
 LINES = (Path(__file__).parent / "first_names.txt").read_text().splitlines()[1:]
 FIRST = {name: set(names.split()) for name, _, names in (line.partition(":") for line in LINES)}
@@ -66,7 +67,7 @@ def test_the_inspection_finds_known_additions():
     assert {"was_wished", "elections_left"} <= {name for _, name in OF_SHIPPED}
 
 
-@pytest.mark.parametrize(("base", "name"), OF_ENVIRONMENT, ids=lambda one: getattr(one, "__name__", one))
+@pytest.mark.parametrize(("base", "name"), some(OF_ENVIRONMENT, 5), ids=lambda one: getattr(one, "__name__", one))
 def test_a_gained_name_of_the_environment_is_free(base, name):
     for role, body in ROLES.items():
         model = bound(derive(base, body, name))

@@ -7,6 +7,7 @@ import pytest
 
 from conclave import check
 from conclave.errors import ModelMistake
+from tests.random_cases import some
 
 MODEL = """\
 from functools import reduce
@@ -68,7 +69,7 @@ def checked(tmp_path, body, starved=0, top="", bottom="", **options):
     return check(file, **{"engine": "explorer", **options})
 
 
-@pytest.mark.parametrize("loop", BOUND_IN_TIME)
+@pytest.mark.parametrize("loop", some(BOUND_IN_TIME, 4))
 def test_an_atom_has_the_value_of_its_iteration(tmp_path, loop):
     for predicate, starved in zip(PREDICATES, (0, 1, 0, 1), strict=True):
         assert "all are served" in checked(tmp_path, loop.replace("PREDICATE", predicate), starved).violated

@@ -14,6 +14,7 @@ from conclave.compiler.compile import compile_model
 from conclave.language.compatibility.shipped_additions import GAINED, GUARDED_TREE
 from conclave.runs.interpreter import Interpreter
 from tests.language.own_names import NEUTRAL, ROLES, compiled_size, define, derive
+from tests.random_cases import some
 
 CASES = [
     ("bully", "Bully", "cut_links", {"n": 2, "crashes": 1}),
@@ -51,7 +52,7 @@ def test_every_gained_name_has_a_case():
     assert {(module, name) for module, _, name, _ in CASES} == listed
 
 
-@pytest.mark.parametrize(("module", "class_name", "name", "parameters"), CASES)
+@pytest.mark.parametrize(("module", "class_name", "name", "parameters"), some(CASES, 3))
 def test_a_subclass_keeps_its_own_name(module, class_name, name, parameters):
     base = getattr(importlib.import_module(f"conclave.models.{module}"), class_name)
     for role in ("variable", "rule", "parameter"):
@@ -66,7 +67,7 @@ def test_a_subclass_keeps_its_own_name(module, class_name, name, parameters):
     assert compiled_size(own)[0] == compiled_size(neutral)[0]
 
 
-@pytest.mark.parametrize(("module", "class_name", "name", "parameters"), CASES)
+@pytest.mark.parametrize(("module", "class_name", "name", "parameters"), some(CASES, 3))
 def test_the_guards_change_nothing_in_the_shipped_model(module, class_name, name, parameters):
     shipped = importlib.import_module(f"conclave.models.{module}")
     base = getattr(shipped, class_name)

@@ -13,7 +13,7 @@ from conclave.liveness import decide, run_graph
 from conclave.liveness.graph.csr import Graph
 from conclave.liveness.graph.valuation import Valuation
 from conclave.liveness.ltl import fair_loops
-from tests.random_cases import cases
+from tests.random_cases import cases, some
 
 from . import oracle
 from .generate import arrays, common_formula, fairness_of, graph_of, random_case, random_formula
@@ -47,7 +47,7 @@ def compare_linear(seed: int, kind: str) -> bool:
     return result.holds
 
 
-@pytest.mark.parametrize("chunk", range(CHUNKS))
+@pytest.mark.parametrize("chunk", some(range(CHUNKS), 2))
 @pytest.mark.parametrize("kind", KINDS)
 def test_ltl(kind: str, chunk: int) -> None:
     verdicts = [compare_linear(seed, kind) for seed in range(chunk, EXAMPLES, CHUNKS)]

@@ -13,6 +13,7 @@ from conclave.models.franklin import Franklin
 from conclave.models.hirschberg_sinclair import HirschbergSinclair
 from conclave.models.identities import BothWays
 from tests.models.verdicts import refuted
+from tests.random_cases import some
 
 
 @pytest.mark.parametrize(
@@ -37,12 +38,15 @@ def test_identities_must_be_a_permutation(given: dict[str, Any], words: str | No
 @pytest.mark.parametrize("election", [Franklin, HirschbergSinclair])
 @pytest.mark.parametrize(
     "faults",
-    [
-        {"crashes": 1, "restarts": 1},
-        {"losses": UNLIMITED},
-        {"duplicates": 2},
-        {"crashes": 1, "order": ANY},
-    ],
+    some(
+        [
+            {"crashes": 1, "restarts": 1},
+            {"losses": UNLIMITED},
+            {"duplicates": 2},
+            {"crashes": 1, "order": ANY},
+        ],
+        2,
+    ),
 )
 def test_never_two_leaders_and_never_a_smaller_one(election: type[BothWays], faults: dict[str, Any]) -> None:
     assert not refuted(election(n=3, identities=(1, 3, 2), **faults), "uniqueness", "validity")

@@ -23,7 +23,7 @@ def test_messages_without_faults(n: int) -> None:
 @pytest.mark.parametrize(
     "faults",
     [
-        {"crashes": 1, "restarts": 1},
+        large({"crashes": 1, "restarts": 1}),
         {"partitions": 1},
         large({"losses": 2, "order": ANY}),
         large({"wrong_suspicions": 2}),

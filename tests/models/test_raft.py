@@ -10,13 +10,14 @@ from conclave import UNLIMITED
 from conclave.models.raft import Raft
 from tests.models.messages import fewest_and_most
 from tests.models.verdicts import length_of_refutation, refuted, run_of
+from tests.random_cases import large
 
 
 @pytest.mark.parametrize(
     ("given", "states"),
     [
         ({"n": 3}, 85),
-        ({"n": 4}, 353),
+        large({"n": 4}, 353),
         ({"n": 3, "prevote": True}, 301),
         ({"n": 3, "early_timeouts": 1}, 3772),
         ({"n": 3, "early_timeouts": 1, "prevote": True, "spread": 4}, 24379),

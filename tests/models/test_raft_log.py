@@ -63,7 +63,7 @@ def violated(base: type[RaftLog], mistake: type, properties: Sequence[str]) -> s
     ("mistake", "shown"),
     [
         (AnyTwoVotes, "uniqueness"),
-        (OneIsEnough, "leader completeness"),
+        large(OneIsEnough, "leader completeness"),
         large(AnyLogWins, "leader completeness"),
         large(LogLost, "leader completeness"),
     ],

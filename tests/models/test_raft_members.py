@@ -9,6 +9,7 @@ import pytest
 from conclave import Election, Set, check, when
 from conclave.models.raft_members import RaftJoint, RaftMembers
 from conclave.runs.interpreter import Interpreter
+from tests.random_cases import large
 
 
 class Recorded(RaftMembers):
@@ -33,7 +34,7 @@ def has_change_under_way(model, i):
     return is_joint or any(members != model.agreed for members in model.config[i][len(model.committed) :])
 
 
-@pytest.mark.parametrize("cls", [Recorded, RecordedJoint])
+@pytest.mark.parametrize("cls", [Recorded, large(RecordedJoint)])
 def test_a_leader_is_required_if_a_majority_of_the_committed_members_is_up(cls):
     model = cls(n=3, members=2, learners=True, entries=4, early_timeouts=0)
     interpreter, random, with_stale_node = Interpreter(model), Random(0), 0
@@ -72,6 +73,7 @@ class SilentLearner(Promoting):
         return j in self.members_of(j) and super().is_free(j, candidate)
 
 
+@pytest.mark.full
 @pytest.mark.parametrize(
     ("cls", "holds"), [pytest.param(Promoting, True, marks=pytest.mark.full), (SilentLearner, False)]
 )

@@ -13,6 +13,7 @@ from conclave.runs.interpreter import Interpreter
 from conclave.runs.verdict import Outcome
 from tests.models.messages import fewest_and_most
 from tests.models.verdicts import length_of_refutation, refuted, run_of
+from tests.random_cases import large
 
 
 @pytest.mark.parametrize("removal", Removal)
@@ -39,8 +40,8 @@ def test_a_node_alone_sends_nothing() -> None:
     "given",
     [
         {"n": 3, "order": ANY, "duplicates": 1},
-        {"n": 4, "beginning": Beginning.LEADER, "crashes": 1},
-        {"n": 3, "crashes": 1, "time_outs": True},
+        large({"n": 4, "beginning": Beginning.LEADER, "crashes": 1}),
+        large({"n": 3, "crashes": 1, "time_outs": True}),
         {"n": 3, "losses": UNLIMITED, "time_outs": True},
         {"n": 3, "losses": 1},
     ],

@@ -32,7 +32,7 @@ from tests.examples.coin import Greedy
 from tests.examples.runs import Overtaking, Resend
 from tests.native.calling import labels_and_words, mask_of_words, native_mask, native_steps, native_words
 from tests.native.sample_models import Choices, Dice, Faulty, Parcels
-from tests.random_cases import cases
+from tests.random_cases import cases, some
 
 MODELS: list[tuple[type[Model], dict[str, Any]]] = [
     (Parcels, {}),
@@ -82,7 +82,7 @@ def test_skipped_successors_are_omitted(of: type[Model], bindings: dict[str, Any
     assert left_out > 10
 
 
-@pytest.mark.parametrize(("of", "bindings"), CASES)
+@pytest.mark.parametrize(("of", "bindings"), some(CASES, 4))
 def test_steps_and_checks_are_those_of_slow_evaluation(of: type[Model], bindings: dict[str, Any]) -> None:
     system = compile_model(of(**bindings))
     faults = undefined = 0
@@ -108,7 +108,7 @@ def test_steps_and_checks_are_those_of_slow_evaluation(of: type[Model], bindings
     assert (of is Faulty) == (faults > 0) == (undefined > 0)
 
 
-@pytest.mark.parametrize(("of", "bindings"), CASES)
+@pytest.mark.parametrize(("of", "bindings"), some(CASES, 4))
 def test_steps_are_those_of_the_interpreter(of: type[Model], bindings: dict[str, Any]) -> None:
     model = of(**bindings)
     system = compile_model(model)
@@ -133,7 +133,7 @@ def test_steps_are_those_of_the_interpreter(of: type[Model], bindings: dict[str,
                 assert mask >> 62 & 1
 
 
-@pytest.mark.parametrize(("of", "bindings"), CASES)
+@pytest.mark.parametrize(("of", "bindings"), some(CASES, 4))
 def test_a_check_depends_on_nothing_but_the_relevant_bits(of: type[Model], bindings: dict[str, Any]) -> None:
     system = compile_model(of(**bindings))
     native = compile_native(system)
@@ -145,7 +145,7 @@ def test_a_check_depends_on_nothing_but_the_relevant_bits(of: type[Model], bindi
             words = native.layout.pack(state)
             other = native.layout.pack(states[random.integers(len(states))])
             mixed = words & relevant | other & ~relevant
-            known, found = (mask_of_words(native.check, some) for some in (words, mixed))
+            known, found = (mask_of_words(native.check, one) for one in (words, mixed))
             assert (known ^ found) & (wanted | 1 << 62) == 0
 
 

@@ -15,6 +15,7 @@ from conclave.native.successors import successors
 from conclave.search.memory.sleep_sets import LabelKinds
 from conclave.transitions.evaluate_expr import evaluate
 from conclave.transitions.expr import Terms
+from tests.random_cases import some
 
 MODELS = [
     ("lamport", {"n": 2, "crashes": 1, "spread": 3, "idle_ticks": 4}),
@@ -57,7 +58,7 @@ class TwoKinds(Model):
         self.term[1 - i] = max(self.term[1 - i], term)
 
 
-@pytest.mark.parametrize(("name", "parameters"), MODELS)
+@pytest.mark.parametrize(("name", "parameters"), some(MODELS, 2))
 def test_on_random_runs(name, parameters, monkeypatch):
     monkeypatch.setattr(step, "MAX_EAGER_DISJUNCTION", 0)  # and every disjunction is evaluated lazily
     system = compile_model(TwoKinds() if name == "two kinds" else find_model(name)(**parameters))

@@ -8,6 +8,7 @@ from conclave import Model, Range, Var, check, rule, when
 from conclave.compiler.compile import compile_model
 from conclave.language.tables import Table, look_up
 from conclave.transitions.evaluate_expr import successors
+from tests.random_cases import large
 
 SIZE = 20_011
 
@@ -29,7 +30,7 @@ def walker(function):
     return Walker
 
 
-@pytest.mark.parametrize("threads", [1, 2])
+@pytest.mark.parametrize("threads", [large(1), 2])
 def test_each_row_that_is_needed_is_computed_once(threads):
     reached = [0]
     seen = {0}

@@ -17,12 +17,12 @@ from conclave.runs.request import Request
 from conclave.search.exploration import explore
 from tests.checking.fair_models import MODELS, with_random_fairness
 from tests.liveness.ltl.test_growing_counters import InOrder
-from tests.random_cases import cases
+from tests.random_cases import cases, some
 
 pytestmark = pytest.mark.quick
 
 
-@pytest.mark.parametrize("name", MODELS)
+@pytest.mark.parametrize("name", some([*MODELS], 6))
 def test_a_goal_of_all_fair_runs_has_probability_one(name: str) -> None:
     make, predicates, _ = MODELS[name]
     for seed in range(cases(8)):

@@ -43,7 +43,7 @@ def scope_of_check(one: Published, memory: int, **options: Any) -> str:
     return run.verdicts[0].scope
 
 
-@pytest.mark.parametrize("one", PUBLISHED, ids=name_of)
+@pytest.mark.parametrize("one", some(PUBLISHED, 8), ids=name_of)
 def test_in_memory(one: Published) -> None:
     assert "from disk" not in scope_of_check(one, MEMORY)
 

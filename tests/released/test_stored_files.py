@@ -20,10 +20,12 @@ from conclave.command.common import EXIT_FAILED, EXIT_OK, EXIT_USAGE
 from conclave.command.main import main
 from conclave.search import checkpoint_upgrade
 from tests.random_cases import large
+from tests.random_cases import some
 
 HERE = Path(__file__).parent
 RELEASES = sorted(path.parent.name for path in HERE.glob("*/greeting.toml"))
 CERTIFICATES = sorted(str(path.relative_to(HERE)) for path in HERE.glob("*/*.smt2"))
+OLDEST_OF_EACH_KIND = {Path(name).name: name for name in reversed(CERTIFICATES)}.values()
 
 
 @pytest.fixture(params=RELEASES)
@@ -56,7 +58,7 @@ def test_the_tests_of_a_new_project_pass(kept: Path) -> None:
     assert done.returncode == 0, done.stdout + done.stderr
 
 
-@pytest.mark.parametrize("certificate", CERTIFICATES)
+@pytest.mark.parametrize("certificate", [name if name in OLDEST_OF_EACH_KIND else large(name) for name in CERTIFICATES])
 def test_a_certificate_is_accepted(certificate: str) -> None:
     """By a process of its own, as for users: Z3 may write the same formula in another order after others."""
     path = HERE / certificate

@@ -10,6 +10,7 @@ from conclave import ANY, UNLIMITED
 from conclave.models.lease import Lease
 from conclave.reports.flow import LaneSpan, MessageFlow, drop_idle_lanes, final_statuses, message_flow
 from conclave.runs.arrows import Arrow, MessageOutcome
+from tests.random_cases import some
 from tests.reports.examples import Hasty, Kind, random_run, run
 
 
@@ -91,7 +92,7 @@ def is_underway(arrow: Arrow, number: int) -> bool:
     return start <= number and (arrow.end is None or number < arrow.end)
 
 
-@pytest.mark.parametrize("seed", range(40))
+@pytest.mark.parametrize("seed", some(range(40), 10))
 def test_arrows_agree_with_the_states_of_random_runs(seed: int) -> None:
     """In every state, the messages on their way are those that the links of the state hold, and one step ends each."""
     order = {} if seed % 2 else {"order": ANY}

@@ -11,6 +11,7 @@ import pytest
 
 from conclave.base.errors import UsageError
 from conclave.runs.memory_limit import default_memory, free_memory, parse_memory
+from tests.random_cases import large
 
 
 @pytest.mark.parametrize(
@@ -107,7 +108,7 @@ for words in 2, 20, 40, 100, 600:
     subprocess.run([sys.executable, "-c", script], check=True, timeout=200)
 
 
-@pytest.mark.parametrize("calls", [0, 1, 3, 6])
+@pytest.mark.parametrize("calls", [large(0), 1, large(3), large(6)])
 def test_a_failed_reservation_keeps_what_the_search_has_found(calls: int, monkeypatch) -> None:
     from conclave import check
     from conclave.search.memory import allocation, memory_search

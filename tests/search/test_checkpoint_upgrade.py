@@ -18,6 +18,7 @@ from conclave.search.disk.disk_search import DiskSearch
 from conclave.search.memory.memory_search import MemorySearch
 from conclave.search.resumable import ResumableSearch
 from conclave.search.search import SearchStatus
+from tests.random_cases import large
 
 MODEL = """\
 from conclave import Map, Model, Param, Range, Var, fault, invariant, rule, when
@@ -134,7 +135,7 @@ def test_another_layout(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None
     assert not (tmp_path / "kept").exists()
 
 
-@pytest.mark.parametrize("is_upgraded", [False, True])
+@pytest.mark.parametrize("is_upgraded", [large(False), True])
 def test_a_change_in_one_state(is_upgraded: bool, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     """No sample would meet it."""
     if is_upgraded:

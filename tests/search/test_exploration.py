@@ -137,6 +137,7 @@ def test_choosing_properties() -> None:
     assert [one.name for one in select_properties(Counter()).states] == ["small", "divides"]
 
 
+@pytest.mark.full
 def test_the_cost_of_many_properties(tmp_path: Path) -> None:
     """Seconds, where it took minutes as long as each was looked for among all functions, and asked about all."""
     invariants = [f"    @invariant\n    def p{k}(self): return self.x != {k} or {k} % 2 == 0\n" for k in range(1500)]

@@ -17,7 +17,7 @@ from conclave.search.memory.memory_search import MemorySearch
 from conclave.search.memory.search_problem import SearchProblem
 from conclave.search.resumable import ResumableSearch
 from conclave.search.search import SearchStatus
-from tests.random_cases import cases
+from tests.random_cases import cases, large
 from tests.search.memory.machines import chang_roberts, table_machine
 from tests.search.memory.naive import Naive, tables
 
@@ -98,7 +98,7 @@ def killed_again_and_again(directory: Path, memory: int, pause: float) -> tuple[
         again += 1
 
 
-@pytest.mark.parametrize("memory", [SMALL, MEDIUM, 1 << 28])
+@pytest.mark.parametrize("memory", [SMALL, large(MEDIUM), 1 << 28])
 def test_a_resumed_search_has_the_same_outcome(memory: int, tmp_path: Path) -> None:
     directory = tmp_path / "kept"
     long, again = killed_again_and_again(directory, memory, 0.002)

@@ -69,7 +69,7 @@ MODELS: dict[str, Model] = {
 CASES = [(name, title) for name in MODELS for title in PROPERTIES if title != "few participants" or name in RINGS]
 
 
-@pytest.mark.parametrize(("name", "title"), some(CASES, 11))
+@pytest.mark.parametrize(("name", "title"), some(CASES, 6))
 def test_outcome_is_that_of_breadth_first_search(name: str, title: str) -> None:
     prop = PROPERTIES[title]
     system = compile_model(MODELS[name], [prop])
@@ -81,7 +81,7 @@ def test_outcome_is_that_of_breadth_first_search(name: str, title: str) -> None:
         confirm(system, system.predicates[0], found)
 
 
-@pytest.mark.parametrize("name", MODELS)
+@pytest.mark.parametrize("name", some([*MODELS], 4))
 def test_every_state_is_reached(name: str) -> None:
     """Also where orders of steps are left out, in no more rounds than a shortest run has steps."""
     system = compile_model(MODELS[name], [])

@@ -16,7 +16,7 @@ from conclave.smt.goal import SafetyGoal
 from conclave.smt.variables import StateVector
 from conclave.transitions.evaluate_expr import evaluate, successors
 from conclave.transitions.system import CellState, TransitionSystem
-from tests.random_cases import cases
+from tests.random_cases import cases, some
 from tests.smt.sample_models import SAMPLES, encoding_of, sample
 from tests.smt.states import assignment, states_of
 
@@ -40,7 +40,7 @@ def outcomes_by_interpreter(system: TransitionSystem, cells: CellState) -> dict[
     }
 
 
-@pytest.mark.parametrize("name", SAMPLES)
+@pytest.mark.parametrize("name", some([*SAMPLES], 4))
 @given(data=st.data())
 @RELAXED
 def test_relation_holds_for_the_successor_alone(name: str, data: st.DataObject) -> None:
@@ -68,7 +68,7 @@ def test_relation_holds_for_the_successor_alone(name: str, data: st.DataObject) 
     assert found == expected
 
 
-@pytest.mark.parametrize("name", SAMPLES)
+@pytest.mark.parametrize("name", some([*SAMPLES], 4))
 @given(data=st.data())
 @RELAXED
 def test_well_typed_are_the_states_of_the_types(name: str, data: st.DataObject) -> None:
@@ -117,7 +117,7 @@ def test_initial_states_are_those_of_the_model(name: str) -> None:
     assert found == expected
 
 
-@pytest.mark.parametrize("name", SAMPLES)
+@pytest.mark.parametrize("name", some([*SAMPLES], 4))
 @given(data=st.data())
 @RELAXED
 def test_scope_and_violation_conditions(name: str, data: st.DataObject) -> None:

@@ -25,7 +25,7 @@ from conclave.transitions.batch import BatchEvaluator
 from conclave.transitions.evaluate_expr import successors
 from conclave.transitions.expr import Terms
 from conclave.transitions.system import CellState, Predicate, TransitionSystem
-from tests.random_cases import cases
+from tests.random_cases import cases, some
 from tests.smt.breadth_first import Reached, explore, never_at, verdict
 from tests.smt.mutants import PROPERTIES, Talkative
 from tests.smt.sample_models import SAMPLES, sample
@@ -82,7 +82,7 @@ def test_every_state_is_listed_on_its_level(name: str) -> None:
     assert not levels.is_full
 
 
-@pytest.mark.parametrize("name", SOUND)
+@pytest.mark.parametrize("name", some([*SOUND], 2))
 def test_the_run_to_a_state_is_a_shortest_one(name: str) -> None:
     system = compile_model(SOUND[name], [])
     reached = explore(system)
@@ -154,7 +154,7 @@ def test_only_few_initial_states_are_listed() -> None:
     assert not asks(ChangRoberts(n=7))
 
 
-@pytest.mark.parametrize("name", SAMPLES)
+@pytest.mark.parametrize("name", some([*SAMPLES], 4))
 @given(data=st.data())
 @RELAXED
 def test_states_are_packed_and_back(name: str, data: st.DataObject) -> None:

@@ -20,7 +20,7 @@ from conclave.smt.goal import SafetyGoal
 from conclave.smt.invariant_proof import Mdd, build_mdd, encode_state_set, prove_by_enumeration
 from conclave.smt.limits import Limits
 from conclave.transitions.batch import BatchEvaluator
-from tests.random_cases import cases
+from tests.random_cases import cases, some
 from tests.smt.breadth_first import explore, verdict
 from tests.smt.mutants import PROPERTIES, Forwarding
 from tests.smt.sample_models import Elapsing, Standing, Token
@@ -96,15 +96,15 @@ def reachable(model: Model) -> tuple[SafetyGoal, BatchEvaluator, set[tuple[objec
 @pytest.mark.parametrize("name", MODELS)
 def test_the_set_holds_in_exactly_its_states(name: str) -> None:
     goal, batches, states = reachable(MODELS[name])
-    some = sorted(states)[::2]  # not only what is closed
-    parts, _ = encode_state_set(goal.encoding, batches, batches.rows(some))
+    subset = sorted(states)[::2]  # not only what is closed
+    parts, _ = encode_state_set(goal.encoding, batches, batches.rows(subset))
     for cells in sorted(states)[:200]:
         known = assignment(goal.encoding.now, cells)
         inside = all(z3.is_true(z3.simplify(z3.substitute(part, *known))) for part in parts)
-        assert inside == (cells in set(some))
+        assert inside == (cells in set(subset))
 
 
-@pytest.mark.parametrize("name", MODELS)
+@pytest.mark.parametrize("name", some([*MODELS], 2))
 def test_closed_if_and_only_if_nothing_is_left_out(name: str) -> None:
     goal, batches, states = reachable(MODELS[name])
     initial = set(goal.encoding.system.initial_states())

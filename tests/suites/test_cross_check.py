@@ -55,7 +55,7 @@ EVERY = [
 ]
 
 
-@pytest.mark.parametrize("mutant", some(EVERY, 5), ids=lambda mutant: mutant.__name__)
+@pytest.mark.parametrize("mutant", some(EVERY, 2), ids=lambda mutant: mutant.__name__)
 def test_mutants(mutant: type[Election]) -> None:
     run, opinions = cross_checked(mutant(n=2), 0.6)
     if not any(one.outcome in DEFINITE for one in opinions):  # engines that are out of time contradict nobody

@@ -12,7 +12,7 @@ from conclave.compiler.compile import compile_model
 from conclave.transitions.batch import BatchEvaluator
 from conclave.transitions.evaluate_expr import evaluate, successors
 from conclave.transitions.expr import Sort
-from tests.random_cases import cases
+from tests.random_cases import cases, some
 from tests.random_models import RandomModel, random_models
 from tests.smt.sample_models import SAMPLES, sample
 from tests.smt.states import states_of
@@ -62,7 +62,7 @@ def check_steps(batches: BatchEvaluator, states: list[tuple[object, ...]]) -> No
             assert after == [found[0] for found in expected if found]
 
 
-@pytest.mark.parametrize("name", SAMPLES)
+@pytest.mark.parametrize("name", some([*SAMPLES], 4))
 @given(data=st.data())
 @RELAXED
 def test_steps_are_those_of_direct_evaluation(name: str, data: st.DataObject) -> None:

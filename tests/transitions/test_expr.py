@@ -11,6 +11,7 @@ import pytest
 from conclave.transitions.evaluate_expr import evaluate
 from conclave.transitions.expr import Expr, Op, Sort, Terms, TooLarge, postorder, show
 from tests.generation.chooser import Chooser, Seeded
+from tests.random_cases import some
 
 Cells = list[Any]
 NUMBERS = [(0, 3), (-2, 2), (5, 5), (0, 1), (-7, -3)]
@@ -223,7 +224,7 @@ class Builder:
         return Meaning(t.le(x.expr, y.expr), lambda c: x.value(c) <= y.value(c))
 
 
-@pytest.mark.parametrize("seed", range(60))
+@pytest.mark.parametrize("seed", some(range(60), 15))
 @pytest.mark.quick
 def test_simplified_expressions_mean_the_same(seed: int) -> None:
     builder = Builder(Seeded(seed))

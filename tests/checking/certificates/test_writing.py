@@ -13,6 +13,7 @@ from conclave.command.main import main
 from conclave.smt.certificate import CertificateSubject, certificate
 from conclave.smt.invariant_proof import prove_by_enumeration
 from conclave.smt.limits import Limits
+from tests.random_cases import some
 
 COIN = Path(__file__).parents[2] / "examples" / "coin.py"
 PROVE = ["--engine", "induction", "--certificate"]
@@ -94,7 +95,7 @@ SAME_RUNS = {
 """What other compilers may make of a model, written as models."""
 
 
-@pytest.mark.parametrize("written", SAME_RUNS)
+@pytest.mark.parametrize("written", some([*SAME_RUNS], 3))
 def test_how_a_step_is_compiled_makes_no_difference(
     written: str, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:

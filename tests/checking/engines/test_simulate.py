@@ -74,7 +74,7 @@ SHIPPED: Mapping[str, tuple[AnyModel, int]] = {
 }
 
 
-@pytest.mark.parametrize("title", SHIPPED)
+@pytest.mark.parametrize("title", some([*SHIPPED], 3))
 def test_reported_violations_are_real(title: str) -> None:
     model, least = SHIPPED[title]
     assert compare(model) >= least

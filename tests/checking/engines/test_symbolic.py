@@ -31,7 +31,7 @@ from conclave.specs import election
 from tests.checking.fair_models import MODELS, renamed, with_random_fairness
 from tests.examples.coin import Counter, Greedy
 from tests.liveness.generate import common_formula, random_formula
-from tests.random_cases import cases
+from tests.random_cases import cases, some
 
 
 @pytest.mark.parametrize(
@@ -125,7 +125,7 @@ def compare(name: str, seed: int) -> list[Outcome]:
     return outcomes
 
 
-@pytest.mark.parametrize("name", MODELS)
+@pytest.mark.parametrize("name", some([*MODELS], 4))
 def test_lassos_are_found_exactly_where_the_explorer_finds_some(name: str) -> None:
     outcomes = [outcome for seed in range(cases(3)) for outcome in compare(name, seed)]
     assert Outcome.VIOLATED in outcomes
@@ -139,7 +139,7 @@ ELECTIONS: dict[str, tuple[Model, int]] = {
 }
 
 
-@pytest.mark.parametrize("title", ELECTIONS)
+@pytest.mark.parametrize("title", some([*ELECTIONS], 2))
 def test_elections(title: str) -> None:
     model, depth = ELECTIONS[title]
     names = [one.name for one in temporal_in(election) if one.name != "no dead end"]

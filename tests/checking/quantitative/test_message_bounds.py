@@ -21,6 +21,7 @@ from conclave.runs.verdict import COST_KINDS, Cost, Run
 from conclave.search.exploration import explore
 from conclave.suites.compare import bounds_entry
 from tests.examples.runs import Resend, ResendStrongly, Ties
+from tests.random_cases import large
 
 MEMORY = 256 << 20
 
@@ -42,14 +43,14 @@ class AllStand(ChangRoberts):
         super().on_identity(i, sender, candidate)
 
 
-@pytest.mark.parametrize("n", [3, 4, 5])
+@pytest.mark.parametrize("n", [3, 4, large(5)])
 def test_chang_roberts_over_all_orders(n: int) -> None:
     # worst: all stand, against the ring's direction in ascending order (CACM 22(5), 1979); best: the largest alone
     assert bounds_entry(counted(ChangRoberts(n=n)))["messages"] == [n, n * (n + 1) // 2]
     assert bounds_entry(counted(ChangRoberts(n=n, announcement=True)))["messages"] == [2 * n, n * (n + 1) // 2 + n]
 
 
-@pytest.mark.parametrize("n", [3, 4, 5])
+@pytest.mark.parametrize("n", [3, large(4), large(5)])
 def test_chang_roberts_where_all_stand(n: int) -> None:
     found = costs(AllStand(n=n))
     assert found["messages"].fewest.value == 2 * n - 1

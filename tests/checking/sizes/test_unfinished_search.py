@@ -16,6 +16,7 @@ from conclave.language.data.sizes import resized
 from conclave.runs.request import Request
 from conclave.search.exploration import explore
 from conclave.search.persistence import Persistence
+from tests.random_cases import large, some
 from tests.random_models import RandomModel
 
 TEMPLATE = """
@@ -69,7 +70,7 @@ def test_the_suggested_bound_ends_the_growth(declaration: str, statement: str, s
     assert check(model_class(declaration, statement, bound), engine="explorer").figures.complete
 
 
-@pytest.mark.parametrize("seed", range(4))
+@pytest.mark.parametrize("seed", some(range(4), 1))
 def test_a_bounded_number_is_not_said_to_grow(seed: int) -> None:
     size = Random(seed).randrange(12, 30)
     statement = f"self.wide[i] = (self.wide[i] + 1) % {size}"
@@ -84,6 +85,7 @@ def test_the_reason_for_unknown_has_the_advice() -> None:
     assert re.search(r"^out of memory .* are in net .* try n=3", run.verdict("uniqueness").reason)
 
 
+@pytest.mark.full
 def test_a_search_on_disk_gets_advice_too(tmp_path) -> None:
     request = Request(find_model("bully")(n=5), memory=16 << 20, threads=1, max_states=1_000_000)
     exploration = explore(request, persistence=Persistence(tmp_path, None))
@@ -92,7 +94,7 @@ def test_a_search_on_disk_gets_advice_too(tmp_path) -> None:
     exploration.persistent.close(False)
 
 
-@pytest.mark.parametrize(("name", "n", "largest"), [("bully", 5, 3), ("lamport", 6, 3), ("chang-roberts", 6, 5)])
+@pytest.mark.parametrize(("name", "n", "largest"), [("bully", 5, 3), large("lamport", 6, 3), ("chang-roberts", 6, 5)])
 def test_the_suggested_size_is_the_largest_with_as_few_states(name: str, n: int, largest: int) -> None:
     """Bully has 862 and 7 484 974 states, Lamport's 5 125 and 1 381 262, Chang and Roberts' 29 410 and 541 992."""
     exploration = explore(Request(find_model(name)(n=n), max_states=200_000))

@@ -13,19 +13,22 @@ from conclave.runs.interpreter import Interpreter
 from tests.every_n.against_interpreter import Instance
 from tests.every_n.small_models import Guests
 from tests.every_n.translation.test_transitions import walked
-from tests.random_cases import large
+from tests.random_cases import large, some
 
 
 @pytest.mark.parametrize("n", [large(2), 3])
 @pytest.mark.parametrize(
     "function",
-    [
-        Guests.met_one_at_most,
-        Guests.somebody_met_several,
-        Guests.somebody_met_most,
-        Guests.all_whom_i_met_met_my_last,
-        Guests.somebody_is_up_to_date,
-    ],
+    some(
+        [
+            Guests.met_one_at_most,
+            Guests.somebody_met_several,
+            Guests.somebody_met_most,
+            Guests.all_whom_i_met_met_my_last,
+            Guests.somebody_is_up_to_date,
+        ],
+        2,
+    ),
 )
 def test_a_formula_is_true_where_the_property_holds(function: Callable[[Any], bool], n: int) -> None:
     rules, model = translate_rules(Guests()), Guests(n=n)

@@ -14,6 +14,7 @@ from conclave.models.ring import Ring
 from conclave.specs.election import uniqueness
 
 
+@pytest.mark.full
 def test_few_lemmas_are_found_with_few_nodes(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(lemma_selection, "FIRST_RLIMIT", 1)  # no attempt with all of them succeeds
     rules = translate_rules(Ring())

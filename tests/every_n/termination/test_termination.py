@@ -19,7 +19,7 @@ from conclave.models.bully import Bully
 from conclave.models.chang_roberts import ChangRoberts
 from conclave.runs.property_selection import select_properties
 from tests.every_n import endless_models as endless
-from tests.random_cases import is_full
+from tests.random_cases import is_full, large, some
 
 
 def proof_of(model: Model, name: str = "done in the end") -> TerminationProof:
@@ -55,13 +55,13 @@ def _few_nodes(monkeypatch: pytest.MonkeyPatch) -> None:
 SLOW = () if is_full else (endless.GoesRound, endless.SwallowsAll, endless.StandsAgain, endless.NeedNotStand)
 
 
-@pytest.mark.parametrize("of", [one for one in endless.OF_ELECTIONS if one not in SLOW])
+@pytest.mark.parametrize("of", some([one for one in endless.OF_ELECTIONS if one not in SLOW], 1))
 def test_elections_with_a_mistake_are_not_proved(of: type[Model]) -> None:
     with pytest.raises(NotProved, match="In such a state"):
         proof_of(of(), "termination")
 
 
-@pytest.mark.parametrize(("of", "why"), endless.SMALL.items())
+@pytest.mark.parametrize(("of", "why"), some([*endless.SMALL.items()], 4))
 def test_infinite_runs_and_bad_ends_are_not_proved(of: type[Model], why: str) -> None:
     with pytest.raises(NotProved, match=why):
         proof_of(of())
@@ -152,7 +152,7 @@ class OfNodes(endless.Ends):
         return self.is_done[i]
 
 
-@pytest.mark.parametrize("name", ["the third is done", "each is done"])
+@pytest.mark.parametrize("name", ["the third is done", large("each is done")])
 def test_formulas_that_depend_on_n_are_refused(name: str) -> None:
     with pytest.raises(ModelMistake, match="depends on the number of nodes"):
         proof_of(OfNodes(), name)

@@ -31,7 +31,7 @@ from conclave.runs.interpreter import Interpreter
 from tests.every_n.against_interpreter import Instance, compare
 from tests.every_n.made_sets import MadeSets
 from tests.every_n.small_models import MaybeNone, SaidTwice, Stuffed
-from tests.random_cases import cases, large
+from tests.random_cases import cases, large, some
 from tests.random_models import model_of
 
 EVERYTHING = {"crashes": 1, "restarts": 1, "losses": 1, "duplicates": 1, "wrong_suspicions": 1}
@@ -54,19 +54,22 @@ def walked(model: Model, most: int, seed: int = 0) -> list[State]:
 
 @pytest.mark.parametrize(
     ("of", "n", "parameters"),
-    [
-        (ChangRoberts, 1, {}),
-        (SaidTwice, 1, {}),  # one of two equal messages is left
-        (MaybeNone, 1, {}),
-        (Stuffed, 2, {}),  # the same ballot twice is more than half of two nodes
-        (MadeSets, 3, {}),
-        (ChangRoberts, 4, {}),
-        (ChangRoberts, 2, {"announcement": True, **EVERYTHING}),
-        (Bully, 3, {"crashes": 1}),
-        (Bully, 2, {"crashes": UNLIMITED, "restarts": 1, "duplicates": 1}),
-        (Bully, 2, {"asks_suspects": False, **EVERYTHING}),
-        large(*(Raft, 2, {"prevote": True, "check_quorum": True, "early_timeouts": 1, "crashes": 1})),
-    ],
+    some(
+        [
+            (ChangRoberts, 1, {}),
+            (SaidTwice, 1, {}),  # one of two equal messages is left
+            (MaybeNone, 1, {}),
+            (Stuffed, 2, {}),  # the same ballot twice is more than half of two nodes
+            (MadeSets, 3, {}),
+            (ChangRoberts, 4, {}),
+            (ChangRoberts, 2, {"announcement": True, **EVERYTHING}),
+            (Bully, 3, {"crashes": 1}),
+            (Bully, 2, {"crashes": UNLIMITED, "restarts": 1, "duplicates": 1}),
+            (Bully, 2, {"asks_suspects": False, **EVERYTHING}),
+            large(*(Raft, 2, {"prevote": True, "check_quorum": True, "early_timeouts": 1, "crashes": 1})),
+        ],
+        3,
+    ),
 )
 def test_formulas_allow_what_the_interpreter_does_and_nothing_else(
     of: type[Model], n: int, parameters: dict[str, Any]

@@ -135,12 +135,12 @@ def mistaken(monkeypatch: pytest.MonkeyPatch, function: Any, old: str, new: str)
     monkeypatch.setattr(function, "__code__", space[function.__name__].__code__)
 
 
-@pytest.mark.parametrize("of", MISTAKES)
+@pytest.mark.parametrize("of", some([*MISTAKES], 2))
 def test_formulas_agree_with_the_model(of: type[Model]) -> None:
     assert len(by_the_solver(of)) <= 1
 
 
-@pytest.mark.parametrize(("of", "function", "old", "new"), some(EVERY, 6))
+@pytest.mark.parametrize(("of", "function", "old", "new"), some(EVERY, 1))
 def test_the_solver_notices_a_mistake(
     monkeypatch: pytest.MonkeyPatch, of: type[Model], function: Any, old: str, new: str
 ) -> None:
@@ -149,7 +149,7 @@ def test_the_solver_notices_a_mistake(
         by_the_solver(of)
 
 
-@pytest.mark.parametrize(("of", "function", "old", "new"), some(EVERY[1:], 2))
+@pytest.mark.parametrize(("of", "function", "old", "new"), some(EVERY[1:], 1))
 def test_sampled_states_notice_a_mistake(
     monkeypatch: pytest.MonkeyPatch, of: type[Model], function: Any, old: str, new: str
 ) -> None:

@@ -26,7 +26,7 @@ from conclave.models.randomized import Randomized
 from conclave.runs.request import Request
 from conclave.runs.verdict import Outcome, Run
 from conclave.search.symmetry import symmetry_reduction
-from tests.random_cases import cases
+from tests.random_cases import cases, large
 from tests.search.symmetry.alike_models import alike_model
 from tests.search.symmetry.raft_election import RaftElection
 
@@ -47,7 +47,7 @@ def at_once(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(symmetry_reduction, "MIN_DETECTION_SECONDS", 100.0)
 
 
-@pytest.mark.parametrize("part", range(2))
+@pytest.mark.parametrize("part", [0, large(1)])
 def test_random_models(part: int) -> None:
     """Fair or not, with loops that nodes go round under other names; every counterexample is replayed."""
     decided = 0
@@ -64,7 +64,7 @@ def test_random_models(part: int) -> None:
     assert decided
 
 
-@pytest.mark.parametrize("model", [Randomized(n=3), RaftElection(n=3)], ids=["randomized", "raft"])
+@pytest.mark.parametrize("model", [large(Randomized(n=3)), RaftElection(n=3)], ids=["randomized", "raft"])
 def test_elections_need_no_more_than_representatives(model: Randomized | RaftElection) -> None:
     request = Request(model, "model", (), MEMORY, threads=1)
     some, whole = run_engine(request), run_engine(replace(request, options={"no_symmetry": True}))

@@ -28,6 +28,7 @@ from conclave.reports.graphs.small_graph import (
 )
 from conclave.reports.graphs.svg import small_graph_svg
 from conclave.runs.interpreter import Interpreter
+from tests.random_cases import some
 from tests.reports.browser import Browser
 from tests.reports.examples import Hasty, Hostile, depths
 
@@ -140,14 +141,17 @@ return all.flatMap(([e, a], k) => all.slice(k + 1)
 @pytest.mark.parametrize("program", ["dot", "none"])
 @pytest.mark.parametrize(
     "make",
-    [
-        hasty,
-        lambda: fold_graph(hasty()),
-        lambda: reachable_graph(ChangRoberts(n=2)),
-        lambda: reachable_graph(ChangRoberts(n=3)),
-        lambda: reachable_graph(Bully(n=2, crashes=1, restarts=1)),
-        lambda: reachable_graph(Bully(n=3)),
-    ],
+    some(
+        [
+            hasty,
+            lambda: fold_graph(hasty()),
+            lambda: reachable_graph(ChangRoberts(n=2)),
+            lambda: reachable_graph(ChangRoberts(n=3)),
+            lambda: reachable_graph(Bully(n=2, crashes=1, restarts=1)),
+            lambda: reachable_graph(Bully(n=3)),
+        ],
+        3,
+    ),
 )
 def test_nothing_overlaps(
     make: Callable[[], SmallGraph], program: str, chromium: Browser, tmp_path: Path, monkeypatch: pytest.MonkeyPatch

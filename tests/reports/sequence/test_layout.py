@@ -10,6 +10,7 @@ from conclave.reports.flow import message_flow
 from conclave.reports.sequence.frame import ROW_HEIGHT, SequenceLayout, arrow_tooltip
 from conclave.reports.sequence.layout import DESKTOP_WIDTH, PHONE_WIDTH, layout_sequence
 from conclave.runs.arrows import MessageOutcome
+from tests.random_cases import some
 from tests.reports.examples import Hasty, Hostile, busy_run, run
 
 
@@ -19,7 +20,7 @@ def crowded(n: int, seed: int, room: float = DESKTOP_WIDTH) -> SequenceLayout:
 
 @pytest.mark.parametrize("room", [DESKTOP_WIDTH, PHONE_WIDTH])
 @pytest.mark.parametrize("n", [3, 5, 7])
-@pytest.mark.parametrize("seed", range(3))
+@pytest.mark.parametrize("seed", some(range(3), 1))
 def test_nothing_overlaps_in_crowded_runs(n: int, seed: int, room: float) -> None:
     layout = crowded(n, seed, room)
     labels = [line.label for line in layout.lines if line.label is not None]

@@ -15,6 +15,7 @@ import pytest
 from conclave import explore
 from conclave.checking.loading.find_model import find_model
 from conclave.language.parameter_text import parse_parameters
+from tests.random_cases import some
 from tests.reports.browser import browser
 
 DOCS = Path(__file__).parents[3] / "docs"
@@ -48,7 +49,7 @@ def told(page: str) -> list[object]:
     return [rules, [(one["property"], one["outcome"], one.get("steps")) for one in about["verdicts"]]]
 
 
-@pytest.mark.parametrize("name", ELECTIONS)
+@pytest.mark.parametrize("name", some([*ELECTIONS], 2))
 def test_page_reports_the_verdicts_of_the_model(name: str) -> None:
     stored = (DOCS / "play" / f"{name}.html").read_text()
     assert told(stored) == told(written(name)), AGAIN

@@ -21,7 +21,7 @@ from conclave.search.disk.checkpoint import Checkpoint
 from conclave.search.memory.search_problem import SearchProblem
 from conclave.search.resumable import ResumableSearch
 from conclave.search.search import SearchStatus
-from tests.random_cases import cases
+from tests.random_cases import cases, large
 from tests.search.cluster.local_workers import MEMORY, LocalWorkers
 from tests.search.memory.machines import chang_roberts, table_machine
 from tests.search.memory.naive import Naive, tables
@@ -46,7 +46,7 @@ def figures(search: Any) -> tuple[int, int, int]:
     return search.states, search.transitions, search.depth
 
 
-@pytest.mark.parametrize("size", [1, 2, 3, 7])
+@pytest.mark.parametrize("size", [large(1), 2, 3, large(7)])
 def test_partitions_agree_with_a_single_search(size: int) -> None:
     workers = LocalWorkers(five(), (), size)
     search = ClusterSearch(five(), workers)

@@ -27,7 +27,7 @@ from conclave.search.memory.search_problem import SearchProblem
 from conclave.search.memory.sleep_sets import Footprint, LabelKinds, group_footprints
 from conclave.search.resumable import ResumableSearch
 from conclave.search.search import SearchStatus
-from tests.random_cases import cases
+from tests.random_cases import cases, large
 from tests.search.memory.components import ENABLED, VALUES, Components, Part, components
 from tests.search.memory.test_sleep_sets import demand_nearest_error, levels_of
 
@@ -179,7 +179,7 @@ def masks_of(search: DiskSearch) -> list[int]:
     return [mask for block in search._masks.blocks() for mask in block[:, 0].tolist()]
 
 
-@pytest.mark.parametrize("again", ["as it was", "without footprints", "another order"])
+@pytest.mark.parametrize("again", ["as it was", large("without footprints"), "another order"])
 def test_sleep_sets_survive_a_kill(again: str, tmp_path: Path) -> None:
     """All of it, between any two blocks; the groups are those of the process before."""
     machine = grid(6)

@@ -35,7 +35,7 @@ from conclave.search.search import SearchStatus
 from conclave.transitions.evaluate_expr import StepEvaluator
 from conclave.transitions.expr import Expr, Terms, postorder
 from conclave.transitions.system import CellState, TransitionSystem
-from tests.random_cases import cases
+from tests.random_cases import cases, some
 from tests.random_models import model_of
 from tests.search.memory.components import DISABLED, ENABLED, Components, Part, components
 
@@ -223,7 +223,7 @@ def test_too_many_footprints_share_groups() -> None:
                 assert one.left_commutes(other)
 
 
-@pytest.mark.parametrize("seed", range(5))
+@pytest.mark.parametrize("seed", some(range(5), 2))
 def test_very_many_footprints(seed: int) -> None:
     """What is said of those that count as one is true of each, queues that they share included."""
     random = Random(seed)
@@ -483,7 +483,7 @@ def demand_all_levels(model: Any, most: int) -> bool:
 
 
 @pytest.mark.parametrize(
-    "model", [*SMALL, COUNTING, Bully(n=2, crashes=1, restarts=1)], ids=lambda model: type(model).__name__
+    "model", some([*SMALL, COUNTING, Bully(n=2, crashes=1, restarts=1)], 3), ids=lambda model: type(model).__name__
 )
 def test_models_with_queues(model: Any) -> None:
     assert demand_all_levels(model, 20_000)
@@ -494,7 +494,7 @@ def test_left_commuting_steps_commute(model: Any) -> None:
     assert demand_both_orders(model, 700) > 0
 
 
-@pytest.mark.parametrize("seed", range(cases(150)))
+@pytest.mark.parametrize("seed", some(range(cases(150)), 12))
 def test_left_commuting_steps_commute_in_random_models(seed: int) -> None:
     demand_both_orders(model_of(seed).model(), 40)
 

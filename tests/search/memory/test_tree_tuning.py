@@ -29,7 +29,7 @@ from conclave.search.memory.tree_shape import (
     nibbles_of_root,
 )
 from conclave.search.search import SearchStatus
-from tests.random_cases import cases, large
+from tests.random_cases import cases, large, some
 from tests.search.memory.components import components
 from tests.search.memory.interrupts import Interrupting
 from tests.search.memory.machines import Machine, chang_roberts
@@ -67,7 +67,7 @@ def often(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(module, "PARALLEL_FROM", 0)
 
 
-@pytest.mark.parametrize("threads", [1, 2])
+@pytest.mark.parametrize("threads", [large(1), 2])
 def test_chang_roberts(often: None, plain: dict[str, Any], monkeypatch: pytest.MonkeyPatch, threads: int) -> None:
     machine = chang_roberts(ORDER)
     other = run(machine, threads)
@@ -106,7 +106,7 @@ SHAPES = [
 ]
 
 
-@pytest.mark.parametrize("shape", SHAPES)
+@pytest.mark.parametrize("shape", some(SHAPES, 1))
 @pytest.mark.parametrize("has_spare_bits", [True, large(False)])
 def test_a_root_that_gets_too_narrow(
     monkeypatch: pytest.MonkeyPatch, plain: dict[str, Any], shape: TreeShape, has_spare_bits: bool
@@ -160,7 +160,7 @@ def test_roots_are_repacked(bits: list[tuple[int, int]], count: int) -> None:
     assert roots[end:].tolist() == kept.tolist()
 
 
-@pytest.mark.parametrize("threads", [1, 2])
+@pytest.mark.parametrize("threads", [large(1), 2])
 def test_roots_get_shorter(monkeypatch: pytest.MonkeyPatch, threads: int) -> None:
     """As short as can be, early on, when most rows are not there yet, so that they have to get longer again."""
     monkeypatch.setattr(module, "MIN_QUEUE", 16)

@@ -11,7 +11,7 @@ from conclave.search.symmetry.renaming import cells_of
 from conclave.transitions.evaluate_expr import StepEvaluator, evaluate
 from conclave.transitions.expr import Expr, TooLarge
 from conclave.transitions.system import CellState, TransitionSystem
-from tests.random_cases import cases
+from tests.random_cases import cases, some
 from tests.random_models import model_of
 from tests.search.symmetry.alike_models import alike_model
 
@@ -51,7 +51,7 @@ def differences(system: TransitionSystem) -> list[str]:
     return found
 
 
-@pytest.mark.parametrize("part", range(4))
+@pytest.mark.parametrize("part", some(range(4), 1))
 def test_random_models(part: int) -> None:
     looked_at = 0
     for seed in range(part, cases(240), 4):

@@ -15,7 +15,7 @@ from conclave.language.properties import Property
 from conclave.runs.interpreter import Interpreter
 from conclave.search.symmetry.proof import SymmetryProver
 from conclave.transitions.system import Instance, TransitionSystem
-from tests.random_cases import cases
+from tests.random_cases import cases, some
 from tests.search.symmetry.alike_models import NODES, alike_model, renamed
 
 MOST = 30
@@ -65,7 +65,7 @@ def is_refuted(interpreter: Interpreter, properties: list[Property], to: tuple[i
     )
 
 
-@pytest.mark.parametrize("part", range(2))
+@pytest.mark.parametrize("part", some(range(2), 1))
 @pytest.mark.parametrize("is_spoiled", [False, True], ids=["alike", "nearly alike"])
 def test_random_models(part: int, is_spoiled: bool) -> None:
     refused = 0

@@ -16,7 +16,7 @@ from conclave.search.exploration import Exploration, explore
 from conclave.search.search import SearchStatus
 from conclave.search.symmetry import symmetry_reduction
 from conclave.search.symmetry.quotient_search import QuotientSearch
-from tests.random_cases import cases
+from tests.random_cases import cases, large
 from tests.search.symmetry.alike_models import alike_model
 from tests.search.symmetry.raft_election import ForgetfulRaft, RaftElection
 
@@ -62,6 +62,7 @@ def test_shipped_models(model: Model, representatives: int, states: int, monkeyp
     assert told(reduced) == told(whole)
 
 
+@pytest.mark.full
 def test_raft(monkeypatch: pytest.MonkeyPatch) -> None:
     """As many as TLC finds with its ``SYMMETRY``."""
     monkeypatch.setattr(symmetry_reduction, "DETECT_AFTER", 0)
@@ -83,7 +84,7 @@ def test_a_counterexample_is_a_run_of_the_model(monkeypatch: pytest.MonkeyPatch)
     assert lengths == [len(whole.trace(state)) for state in whole.search.first_violation if state >= 0] != []
 
 
-@pytest.mark.parametrize("part", range(2))
+@pytest.mark.parametrize("part", [0, large(1)])
 def test_random_models(part: int, monkeypatch: pytest.MonkeyPatch) -> None:
     reduced = 0
     for seed in range(part, cases(48), 2):

@@ -16,6 +16,7 @@ from conclave.search.search import Search, SearchStatus
 from conclave.search.symmetry import quotient_search, symmetry_reduction
 from conclave.search.symmetry.proof import SymmetryProver
 from conclave.search.symmetry.quotient_search import QuotientSearch
+from tests.random_cases import large
 from tests.search.symmetry.raft_election import RaftElection
 
 
@@ -124,7 +125,7 @@ def test_symmetry_that_costs_more_than_it_saves_is_given_up(free, kind, monkeypa
     assert isinstance(found, kind) and found.states == 764
 
 
-@pytest.mark.parametrize("threads", [1, 2])
+@pytest.mark.parametrize("threads", [large(1), 2])
 def test_paused_rounds_give_the_same_result(threads, monkeypatch):
     def found():
         run = check("bully", n=3, crashes=1, restarts=1, properties="uniqueness", engine="explorer", threads=threads)

@@ -15,6 +15,7 @@ from conclave.models.bully import Bully
 from conclave.systems.conformance.conform import replay_steps, shrink
 from conclave.systems.conformance.lockstep import Difference, start_lockstep
 from conclave.systems.conformance.setup import ConformanceSetup, PackedState
+from tests.random_cases import some
 from tests.systems.conformance.bully_system import (
     MISTAKES,
     MISTAKES_AFTER_CRASHES,
@@ -55,7 +56,8 @@ def test_incomplete_coverage_is_reported() -> None:
 
 
 @pytest.mark.parametrize(
-    ("system", "faults"), [*((one, {}) for one in MISTAKES), *((one, FAULTS) for one in MISTAKES_AFTER_CRASHES)]
+    ("system", "faults"),
+    some([*((one, {}) for one in MISTAKES), *((one, FAULTS) for one in MISTAKES_AFTER_CRASHES)], 3),
 )
 def test_a_bug_is_found_by_a_shortest_run(system: type[System], faults: dict[str, Any]) -> None:
     with pytest.raises(AssertionError, match=r"after \d steps?:") as failure:
@@ -95,12 +97,15 @@ def test_unbounded_counters() -> None:
 
 @pytest.mark.parametrize(
     ("model", "parameters"),
-    [
-        ("lease", {"n": 2, "losses": 1}),  # a server, and clocks
-        ("ring", {"n": 2, "wrong_suspicions": 1}),  # records with sets
-        ("itai-rodeh", {"n": 2}),  # drawn numbers
-        ("chang-roberts", {"n": 2, "losses": "unlimited", "duplicates": "unlimited", "order": "any"}),
-    ],
+    some(
+        [
+            ("lease", {"n": 2, "losses": 1}),  # a server, and clocks
+            ("ring", {"n": 2, "wrong_suspicions": 1}),  # records with sets
+            ("itai-rodeh", {"n": 2}),  # drawn numbers
+            ("chang-roberts", {"n": 2, "losses": "unlimited", "duplicates": "unlimited", "order": "any"}),
+        ],
+        2,
+    ),
 )
 def test_all_model_constructs_are_supported(model: str, parameters: dict[str, Any]) -> None:
     assert conformance(model, Mirror, **parameters, steps=200, runs=3)

@@ -9,6 +9,7 @@ from pathlib import Path
 
 import pytest
 
+from tests.random_cases import large, some
 from tests.systems.logs.explained_files import explained_files, explained_lines, lines_of
 from tests.systems.logs.long_logs import FORMATS, elections
 
@@ -45,7 +46,7 @@ def test_rotated_files(tmp_path: Path) -> None:
     assert list(found.names.nodes) == ["a", "b", "c"]
 
 
-@pytest.mark.parametrize("system", ["etcd", "hand_over", "zookeeper"])
+@pytest.mark.parametrize("system", ["etcd", large("hand_over"), large("zookeeper")])
 def test_from_any_time_on(tmp_path: Path, system: str) -> None:
     """Each log begins where the last one did, as with ``--since``."""
     logs = lines_of(system)
@@ -61,7 +62,7 @@ def test_from_any_time_on(tmp_path: Path, system: str) -> None:
         assert found.is_explained or found.doubts, (since, found.stuck)
 
 
-@pytest.mark.parametrize("system", FORMATS)
+@pytest.mark.parametrize("system", some([*FORMATS], 3))
 def test_work_grows_with_the_length(tmp_path: Path, system: str) -> None:
     tried = []
     for times in (17, 34):

@@ -9,7 +9,7 @@ from random import Random
 import pytest
 
 from conclave.command.main import main
-from tests.random_cases import cases, some
+from tests.random_cases import cases, large, some
 from tests.systems.logs.explained_files import MODELS
 from tests.systems.logs.samples import Lines, judged, samples, saved, system_of
 
@@ -42,7 +42,7 @@ def explained(folder: Path, capsys, system: str, lines: list[str], *more: str) -
     return status, " ".join("".join(capsys.readouterr()).split())
 
 
-@pytest.mark.parametrize("system", SYSTEMS)
+@pytest.mark.parametrize("system", some([*SYSTEMS], 3))
 def test_a_few_lines_of_one_member_are_inconclusive(tmp_path: Path, system: str) -> None:
     """All samples have several members. Only a holder of Patroni's lock needs no other member."""
     places = matches(system, r"(?i)elect|vote|leader|term|lock")
@@ -65,7 +65,7 @@ NAMES_LEADER = {
 }
 
 
-@pytest.mark.parametrize("system", NAMES_LEADER)
+@pytest.mark.parametrize("system", some([*NAMES_LEADER], 2))
 def test_a_wrong_leader_is_never_confirmed(tmp_path: Path, system: str) -> None:
     places = matches(system, NAMES_LEADER[system])
     statuses, confirmed = [], []
@@ -210,7 +210,7 @@ OLD_SENTINEL = [(r"(\d+ \w{3}) \d{4} ", r"\1 ")]
 @pytest.mark.parametrize(
     ("system", "wording"),
     [
-        ("patroni", OLD_PATRONI),
+        large("patroni", OLD_PATRONI),
         ("patroni", PATRONI_2_1),
         ("consul", OLD_HASHICORP),
         ("etcd", OLD_ETCD),
