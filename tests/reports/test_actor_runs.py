@@ -6,8 +6,8 @@ from dataclasses import dataclass
 import pytest
 
 from conclave import Actor, Param, Party, check
-from conclave.actors.formatting import format_message
 from conclave.command.show import violations_text
+from conclave.programs.formatting import format_packet
 from conclave.programs.machine.packets import Datagram
 from conclave.reports.evidence import trace_player
 from conclave.reports.flow import message_flow
@@ -99,4 +99,4 @@ def test_a_short_run_is_shown_in_full():
     ],
 )
 def test_bytes_are_decoded_if_they_are_text(data, text):
-    assert format_message(Datagram(data, 1, ("", 2))) == text
+    assert format_packet(Datagram(data, 1, ("", 2))) == text

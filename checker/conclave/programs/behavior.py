@@ -43,6 +43,7 @@ from conclave.programs.program import Program, SharedDirectory
 from conclave.programs.servers.parties import servers_of
 from conclave.programs.servers.server import Server
 from conclave.programs.servers.timed_process import TimedServerProcess
+from conclave.programs.unreadable import unreadable_variable
 from conclave.programs.walks import ProgramWalk
 
 _PROTOCOLS = {"net": "udp", "tcp": "tcp"}
@@ -314,9 +315,14 @@ class ProgramBehavior(Behavior):
         if error.position is not None:
             problem = f"the program waits in {error.description}"
             return HiddenState(problem, "wait in a function of a module", error.position)
-        remedy = 'use an object in Python; if it affects nothing, name its variable: harmless = ("name",)'
-        place = class_position(self.config.classes[process.me])
-        return HiddenState(f"the program holds {error.description}", remedy, place)
+
+        process.is_readable = False
+        variable, place = unreadable_variable(process) or ("a library", None)
+        remedy = "use an object in Python"
+        if place is not None:
+            remedy += f'; if it affects nothing, write harmless = ("{variable.rpartition(".")[2]}",)'
+        place = place or class_position(self.config.classes[process.me])
+        return HiddenState(f"{variable} holds {error.description}", remedy, place)
 
 
 def _timed_view(process: ProgramProcess) -> tuple[Any, Any, bool]:

@@ -11,7 +11,7 @@ from conclave.base.deadline import Cause, Deadline, GaveUp, cancel_alarm, check_
 from conclave.base.numerals import format_count, plural
 from conclave.language.model import Model
 from conclave.language.parameter_text import shown_parameters
-from conclave.language.properties import NO_MODEL_ERROR, Property
+from conclave.language.properties import NO_MODEL_ERROR, Property, TemporalProperty
 from conclave.programs.live.beside import SEED as DEFAULT_SEED
 from conclave.programs.live.beside import RunsBeside
 from conclave.programs.live.binding import LiveSystem
@@ -24,7 +24,7 @@ from conclave.runs.simulation_options import RUNS, SEED, STEPS
 from conclave.runs.verdict import Run, Stop, Verdict, VerdictBuilder
 
 RUN_SECONDS = 20.0
-"""Without a time limit, live runs take this long if nothing else can decide."""
+"""Without a time limit, live runs take this much processor time if nothing else can decide."""
 _GRACE_SECONDS = 3.0
 """The processor time in which the search may find a shorter counterexample than a live run has."""
 _MAX_SEARCHABLE_LENGTH = 250
@@ -46,7 +46,8 @@ def simulate(request: Request, model: LiveSystem) -> Run:
     seed = request.option(SEED)
     max_length = request.option(STEPS) if STEPS.name in request.options else MAX_LENGTH
     has_limit = runs is not None or request.deadline.seconds is not None
-    deadline = request.deadline if has_limit else Deadline(RUN_SECONDS)
+    end = time.process_time() + RUN_SECONDS
+    deadline = request.deadline if has_limit else Deadline(is_needless=lambda: time.process_time() > end)
 
     verdicts = _Verdicts(request, model, seed)
     simulation = LiveSimulation(model, request.selection.states, seed, max_length)
@@ -153,8 +154,8 @@ class RunThenProve:
         """Let the runs go on until they find a violation or the time is up. Return whether the user interrupted."""
         request = self._request
         deadline = request.deadline
-        if deadline.seconds is None:
-            deadline = Deadline(RUN_SECONDS, deadline.started)
+        if deadline.seconds is None:  # by the processor time of the runs, so that a busy machine finds as much
+            deadline = Deadline(is_needless=lambda: self._runs.tally.processor_seconds > RUN_SECONDS)
 
         witnesses = {prop.name for prop in request.selection.states if prop.is_witness}
         try:
@@ -245,7 +246,8 @@ def _describe_obstacle(obstacle: HiddenState) -> str:
 def _undecided(request: Request, stop: Stop) -> Run:
     chosen = request.selection
     builder = VerdictBuilder(EXPLORER, request.model)
-    properties = (NO_MODEL_ERROR, *chosen.states, *(prop for prop, _ in chosen.temporal))
+    properties: list[Property | TemporalProperty] = [NO_MODEL_ERROR, *chosen.states]
+    properties += [prop for prop, _ in chosen.temporal]
     verdicts = tuple(builder.unknown(prop, stop) for prop in properties)
     return _result(request, verdicts, notes=(), interrupted=stop.cause is Cause.INTERRUPT)
 

@@ -195,6 +195,8 @@ class ProgramProcess(VirtualProcess):
         self.view: tuple[Any, Any, bool] | None = None
         """What the properties of an election read after the last move."""
         self.shows_leader = False
+        self.is_readable = True
+        """Whether reports may walk through all objects of the process to find its coroutines."""
         self._power_on()
 
     def _power_on(self) -> None:
@@ -515,7 +517,12 @@ class ProgramProcess(VirtualProcess):
         return self._is_own_namespace(type(value))
 
     def _coroutines(self) -> "Iterable[CoroutineType[Any, Any, Any]]":
-        return [value for _, value in self._walk(())[1].seen.values() if type(value) is CoroutineType]
+        if self.is_readable:
+            return [value for _, value in self._walk(())[1].seen.values() if type(value) is CoroutineType]
+
+        tasks = getattr(self.modules.loaded.get("asyncio.tasks"), "__dict__", {})
+        known = tasks.get("_scheduled_tasks", tasks.get("_all_tasks", ()))  # the name depends on the version of Python
+        return [task.get_coro() for task in known if type(task.get_coro()) is CoroutineType]
 
     def _stacks(self) -> list[list[FrameType]]:
         """Return the user's frames of each waiting thread and task, the innermost first."""

@@ -323,8 +323,10 @@ def describe_fold(trace: Trace, first: int, folded: frozenset[int]) -> str:
         return ""
 
     end = next(number for number in range(first, len(trace) + 2) if number not in folded)
-    ticks = sum(step.rule.timing is Timing.TICK for step in trace.steps[first - 1 : end - 1])
-    others = end - first - ticks
+    waits = [step.step for step in trace.steps[first - 1 : end - 1] if step.rule.timing is Timing.TICK]
+    others = end - first - len(waits)
+    # One step of a live run may pass many ticks.
+    ticks = sum(next((one.value for one in step.arguments if one.name == "count"), 1) for step in waits)
 
     counts = ((others, "step"), (ticks, "tick"))
     return ", ".join(plural(count, noun) for count, noun in counts if count)

@@ -33,6 +33,8 @@ _SLICE = 20_000
 
 _NON_FAULT_WEIGHT = 4
 """A fault has the weight 1. With equal weights, the fault budget is spent too early and fewer bugs are found."""
+_RARITY = 16
+"""In each run, a quarter of the rules are so many times less likely than usual."""
 
 # Return codes of ``continue_walk``.
 _PAUSED = 0
@@ -175,6 +177,7 @@ class Walker:
             step=native.address("step"), checks=self._checks.fields, words=native.words, planned=-1
         )
         self._walk.set(**self._arrays)
+        self._weights: list[int] = self._arrays["weights"].tolist()
 
     @property
     def length(self) -> int:
@@ -195,6 +198,13 @@ class Walker:
         # The first column is the mask of the violated properties, which is kept.
         self.violations.rows[:, 1:] = -1
         self._walk.random = seed
+
+        # With fixed weights all runs are alike: a fault is spent early, and ends soon. So each run has its rare rules.
+        # Two bits of the seed decide on each rule: a generator of its own would take longer than the run.
+        are_rare = (seed >> (2 * rule % 64) & 3 == 0 for rule in range(len(self._weights)))
+        self._arrays["weights"][:] = [
+            weight if is_rare else weight * _RARITY for weight, is_rare in zip(self._weights, are_rare, strict=True)
+        ]
         return self._simulate(start)
 
     def follow(self, start: Words, plan: Labels) -> bool:

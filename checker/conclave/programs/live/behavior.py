@@ -4,9 +4,8 @@ from __future__ import annotations
 
 import gc
 import math
-from collections.abc import Hashable, Iterable, Sequence
+from collections.abc import Hashable, Sequence
 from contextlib import suppress
-from types import CoroutineType
 from typing import Any
 
 from conclave.actors.local import EventOutcomes, HiddenState, LocalState
@@ -44,14 +43,6 @@ class LiveWorld(World):
     @property
     def horizon(self) -> int:
         return 1 + int(self._last_tick or MAX_TICKS)
-
-
-class LiveProcess(ProgramProcess):
-    def _coroutines(self) -> Iterable[CoroutineType[Any, Any, Any]]:
-        """Ask ``asyncio`` for its tasks, since the objects of this process may be unreadable."""
-        tasks = getattr(self.modules.loaded.get("asyncio.tasks"), "__dict__", {})
-        known = tasks.get("_scheduled_tasks", tasks.get("_all_tasks", ()))  # the name depends on the version of Python
-        return [task.get_coro() for task in known if type(task.get_coro()) is CoroutineType]
 
 
 class LiveBehavior(ProgramBehavior):
@@ -98,7 +89,9 @@ class LiveBehavior(ProgramBehavior):
 
     def new_process(self, me: int) -> CheckedProcess:
         if issubclass(self.config.classes[me], Program):
-            return LiveProcess(self.config, me, self.own_modules[me])
+            process = ProgramProcess(self.config, me, self.own_modules[me])
+            process.is_readable = False
+            return process
         return super().new_process(me)
 
     def key(self, process: CheckedProcess) -> Hashable:

@@ -14,7 +14,7 @@ from conclave.language.properties import NO_MODEL_ERROR, Property, Scope
 from conclave.language.rules import RuleKind, Timing
 from conclave.language.steps import Argument, Step
 from conclave.programs.live.binding import ALARM, LiveSystem
-from conclave.runs.interpreter import Interpreter
+from conclave.runs.interpreter import Interpreter, StepOutcome
 from conclave.runs.refutation import is_in_scope
 from conclave.runs.replay import rule_signature
 
@@ -62,6 +62,7 @@ class LiveRun:
         self.state = rules.initial
         self.steps: list[Step] = []
         self.choices: list[Choice] = []
+        self.last_outcome: StepOutcome | None = None
         self.now = 0
         """The ticks that have passed in steps that are no faults."""
         self.violations: dict[str, int] = {}
@@ -126,6 +127,7 @@ class LiveRun:
 
         self.choices.append(self._choice_of(step))
         self.steps.append(step)
+        self.last_outcome = outcome
         if outcome.state is None:
             self.violations[NO_MODEL_ERROR.name] = len(self.steps)
             self.is_over = True

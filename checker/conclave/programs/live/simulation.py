@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import time
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import suppress
 from copy import deepcopy
@@ -22,8 +23,9 @@ from conclave.programs.live.swarm import Swarm, possible_faults, run_plainly
 from conclave.programs.world import World
 from conclave.runs.engine_names import SIMULATE
 from conclave.runs.refutation import confirm_violation
-from conclave.runs.replay import ReplayError, replay
+from conclave.runs.replay import ReplayError, trace_step
 from conclave.runs.scope_text import Extent, Method
+from conclave.runs.trace import Trace
 from conclave.runs.verdict import Verdict, VerdictBuilder
 
 LONG_RUN = 4000
@@ -57,6 +59,7 @@ class Tally:
     max_steps: int = 0
     max_seconds: float = 0.0
     """On the programs' own clock."""
+    processor_seconds: float = 0.0
 
     def __str__(self) -> str:
         seconds = self.max_seconds
@@ -84,6 +87,7 @@ class LiveSimulation:
         self._span = _FIRST_SPAN
         self.found: set[str] = set()
         self.tally = Tally()
+        self._started = time.process_time()
 
     def findings(self) -> Iterator[Finding | None]:
         """Run forever. Yield a shrunk run for each property that is violated, and None after each run."""
@@ -139,6 +143,7 @@ class LiveSimulation:
     def _count(self, run: LiveRun) -> None:
         tally = self.tally
         tally.runs += 1
+        tally.processor_seconds = time.process_time() - self._started
         tally.steps += len(run.steps)
         tally.max_steps = max(tally.max_steps, len(run.steps))
         tally.max_seconds = max(tally.max_seconds, run.now * run.rules.model._constants.world.tick / 1000)
@@ -199,24 +204,24 @@ def _confirm(model: LiveSystem, finding: Finding, prop: Property, seed: int) -> 
 
 
 def _replayed(model: LiveSystem, finding: Finding, prop: Property, seed: int) -> Verdict | None:
-    behavior = live_behavior(model)
-    states = model._tables.numbering.states
     run = LiveRun(Rules(model), ())
     for local in model._tables.numbering.initial:
-        behavior.parts(local)
-    for choice in finding.choices:
-        if not run.follow(choice):
+        live_behavior(model).parts(local)
+
+    # Each step is described at once, while its process is in the state whose variables the trace shows.
+    steps = []
+    for number, choice in enumerate(finding.choices, 1):
+        before = run.state
+        if not run.follow(choice) or run.last_outcome is None:
             return None
-        model.load(run.state)
-        for i in model.Member:  # the trace shows the variables, and the process is here only once
-            behavior.parts(states[model.actor[i]])
+        steps.append(trace_step(model, run.rules.by_name[choice.rule], number, before, run.last_outcome))
+    trace = Trace(model, run.rules.initial, tuple(steps), None)
 
     extent = Extent(Method.RANDOM_RUNS, steps=max(len(run.steps), 1), details=(f"seed {seed}",))
     builder = VerdictBuilder(SIMULATE, model, extent, finds_shortest=False)
+    if trace.fault is not None:
+        return builder.model_error(NO_MODEL_ERROR, trace.fault, trace)
     try:
-        trace = replay(model, run.rules.initial, run.steps)
-        if trace.fault is not None:
-            return builder.model_error(NO_MODEL_ERROR, trace.fault, trace)
         return confirm_violation(builder, prop, trace)
     except ReplayError:
         return None
