@@ -86,6 +86,7 @@ def observed(model, state, step):
     sent = [] if move is None else [(target, message.value) for target, message in move.sent]
     arguments = [one.value for one in step.arguments if one.name not in ("way", "draw", "message", "count")]
 
+    assert outcome.fault is None, (step, outcome.fault)
     model.load(outcome.state)
     return (step.rule, arguments, sent, [model.leader_of(i) for i in model.Node]), outcome.state
 
