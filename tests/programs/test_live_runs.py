@@ -53,6 +53,8 @@ def heartbeats(seed):
                 link.settimeout({timeout})
         except TimeoutError:
             self.leader = self.me
+        link.close()  # or what the other leader sends would pile up
+        link = socket.socket(socket.AF_INET, socket.SOCK_DGRAM)
         while True:
             link.sendto(b"alive", ("127.0.0.1", 5001 - self.me))
             time.sleep({period})
