@@ -98,6 +98,8 @@ KINDS = {
     "wide ranges tie": ("a = random.randint(1, 10**6)\nreturn a == random.randint(1, 10**6)", BOTH),
     "long ids do not": ("a = random.choices(range(99), k=9)\nreturn a == random.choices(range(99), k=9)", {"False"}),
     "nanoseconds": ("return time.time_ns() < time.time_ns()", {"True"}),
+    "readings differ": ("t = time.time(); return time.time() > t, 1 / (time.time() - t) > 0", {"(True, True)"}),
+    "exact readings differ": ("t = time.time(); str(t); u = time.time(); return t != u, u == u", {"(True, True)"}),
     "a flag": ("flag = []; later(lambda: flag.append(1))\nwhile not flag: pass\nreturn flag", {"[1]"}),
     "a queue": ("q = queue.Queue(); later(lambda: q.put(1))\nwhile q.empty(): time.sleep(0)\nreturn q.get()", {"1"}),
     "the clock": ("t = time.time()\nwhile time.time() < t + 0.3: pass\nreturn time.time() - t < 0.4", {"True"}),

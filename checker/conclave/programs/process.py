@@ -5,11 +5,13 @@ import os
 import sys
 from collections.abc import Callable, Hashable, Iterable, Iterator, Sequence
 from contextlib import contextmanager, suppress
+from random import Random
 from traceback import walk_tb
 from types import CoroutineType, FrameType, ModuleType
 from typing import Any, NamedTuple, NoReturn
 
 from conclave.actors.process import (
+    MAX_EFFECTS,
     ActorEvent,
     ActorMove,
     CheckedProcess,
@@ -187,7 +189,7 @@ class ProgramProcess(VirtualProcess):
         """For each place that draws random values, the number of the last step that did, modulo ``fresh_values``."""
         self._draws: dict[Hashable, int] = {}
         self.cuts: list[Cut] = []
-        self._switches = 0
+        self._switches = self._late_choices = 0
         self.schedules: set[Hashable] | None = None
         """If given, the states between threads from which the orders are explored already."""
         self._explored_from: int | None = None
@@ -231,7 +233,7 @@ class ProgramProcess(VirtualProcess):
         self._reset(move, records_disk)
         self._draws = {}
         self.cuts = []
-        self._switches = 0
+        self._switches = self._late_choices = 0
         self._explored_from = self._fingerprint = self.view = None
 
         event = move.event
@@ -381,6 +383,14 @@ class ProgramProcess(VirtualProcess):
             self._explored_from = len(self.chosen) if state in self.schedules else None
             self.schedules.add(state)
         return self.choose([Unshown] * count, False)
+
+    def choose(self, options: Sequence[Any], at_random: bool) -> int:
+        """A step with many threads or draws is no mistake of the program, but only its first choices are varied."""
+        if len(self.chosen) < MAX_EFFECTS or len(options) == 1:
+            return super().choose(options, at_random)
+        self.world.assumptions.add(f"only the first {MAX_EFFECTS} choices of a step are varied")
+        self._late_choices += 1
+        return Random(self._late_choices).randrange(len(options))
 
     def state_in_step(self) -> Hashable:
         """Identify the state of a process in the middle of a step, while none of its threads runs."""

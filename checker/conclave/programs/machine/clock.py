@@ -30,6 +30,8 @@ _OVERSHOOT = 500
 """Nanoseconds by which a real sleep is longer at least, so that ``now > deadline`` holds after it."""
 _STAGGER = 1000
 """Nanoseconds by which the wall clock of each process is ahead of the previous one's. ``datetime`` can tell that."""
+_MOMENT = 100
+"""Nanoseconds by which the last reading of a clock is later than another one of the same tick."""
 _FAR = 3000
 """Seconds. A time that is further from what it is compared with belongs to another clock, or stands for "never"."""
 
@@ -93,6 +95,12 @@ def _is_number(value: Any) -> bool:
 def as_number(value: Any) -> Any:
     """Stands around the argument of ``type``, which has to answer ``float`` for a time."""
     return float(value) if type(value) in (Instant, Age, Seconds) else value
+
+
+def _lead(one: object, other: object) -> int:
+    """Return the nanoseconds by which one of two times with the same value is later: no two readings are equal."""
+    last = Machine.current and Machine.current.last_reading
+    return _MOMENT * ((one is last) - (other is last)) if type(one) is type(other) else 0
 
 
 def _refine(seconds: float) -> None:
@@ -173,7 +181,7 @@ class Instant(_Reading):
         difference = mine - theirs + overshoot * ((self.read == machine.now) - (other.read == machine.now))
         if is_blurred or is_theirs_blurred:
             return Age(difference / 1e9, -1 if is_blurred else 1)
-        return _watched(difference / 1e9, is_own_code(sys._getframe()))
+        return _watched((difference or _lead(self, other)) / 1e9, is_own_code(sys._getframe()))
 
     def _sign(self, other: Any) -> Any:
         if type(other) is Instant:
@@ -284,8 +292,10 @@ class Seconds(float):
 
 def _watched_comparison(name: str) -> Any:
     def method(self: Seconds, other: Any) -> Any:
-        if _is_number(other) and abs(other) < 1e30:
+        if _is_number(other) and abs(other) < 1e30 and name not in ("__eq__", "__ne__"):
             _refine((float(other) - float(self)) / self.scale)
+        if float.__eq__(self, other) is True:
+            return getattr(operator, name)(_lead(self, other), 0)
         return getattr(float, name)(self, other)
 
     return method
@@ -298,13 +308,15 @@ def _watched_operation(name: str, power: int) -> Any:
         result = getattr(float, name)(self, other)
         if result is NotImplemented or (power and (type(other) is Seconds or not 0 < abs(other) < math.inf)):
             return result
+        if name == "__sub__" and not result:
+            result = _lead(self, other) / 1e9
         return Seconds(result, self.scale * abs(float(other)) ** power)
 
     return method
 
 
-for _name in ("__lt__", "__le__", "__gt__", "__ge__"):
-    setattr(Seconds, _name, _watched_comparison(_name))
+for _name in _COMPARISONS:
+    setattr(Seconds, f"__{_name}__", _watched_comparison(f"__{_name}__"))
 for _name, _power in {"add": 0, "radd": 0, "sub": 0, "rsub": 0, "mul": 1, "rmul": 1, "truediv": -1}.items():
     setattr(Seconds, f"__{_name}__", _watched_operation(f"__{_name}__", _power))
 
@@ -327,10 +339,13 @@ def _read(epoch: int) -> Any:
     machine.process.note_clock()
     note_reading(machine)
 
-    if not machine.world.is_absolute:
-        return Instant(epoch, machine.now * NANOSECONDS, machine.now)
     is_own = _is_read_by_user()
-    return _watched(epoch + _elapsed(machine, epoch, is_own) / 1e9, is_own)
+    reading: Any = Instant(epoch, machine.now * NANOSECONDS, machine.now)
+    if machine.world.is_absolute:
+        reading = _watched(epoch + _elapsed(machine, epoch, is_own) / 1e9, is_own)
+    if is_own and machine.running is not None and not machine.is_quiet:
+        machine.last_reading = reading
+    return reading
 
 
 def _elapsed(machine: Machine, epoch: int, is_own: bool) -> int:

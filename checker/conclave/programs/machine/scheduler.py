@@ -113,6 +113,8 @@ class Machine:
         self.traits: dict[str, Any] = {}
         """Plain data in which this process differs from others: see ``traits.py``."""
         self.has_hashed_text = False
+        self.last_reading: object = None
+        """What the program's own code has last read from a clock in this step."""
         self.ties: dict[Hashable, bool] = {}
         """For each line that has drawn random numbers in this step, whether they tie with those of others."""
         self.spun: set[Hashable] = set()
@@ -155,6 +157,7 @@ class Machine:
             self._switch_threads()
         finally:
             sys.set_asyncgen_hooks(*hooks)
+            self.last_reading = None
 
     def _switch_threads(self) -> None:
         for _ in range(_MAX_SWITCHES):

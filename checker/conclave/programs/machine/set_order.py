@@ -99,6 +99,7 @@ def _arrange(machine: Machine, names: list[str]) -> list[str]:
 
 def _is_backwards(machine: Machine) -> bool:
     if machine.running is None:  # a property cannot choose, but processes can still differ
+        machine.world.assumptions.add("a property sees a set of strings in one order (loop over sorted(...))")
         return bool(machine.process.me % 2)
 
     limit = f"a set of more than {_ALL_ORDERS} strings is in ascending or descending order (loop over sorted(...))"

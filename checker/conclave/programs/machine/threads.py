@@ -6,10 +6,13 @@ import _thread
 import sys
 import weakref
 from collections.abc import Callable
+from contextlib import suppress
 from typing import Any
 
 from conclave.programs.machine.scheduler import MAIN_THREAD, NOISE, Machine, current, is_alive, of_process, refuse
 
+_ADDRESS = "0x7f0000000000"
+"""What the text of a lock shows. The real address would make equal states differ."""
 _STARTING = {"Thread.start", "Thread._bootstrap_inner"}
 """These use an event of their own."""
 
@@ -76,12 +79,17 @@ class Lock:
     def locked(self) -> bool:
         return self._is_locked
 
+    def __repr__(self) -> str:
+        return f"<{'locked' if self._is_locked else 'unlocked'} _thread.lock object at {_ADDRESS}>"
+
     def __exit__(self, *details: object) -> None:
         # A thread that is thrown away unwinds through its ``with`` blocks, which must change nothing.
         if is_alive():
             self.release()
 
-    __enter__ = acquire
+    __enter__ = acquire_lock = acquire
+    release_lock = release
+    locked_lock = locked
     _at_fork_reinit = __init__
 
 
@@ -113,7 +121,16 @@ class RLock:
     def _is_owned(self) -> bool:
         return self._owner == get_ident()
 
+    def _recursion_count(self) -> int:
+        return self._count if self._is_owned() else 0
+
+    def __repr__(self) -> str:
+        state = "locked" if self._count else "unlocked"
+        return f"<{state} _thread.RLock object owner={self._owner} count={self._count} at {_ADDRESS}>"
+
     def _release_save(self) -> int:
+        if not self._count:
+            raise RuntimeError("cannot release un-acquired lock")
         count = self._count
         self._owner = 0
         self._count = 0
@@ -125,6 +142,7 @@ class RLock:
 
     __enter__ = acquire
     __exit__ = Lock.__exit__
+    _at_fork_reinit = __init__
 
 
 class Handle:
@@ -198,7 +216,8 @@ def _start(function: Callable[[], object], handle: Handle | None = None, daemon:
     started = handle or Handle()
 
     def run() -> None:
-        function()
+        with suppress(SystemExit):  # it ends only this thread
+            function()
         started._set_done()
         sentinel = getattr(getattr(function, "__self__", None), "_tstate_lock", None)  # up to Python 3.12
         if sentinel is not None:
@@ -251,7 +270,7 @@ def _interrupt_main(number: int = 2) -> None:
 
 
 THREAD: dict[str, Any] = {
-    **dict.fromkeys(("allocate_lock", "LockType", "lock"), Lock),
+    **dict.fromkeys(("allocate", "allocate_lock", "LockType", "lock"), Lock),
     **dict.fromkeys(("get_ident", "get_native_id"), get_ident),
     **dict.fromkeys(("_ThreadHandle", "_make_thread_handle"), Handle),
     **dict.fromkeys(("daemon_threads_allowed", "_is_main_interpreter"), lambda: True),
@@ -261,7 +280,9 @@ THREAD: dict[str, Any] = {
     "_local": Local,
     "_set_sentinel": Lock,
     "_shutdown": _join_all,
+    "_count": lambda: sum(thread.ident != MAIN_THREAD for thread in current().threads),
+    "exit": sys.exit,
     "interrupt_main": _interrupt_main,
     "start_joinable_thread": _start,
-    "start_new_thread": _start_new,
+    **dict.fromkeys(("start_new", "start_new_thread"), _start_new),
 }

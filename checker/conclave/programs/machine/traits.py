@@ -69,7 +69,10 @@ def salted_hash(value: Any, /) -> int:
     if machine is None or machine.process is None:
         return _real_hash(value)
     if caller.f_code.co_name == "__hash__" or not is_own_code(caller):
-        machine.has_hashed_text |= _has_text(value)
+        has_text = _has_text(value)
+        machine.has_hashed_text |= has_text
+        if has_text and caller.f_code.co_name != "__hash__" and not is_stdlib(caller.f_globals.get("__name__")):
+            machine.world.assumptions.add("in installed packages, hash() of a string is the same in all processes")
         return _real_hash(value)
 
     machine.has_hashed_text = _has_text(value)
