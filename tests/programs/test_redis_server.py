@@ -11,8 +11,10 @@ import tempfile
 import time
 from collections import defaultdict
 from contextlib import ExitStack
+from itertools import permutations
 from pathlib import Path
 from random import Random
+from types import SimpleNamespace
 
 import pytest
 
@@ -123,9 +125,7 @@ def test_it_answers_as_redis_does(real, seed):
                 replies = io.BytesIO(ours.output.pop(receiver))
                 while replies.tell() < len(replies.getvalue()):
                     assert read_reply(replies) == read_reply(files[receiver]), " ; ".join(history[-7:])
-            limit = time.monotonic() + PATIENCE
-            while admins[0].info("clients")["blocked_clients"] != len(ours._blocked):
-                assert time.monotonic() < limit, " ; ".join(history[-7:])
+            await_blocked(admins[0], len(ours._blocked), " ; ".join(history[-7:]))
 
         exchange((3, 0), b"SUBSCRIBE news\r\n")
         for _ in range(250):
@@ -138,6 +138,53 @@ def test_it_answers_as_redis_does(real, seed):
                 ours.elapse(1000 * UNIT)
                 for admin, key in [(db, key) for db in admins for key in db.keys("*") if db.ttl(key) > 0]:
                     admin.expire(key, (round(admin.ttl(key) / UNIT) - 1) * UNIT)
+
+
+@pytest.mark.parametrize("seed", range(4))
+def test_clients_that_wait_are_served_within_a_pipeline_as_by_redis(real, seed):
+    random = Random(seed)
+    admin = redis.Redis(unix_socket_path=real)
+    waits = ["BLPOP a 0", "BRPOP a 0", "BLPOP b 0", "BLMOVE a b LEFT RIGHT 0"]
+    writes = ["RPUSH a 1", "RPUSH a 2 3", "LPUSH b 4", "DEL a", "DEL b", "LPOP a", "LLEN a", "LRANGE b 0 -1"]
+
+    for _ in range(6):
+        ours = Driven()
+        admin.flushall()
+        # What follows a command that has waited runs after the pipeline that has woken it.
+        pipelines = [[random.choice(waits), "GET done"] for _ in range(2)]
+        pipelines.append([*random.choices(writes, k=5), "SET done 1"])
+        with ExitStack() as stack:
+            files = []
+            for who, lines in enumerate(pipelines):
+                connection = stack.enter_context(socket.socket(socket.AF_UNIX))
+                connection.settimeout(PATIENCE), connection.connect(real)
+                files.append(stack.enter_context(connection.makefile("rb")))
+                data = "".join(f"{line}\r\n" for line in lines).encode()
+                connection.sendall(data), ours.on_data((who, 0), data)
+                await_blocked(admin, len(ours._blocked), pipelines)
+
+            for (who, _), output in ours.output.items():
+                replies = io.BytesIO(output)
+                while replies.tell() < len(output):
+                    assert read_reply(replies) == read_reply(files[who]), pipelines
+        await_blocked(admin, 0, pipelines)
+
+
+def await_blocked(admin, count, history):
+    limit = time.monotonic() + PATIENCE
+    while admin.info("clients")["blocked_clients"] != count:
+        assert time.monotonic() < limit, history
+
+
+@pytest.mark.parametrize("line", ["KEYS k*", "SMEMBERS s", "SUNION s t", "EVAL return(redis.call('keys','k*')) 0"])
+def test_what_has_no_order_in_redis_comes_in_every_order(line):
+    replies = set()
+    for choice in range(6):
+        server = Driven()
+        server._runtime = SimpleNamespace(choose=lambda options, _, choice=choice: range(len(options))[choice])
+        server.ask("MSET k1 1 k2 1 k3 1\r\nSADD s k1 k2 k3")
+        replies.add(tuple(re.findall(rb"k\d", server.ask(line))))
+    assert replies == set(permutations((b"k1", b"k2", b"k3")))
 
 
 def test_a_key_lives_until_its_deadline_and_its_expiry_aborts_a_transaction():

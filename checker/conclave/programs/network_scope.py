@@ -15,6 +15,8 @@ def describe_network(config: ProgramConfig) -> Iterator[str]:
         yield f"all processes start in the first tick{parties} (see late_starts=)"
     if SharedDirectory in config.classes and has_link_faults(values):
         yield "no process is cut off from the shared directory"
+    if has_tcp:
+        yield "TCP has unlimited buffers, and what one process writes to another arrives whole and in order"
     if has_tcp and values["crashes"] and not has_link_faults(values):
         yield "the peers of a process that crashes are told at once (see partitions=)"
     if has_tcp and (has_link_faults(values) or values["losses"]):

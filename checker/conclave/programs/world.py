@@ -59,8 +59,6 @@ class World:
 
     def describe_assumptions(self) -> list[str]:
         parts = sorted(self.assumptions)
-        if "tcp" in self.features:
-            parts.append("TCP neither loses nor splits what a step writes, and connects without a wait")
         if self.is_absolute:
             place = ""
             if self.absolute_at:

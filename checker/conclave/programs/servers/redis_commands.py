@@ -4,7 +4,7 @@ import re
 from collections import defaultdict
 from collections.abc import Callable, Hashable
 from functools import lru_cache
-from itertools import chain
+from itertools import chain, permutations
 from typing import Any, NamedTuple
 
 import lupa  # type: ignore[import-untyped]  # noqa: F401  # without it, fakeredis silently lacks scripts
@@ -27,6 +27,9 @@ _READERS: dict[bytes, tuple[bytes, Callable[[Any], Any]]] = {
     b"zset": (b"ZADD", lambda value: chain(*sorted((b"%r" % score, member) for member, score in value.items()))),
 }
 """For each type besides strings, the command that creates a value, and the function that gives its arguments."""
+_UNORDERED = ("keys", "smembers", "sunion", "sinter", "sdiff", "pubsub channels")
+"""The order of their results depends on a seed that the server draws, and on the sizes of its hash tables."""
+MAX_PERMUTED = 4
 _LAST_MOMENT = 0.1
 """The milliseconds left of a key that is due, but not deleted yet."""
 
@@ -52,6 +55,28 @@ class Data(NamedTuple):
     sessions: tuple[tuple[Any, Session], ...]
 
 
+class Result(NamedTuple):
+    """What a command does.
+
+    output: the bytes for each connection.
+    timeout: if the command waits, for how many milliseconds; 0 for no limit.
+    unordered: the length of each list in the result whose order is open.
+    """
+
+    data: Data
+    output: dict[Any, bytes]
+    timeout: int | None
+    unordered: tuple[int, ...]
+
+
+def orders_of(length: int) -> list[tuple[int, ...]]:
+    """Return all orders of a short list. For a longer one, each item comes first and last, and each pair both ways."""
+    if length <= MAX_PERMUTED:
+        return list(permutations(range(length)))
+    rotations = [(*range(k, length), *range(k)) for k in range(length)]
+    return [*rotations, *(rotation[::-1] for rotation in rotations)]
+
+
 class _StoppedDatabase(Database):
     time: Any = property(lambda self: 0.0, lambda self, now: None)
 
@@ -65,6 +90,8 @@ class _Client(FakeSocket):
         self.refused = ""
         self.attempt = "first"
         self.timeout: int | None = None
+        self.orders: tuple[int, ...] = ()
+        self.unordered: list[int] = []
         self._watches = {(key, server.dbs[k]) for k, key in session.watched}
         self._watch_notified = session.is_dirty
         for key, database in self._watches:
@@ -110,7 +137,15 @@ class _Client(FakeSocket):
         result = SimpleString(b"OK") if name == "auth" else super()._run_command(func, sig, args, from_script)
         for key in [key for key, item in self._db.items() if item.expireat == 0]:
             del self._db[key]  # after EXPIRE with 0, fakeredis would wait for its clock
+        if name in _UNORDERED and isinstance(result, list | set) and len(result) > 1:
+            return self._in_some_order(sorted(result))
         return result
+
+    def _in_some_order(self, items: list[bytes]) -> list[bytes]:
+        index = len(self.unordered)
+        self.unordered.append(len(items))
+        order = orders_of(len(items))[self.orders[index] if index < len(self.orders) else 0]
+        return [items[k] for k in order]
 
     def _blocking(self, timeout: float | None, func: Callable[[bool], Any], shape: Any = None) -> Any:
         result = func(self.attempt == "first")
@@ -121,16 +156,18 @@ class _Client(FakeSocket):
 
 
 @lru_cache(maxsize=1 << 14)
-def execute(data: Data, caller: Hashable, command: Command, attempt: str) -> tuple[Data, dict[Any, bytes], Any]:
-    """Return the new data, the bytes for each connection, and the timeout if the command waits.
+def execute(data: Data, caller: Hashable, command: Command, attempt: str, orders: tuple[int, ...]) -> Result:
+    """Execute one command.
 
     attempt: "first", or for a command that has waited, "again" or "last".
+    orders: for the first lists whose order is open, an index into ``orders_of``.
     """
     server = _server_with(data)
 
     clients = {who: _Client(server, session) for who, session in ({caller: Session()} | dict(data.sessions)).items()}
     client = clients[caller]
     client.attempt = attempt
+    client.orders = orders
     client.run(command)
     if client.refused:
         remedy = "it has strings, hashes, lists, sets, relative expiry, transactions, scripts and channels"
@@ -141,7 +178,8 @@ def execute(data: Data, caller: Hashable, command: Command, attempt: str) -> tup
     sessions = sorted((who, session) for who, one in clients.items() if (session := one.session()) != Session())
     output = {who: b"".join(_reply(one, command, reply) for reply in one.replies) for who, one in clients.items()}
     scripts = sorted(server.script_cache.items())
-    return Data(tuple(keys.items()), tuple(ttl.items()), tuple(scripts), tuple(sessions)), output, client.timeout
+    after = Data(tuple(keys.items()), tuple(ttl.items()), tuple(scripts), tuple(sessions))
+    return Result(after, output, client.timeout, tuple(client.unordered))
 
 
 def _server_with(data: Data) -> FakeServer:

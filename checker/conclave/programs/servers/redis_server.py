@@ -51,41 +51,59 @@ class RedisServer(Server):
             for command in ((b"SELECT", b"%d" % database), (b"DEL", name), (b"SELECT", b"0")):
                 self._execute((), command)
         for connection in [connection for connection, left in self._blocked.items() if left == 0]:
-            self._serve(connection, gives_up=True)
+            if connection in self._blocked:
+                self._run_next(connection, "last")
+                self._serve(connection)
 
-    def _serve(self, connection: Connection, gives_up: bool = False) -> None:
-        """Execute the complete commands of a connection until one waits. Then try those that wait in others."""
-        has_run = False
-        while parsed := _first_command(self._unread.get(connection, b"")):
-            if connection not in self._blocked:
-                attempt = "first"
-            elif gives_up:
-                attempt = "last"
-            else:
-                attempt = "again"
-            timeout = self._execute(connection, parsed[0], attempt)
-            if timeout is not None:
-                self._blocked.setdefault(connection, timeout or None)
-                break
-            self._blocked.pop(connection, None)
-            self._unread[connection] = parsed[1]
-            has_run = True
-            gives_up = False
+    def _serve(self, connection: Connection) -> None:
+        """Execute the complete commands of a connection until one waits.
 
+        After each, Redis completes the commands that wait in other connections. What follows those comes later.
+        """
+        runnable = [connection]
+        for client in runnable:  # the list grows during the loop
+            while client not in self._blocked and self._run_next(client, "first"):
+                while woken := next((other for other in list(self._blocked) if self._run_next(other, "again")), None):
+                    runnable.append(woken)
         self._unread = {who: rest for who, rest in self._unread.items() if rest}
-        if has_run:
-            for other in list(self._blocked):
-                self._serve(other)
+
+    def _run_next(self, connection: Connection, attempt: str) -> bool:
+        """Return whether the connection has a complete command, and that has run without waiting."""
+        parsed = _first_command(self._unread.get(connection, b""))
+        if parsed is None:
+            return False
+        timeout = self._execute(connection, parsed[0], attempt)
+        if timeout is not None:
+            self._blocked.setdefault(connection, timeout or None)
+            return False
+        self._blocked.pop(connection, None)
+        self._unread[connection] = parsed[1]
+        return True
 
     def _execute(self, connection: Any, command: tuple[bytes, ...], attempt: str = "first") -> int | None:
         tables = self.keys, self.ttl, self._scripts, self._sessions
         data = _commands().Data(*(tuple(table.items()) for table in tables))
-        data, output, timeout = _unwatched(_commands().execute, data, connection, command, attempt)
-        self.keys, self.ttl, self._scripts, self._sessions = map(dict, data)
-        for receiver, reply in output.items():
+
+        # What a script does with one list may depend on the order of the last.
+        orders: tuple[int, ...] = ()
+        result = _unwatched(_commands().execute, data, connection, command, attempt, orders)
+        while len(result.unordered) > len(orders):
+            orders += (self._choose_order(result.unordered[len(orders)]),)
+            result = _unwatched(_commands().execute, data, connection, command, attempt, orders)
+
+        self.keys, self.ttl, self._scripts, self._sessions = map(dict, result.data)
+        for receiver, reply in result.output.items():
             if receiver and reply:
                 self.write(receiver, reply)
-        return timeout  # type: ignore[no-any-return]
+        return result.timeout  # type: ignore[no-any-return]
+
+    def _choose_order(self, length: int) -> int:
+        process: Any = self._runtime
+        if length > _commands().MAX_PERMUTED:
+            process.world.assumptions.add(f"Redis lists {length} keys or members in sorted order, rotated or reversed")
+        options = [f"the order {order}" for order in _commands().orders_of(length)]
+        index: int = process.choose(options, False)
+        return index
 
 
 def _first_command(data: bytes) -> tuple[tuple[bytes, ...], bytes] | None:

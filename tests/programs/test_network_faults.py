@@ -1,0 +1,74 @@
+"""Partitions, broken links, losses and late starts, between nodes and between a node and a party."""
+
+from pathlib import Path
+
+import pytest
+
+from conclave import check
+from conclave.base.errors import UsageError
+from conclave.runs.verdict import Outcome
+from tests.random_cases import large
+
+pytestmark = pytest.mark.usefixtures("short_audit")
+
+FAULTS = Path(__file__).parent / "samples" / "faults.py"
+EVENTS = ("executed without a reply", "overtaken", "connecting hangs", "reset", "refused", "both fail")
+CUT_OFF = {"executed without a reply", "connecting hangs", "reset", "both fail"}
+
+
+@pytest.mark.parametrize(
+    ("fault", "possible"),
+    [
+        ("partitions", CUT_OFF),
+        ("losses", {"executed without a reply", "overtaken", "reset"}),
+        large("broken_links", CUT_OFF),
+        large("cut_links", CUT_OFF),
+        large("late_starts", {"refused", "both fail"}),
+    ],
+)
+def test_what_a_client_of_a_party_may_see(fault, possible):
+    run = check(f"{FAULTS}:Client", engine="explorer", properties=EVENTS, **{fault: 1})
+    assert run.verdict("no model error").outcome is Outcome.HOLDS
+    assert {name for name in EVENTS if run.verdict(name).outcome is Outcome.HOLDS} == possible
+
+
+@pytest.mark.parametrize(
+    "faults",
+    [
+        {"partitions": 1, "held_writes": 1},
+        large({"losses": 2, "held_writes": 1}),
+        large({"broken_links": 2, "held_writes": 0}),
+        large({"partitions": 1, "losses": 1}),
+        large({"cut_links": 1, "partitions": 1, "delays": 1}),
+    ],
+    ids=str,
+)
+def test_a_connection_never_has_a_gap_and_never_seems_complete_after_a_fault(faults):
+    assert check(f"{FAULTS}:Stream", engine="explorer", **faults).holds
+
+
+def test_a_process_that_starts_late_misses_a_datagram():
+    assert check(f"{FAULTS}:Greeting", engine="explorer").holds
+    run = check(f"{FAULTS}:Greeting", engine="simulate", late_starts=1, properties="uniqueness")
+    assert "late_start" in str(run.violated["uniqueness"].trace)
+
+
+def test_a_party_is_up_first_unless_it_starts_late():
+    assert check(f"{FAULTS}:Visitor", engine="explorer").holds
+    run = check(f"{FAULTS}:Visitor", engine="simulate", late_starts=1)
+    assert "ConnectionRefusedError" in run.verdict("no model error").reason
+
+
+@pytest.mark.parametrize(
+    ("program", "fault", "reason"),
+    [
+        ("Hermit", "partitions", "no process sends anything"),
+        large("Hermit", "losses", "no process sends anything"),
+        large("Hermit", "restarts", "no process crashes"),
+        large("Visitor", "duplicates", "it applies to UDP"),
+        large("Greeting", "wrong_suspicions", "it refuses TCP connections"),
+    ],
+)
+def test_a_fault_that_can_never_happen_is_an_error(program, fault, reason):
+    with pytest.raises(UsageError, match=f"{fault}=1 has no effect on {program}: {reason}"):
+        check(f"{FAULTS}:{program}", engine="explorer", **{fault: 1})
