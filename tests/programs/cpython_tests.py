@@ -42,6 +42,7 @@ class Node(Program):
             for test in suite:
                 yield from flatten(test) if isinstance(test, unittest.TestSuite) else [test]
 
+        importlib.import_module("test.support").reap_children = lambda: None  # no test can start a child
         {setup}
         module = importlib.import_module({module!r})
         for test in flatten(unittest.defaultTestLoader.loadTestsFromModule(module)):

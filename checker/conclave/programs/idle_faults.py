@@ -25,7 +25,7 @@ def reject_idle_faults(result: Run) -> Run:
             continue
         problem = f"{name}={parameter.show(model.parameters[name])} has no effect on {type(model).__name__}: {reason}"
         if outcomes <= {Outcome.HOLDS, Outcome.UNKNOWN}:
-            raise NoEffect(name, f"{problem}; leave it out")
+            raise NoEffect(name, problem)
         warn(model, ModelWarning("no effect", problem, "leave it out"))
     return result
 

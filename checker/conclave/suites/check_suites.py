@@ -28,6 +28,7 @@ from conclave.runs.engine_names import EXPLORER
 from conclave.runs.property_selection import select_properties
 from conclave.runs.request import Request
 from conclave.runs.subject import subject_class
+from conclave.runs.verdict import Run
 from conclave.suites.compare import SuiteResult, add_cross_checks, compare
 from conclave.suites.suite import UNTIL, Configuration
 
@@ -74,13 +75,32 @@ def check_one(configuration: Configuration, options: SuiteOptions) -> SuiteResul
         )
 
         engine = configuration.engine
-        result = run_engine(request if engine == EXPLORER else replace(request, options={}), engine)
+        result = _run(request if engine == EXPLORER else replace(request, options={}), configuration)
         checked = compare(configuration, result, options.properties)
         if not options.engines or checked.interrupted:
             return checked
         return add_cross_checks(checked, *run_cross_checks(result, options.engines, options.seconds, options.memory))
     except (UsageError, ModelMistake) as mistake:
         return SuiteResult(configuration, None, (), str(mistake), position=getattr(mistake, "position", None))
+
+
+def _run(request: Request, configuration: Configuration) -> Run:
+    """Only a search shows that a fault of programs never happens. A recorded configuration goes on without it."""
+    try:
+        return run_engine(request, configuration.engine)
+    except NoEffect as refusal:
+        if not configuration.sizes or refusal.parameter not in configuration.parameters:
+            raise
+        parameters = {name: value for name, value in configuration.parameters.items() if name != refusal.parameter}
+        reduced = replace(configuration, parameters=parameters)
+        model = bound_model(reduced)
+        warn(model, _ignored(refusal, configuration))
+        return _run(replace(request, model=model), reduced)
+
+
+def _ignored(refusal: NoEffect, configuration: Configuration) -> ModelWarning:
+    place = Position(str(configuration.suite.resolve()), configuration.line, 1)
+    return ModelWarning("no effect", str(refusal), "the configuration is checked without it", place)
 
 
 def require_properties(configurations: Sequence[Configuration], names: Sequence[str]) -> None:
@@ -115,8 +135,7 @@ def bound_model(configuration: Configuration) -> Model:
             if not configuration.sizes:  # keep recorded suites working: release 2360ba6 accepted such parameters
                 raise
             del parameters[refusal.parameter]
-            place = Position(str(configuration.suite.resolve()), configuration.line, 1)
-            ignored.append(ModelWarning("no effect", str(refusal), "the configuration is checked without it", place))
+            ignored.append(_ignored(refusal, configuration))
 
     for warning in ignored:
         warn(bound, warning)

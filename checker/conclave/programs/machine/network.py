@@ -19,7 +19,15 @@ from conclave.programs.machine.endpoints import (
     is_multicast,
 )
 from conclave.programs.machine.packets import Datagram, Held, Segment
-from conclave.programs.machine.peers import CONNECTED_UDP, CONNECTS, Status, may_lose_segment, status_of
+from conclave.programs.machine.peers import (
+    CONNECTED_UDP,
+    CONNECTS,
+    Status,
+    has_link_faults,
+    may_crash,
+    may_lose_segment,
+    status_of,
+)
 from conclave.programs.machine.polling import Epoll
 from conclave.programs.machine.ports import Ports, port_of
 from conclave.programs.machine.scheduler import Machine, Phrase, Unshown, lowest_free
@@ -324,11 +332,13 @@ class Network:
         links = [link for link in self.connections if link[0] == peer]
         self._held = {key: held for key, held in self._held.items() if key[0][0] != peer}
 
-        errors = {"an end of file": 0, "a reset": errno.ECONNRESET}
+        errors = {"an end of file": 0} if may_crash(process.config, peer) else {}
+        errors["a reset"] = errno.ECONNRESET
+        if has_link_faults(process.config.values):
+            errors["a timeout"] = errno.ETIMEDOUT
+
         error = 0
         if any(self.connections[link] for link in links):
-            if status_of(process, peer) is Status.SILENT:
-                errors = {"a timeout": errno.ETIMEDOUT, "a reset": errno.ECONNRESET}
             error = list(errors.values())[process.choose([*map(Phrase, errors)], False)]
         for link in links:
             self._detach(link, error)

@@ -4,6 +4,7 @@ from collections.abc import Mapping
 from enum import Enum
 from typing import Any
 
+from conclave.actors.config import ActorConfig
 from conclave.language.partitions import Topology
 from conclave.programs.world import World
 
@@ -25,6 +26,12 @@ class Status(Enum):
 def has_link_faults(values: Mapping[str, Any]) -> bool:
     is_failing = any(values[name] for name in ("partitions", "broken_links", "cut_links"))
     return is_failing or values["links"] is Topology.ANY
+
+
+def may_crash(config: ActorConfig, member: int) -> bool:
+    if member < config.n:
+        return bool(config.values["crashes"])
+    return bool(config.party_crash_limits()[member - config.n][1])
 
 
 def has_silence(values: Mapping[str, Any], world: World) -> bool:
