@@ -8,6 +8,7 @@ Each choice takes its first option. A refusal ends the process, and a new one go
 import re
 import sys
 import tempfile
+import textwrap
 from collections import Counter
 from importlib.util import find_spec
 from pathlib import Path
@@ -43,7 +44,8 @@ class Node(Program):
                 yield from flatten(test) if isinstance(test, unittest.TestSuite) else [test]
 
         importlib.import_module("test.support").reap_children = lambda: None  # no test can start a child
-        {setup}
+        importlib.import_module("_thread")._count = lambda: 0  # the tests look for threads that are left
+{setup}
         module = importlib.import_module({module!r})
         for test in flatten(unittest.defaultTestLoader.loadTestsFromModule(module)):
             name = test.id().removeprefix({module!r} + ".")
@@ -72,10 +74,10 @@ def require(module):
 
 
 def run_module(module, pattern="", setup=""):
-    """Return the outcome of each test whose name matches, with a reason. ``setup`` is a line that runs first."""
+    """Return the outcome of each test whose name matches, with a reason. ``setup`` is code that runs first."""
     with tempfile.TemporaryDirectory() as folder:
         path = Path(folder) / "run_tests.py"
-        path.write_text(_PROGRAM.format(module=module, pattern=pattern, setup=setup))
+        path.write_text(_PROGRAM.format(module=module, pattern=pattern, setup=textwrap.indent(setup, " " * 8)))
         behavior = find_model(str(path))(n=1, tick_ms=1)._tables.behavior
 
         results = {}

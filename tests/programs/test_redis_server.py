@@ -144,7 +144,7 @@ def test_it_answers_as_redis_does(real, seed):
 def test_clients_that_wait_are_served_within_a_pipeline_as_by_redis(real, seed):
     random = Random(seed)
     admin = redis.Redis(unix_socket_path=real)
-    waits = ["BLPOP a 0", "BRPOP a 0", "BLPOP b 0", "BLMOVE a b LEFT RIGHT 0"]
+    waits = ["BLPOP a 0", "BRPOP a 0", "BLPOP b 0", "BLMOVE a b LEFT RIGHT 0", "BRPOPLPUSH b a 0", "BLMPOP 0 1 a LEFT"]
     writes = ["RPUSH a 1", "RPUSH a 2 3", "LPUSH b 4", "DEL a", "DEL b", "LPOP a", "LLEN a", "LRANGE b 0 -1"]
 
     for _ in range(6):

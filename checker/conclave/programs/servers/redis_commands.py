@@ -137,6 +137,8 @@ class _Client(FakeSocket):
         result = SimpleString(b"OK") if name == "auth" else super()._run_command(func, sig, args, from_script)
         for key in [key for key, item in self._db.items() if item.expireat == 0]:
             del self._db[key]  # after EXPIRE with 0, fakeredis would wait for its clock
+        if name == "blmove" and result is None:  # fakeredis answers at once if the source is missing
+            return self._blocking(float(args[-1]), lambda is_first: None)
         if name in _UNORDERED and isinstance(result, list | set) and len(result) > 1:
             return self._in_some_order(sorted(result))
         return result
@@ -208,6 +210,8 @@ def _contents_of(server: FakeServer) -> tuple[dict[Any, Any], dict[Any, int]]:
     ttl = {}
     for number, database in sorted(server.dbs.items()):
         for name, item in sorted(database.items()):
+            if item.value == []:  # BRPOPLPUSH of fakeredis leaves an empty list
+                continue
             key = (number, name) if number else name
             verb, read = _READERS.get(_type(item.value), (b"", bytes))
             keys[key] = (verb, *read(item.value)) if verb else item.value
