@@ -10,12 +10,14 @@ WITHOUT_OTHER_FAMILIES = """
 import socket
 from test.support import socket_helper
 socket_helper._bind_nix_socket_error = OSError("not virtual")
+import _thread
+_thread.exit = lambda: None  # each client thread ends with it
 del socket.IPPROTO_UDPLITE
-def create(self, family=-1, *rest, create=socket.socket.__init__, **keywords):
-    if isinstance(family, int) and family not in (-1, socket.AF_INET, socket.AF_INET6, socket.AF_UNIX):
+def create(self, family=-1, type=-1, proto=-1, fileno=None, create=socket.socket.__init__):
+    if fileno is None and (family not in (-1, socket.AF_INET, socket.AF_INET6) or proto == socket.IPPROTO_SCTP):
         self._descriptor = -1
         raise OSError(97, "Address family not supported by protocol")
-    create(self, family, *rest, **keywords)
+    create(self, family, type, proto, fileno)
 socket.socket.__init__ = create
 """
 """At their import, the tests try which families the kernel has. That would be refused."""

@@ -23,7 +23,7 @@ CUT_OFF = {"executed without a reply", "connecting hangs", "reset", "both fail"}
         ("losses", {"executed without a reply", "overtaken", "reset"}),
         large("broken_links", CUT_OFF),
         large("cut_links", CUT_OFF),
-        large("late_starts", {"refused", "both fail"}),
+        large("late_starts", set()),
     ],
 )
 def test_what_a_client_of_a_party_may_see(fault, possible):

@@ -192,7 +192,7 @@ class Behavior:
         """Return how many values the timer can have from which an actor's time is read."""
         return self.config.values["last_tick"] + 2 if has_clock else 1
 
-    def may_start_late(self) -> bool:
+    def may_start_late(self, me: int) -> bool:
         return False
 
     def environment_bits(self) -> int:

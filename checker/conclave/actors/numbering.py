@@ -129,7 +129,7 @@ class Numbering:
     def _is_silent(self, unstarted: LocalState, start: MoveOutcome) -> bool:
         is_node = unstarted.me < self.behavior.config.n
         opens_port = is_node and start.after is not None and start.after.machine.listens
-        return not (start.sent or start.ticks or opens_port or self.behavior.may_start_late())
+        return not (start.sent or start.ticks or opens_port or self.behavior.may_start_late(unstarted.me))
 
     def _warm_up(self) -> tuple[int, bool]:
         """Take random runs. Return the most messages on a link, and whether the last runs found nothing new."""

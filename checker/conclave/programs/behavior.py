@@ -116,8 +116,8 @@ class ProgramBehavior(Behavior):
     def clock_readings(self, max_ticks: int, has_clock: bool) -> int:
         return max_ticks + 1
 
-    def may_start_late(self) -> bool:
-        return bool(self.config.values["late_starts"])
+    def may_start_late(self, me: int) -> bool:
+        return bool(self.config.values["late_starts"]) and issubclass(self.config.classes[me], Program)
 
     def environment_bits(self) -> int:
         has_upper_half = has_silence(self.config.values, self.world) or self.config.setting("preemptions")

@@ -31,6 +31,7 @@ from conclave.programs.live.behavior import OverBudget
 from conclave.programs.live.binding import LiveBinder, LiveSystem, can_run_live
 from conclave.programs.live.simulation import live_behavior
 from conclave.programs.model import ProgramSystem
+from conclave.programs.network_scope import shared_port_notes
 from conclave.programs.servers.parties import missing_servers
 from conclave.programs.world import World
 from conclave.runs.engine_names import AUTO, EXPLORER, POR, SIMULATE
@@ -68,7 +69,7 @@ class ProgramSubject(ActorSubject):
         # The search and the live runs each have a world, and either may have met the closed port.
         worlds = [model._constants.world for model in (self.model, result.model) if isinstance(model, ProgramSystem)]
         missing = missing_servers(self.model._tables.behavior.config, worlds)
-        notes = (*private_path_notes(worlds), *result.notes)
+        notes = (*private_path_notes(worlds), *shared_port_notes(worlds), *result.notes)
         return replace(result, warnings=(*result.warnings, *missing), notes=notes)
 
     def _check(self, request: Request, engine: str, call: EngineCall) -> Run:

@@ -132,6 +132,10 @@ class World:
                 self._looked_up.clear()
                 self._retune()
 
+    def bound_ports(self, protocol: str) -> dict[int, list[tuple[int, str]]]:
+        """Return the binders of each port, for a report."""
+        return {port: sorted(binders) for (kind, port), binders in sorted(self._binders.items()) if kind == protocol}
+
     def binders(self, protocol: str, port: int) -> list[tuple[int, str]]:
         """Return each process that ever binds a port, with the host that it names."""
         self._looked_up.add((protocol, port))

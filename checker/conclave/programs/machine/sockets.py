@@ -398,7 +398,18 @@ def _pair(family: int = _socket.AF_UNIX, kind: int = _socket.SOCK_STREAM, proto:
     return one, other
 
 
-_PURE = ("htonl", "htons", "inet_aton", "inet_ntoa", "inet_ntop", "inet_pton", "ntohl", "ntohs")
+_PURE = (
+    "CMSG_LEN",
+    "CMSG_SPACE",
+    "htonl",
+    "htons",
+    "inet_aton",
+    "inet_ntoa",
+    "inet_ntop",
+    "inet_pton",
+    "ntohl",
+    "ntohs",
+)
 
 SOCKET: dict[str, Any] = {
     **RESOLVER,
