@@ -55,7 +55,8 @@ def test_a_server_may_crash_between_a_write_and_its_reply(reboots):
 @pytest.mark.parametrize(
     ("name", "given"), [("TlsPeers", {}), large("Secure", {"n": 1}), large("Secure", {"n": 1, "way": "requests"})]
 )
-def test_tls_is_transparent(name, given):
+def test_tls_is_transparent(name, given, monkeypatch):
+    monkeypatch.setenv("REQUESTS_CA_BUNDLE", "/etc/ssl/company.pem")
     assert list(check(f"{SAMPLES}:{name}", properties="no answer", **given).violated) == ["no answer"]
 
 

@@ -45,6 +45,7 @@ from conclave.programs.machine.scheduler import (
     refuse,
     using,
 )
+from conclave.programs.machine.tls import certificate_bundles
 from conclave.programs.machine.traits import choose_traits
 from conclave.programs.servers.parties import addresses_of, environment_of, files_of
 from conclave.programs.servers.server import Connection
@@ -184,7 +185,7 @@ class ProgramProcess(VirtualProcess):
         super().__init__(config, me)
         self.modules = modules
         self._file = inspect.getfile(config.classes[me])
-        self.files = FileSystem(config.classes[me], config.values, files_of(config))
+        self.files = FileSystem(config.classes[me], config.values, certificate_bundles() | files_of(config))
         self._rounds: dict[Hashable, int] = {}
         """For each place that draws random values, the number of the last step that did, modulo ``fresh_values``."""
         self._draws: dict[Hashable, int] = {}

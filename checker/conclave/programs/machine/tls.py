@@ -2,12 +2,20 @@
 
 from __future__ import annotations
 
+import os
 import ssl
 from typing import Any
 
 from conclave.programs.machine.scheduler import of_process, refuse
 
 _ASSUMPTION = "TLS is transparent: each handshake succeeds at once, and no certificate is checked"
+_BUNDLE_VARIABLES = ("REQUESTS_CA_BUNDLE", "CURL_CA_BUNDLE", "SSL_CERT_FILE")
+
+
+def certificate_bundles() -> dict[str, bytes]:
+    """Return stand-ins for the bundles that the environment names. Libraries check that they exist."""
+    paths = (os.environ.get(variable, "") for variable in _BUNDLE_VARIABLES)
+    return {os.path.normpath(path): b"certificates" for path in paths if os.path.isabs(path)}
 
 
 def _nothing(*arguments: Any, **keywords: Any) -> None:
