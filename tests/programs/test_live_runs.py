@@ -59,7 +59,7 @@ def heartbeats(seed):
             link.sendto(b"alive", ("127.0.0.1", 5001 - self.me))
             time.sleep({period})
     """
-    return body, faults
+    return body, {**faults, "room": 3}  # heartbeats pile up before a paused node
 
 
 @pytest.mark.parametrize("seed", [0, 1, *map(large, range(2, 30))])
@@ -149,7 +149,7 @@ def test_a_state_that_cannot_be_read_is_unknown_with_its_variable_and_line(tmp_p
     path = program(tmp_path, COUNTING.format(held="weakref.proxy(Node)", rounds=200, leader=0))
     line = next(k for k, text in enumerate(path.read_text().splitlines(), 1) if "self.held" in text)
     verdict = check(path, n=1).verdict("uniqueness")
-    assert verdict.outcome is Outcome.UNKNOWN and f"node.py:{line}:1: held holds" in verdict.reason
+    assert verdict.outcome is Outcome.UNKNOWN and f"node.py:{line}:1: held holds" in verdict.reason, verdict.reason
 
 
 @pytest.mark.parametrize("faults", [{}, large({"pauses": 1})], ids=str)

@@ -13,7 +13,6 @@ import time
 import warnings
 from collections.abc import Sequence
 from contextlib import suppress
-from dataclasses import replace
 from typing import BinaryIO, NoReturn
 
 from conclave.base.cores import usable_cores
@@ -78,9 +77,17 @@ class RunsBeside:
 
 
 def _work(model: LiveSystem, properties: Sequence[Property], pipe: BinaryIO, *, parent: int, memory: int) -> NoReturn:
+    is_sending = threading.Lock()
+
     def send(message: object) -> None:
-        pickle.dump(message, pipe)
-        pipe.flush()
+        with is_sending:
+            pickle.dump(message, pipe)
+            pipe.flush()
+
+    def report(simulation: LiveSimulation) -> None:
+        while True:  # in a thread, since one run of a large program may take minutes
+            time.sleep(_REPORT_SECONDS)
+            send(simulation.progress())
 
     try:
         signal.signal(signal.SIGINT, signal.SIG_IGN)  # the parent handles Ctrl-C
@@ -89,13 +96,9 @@ def _work(model: LiveSystem, properties: Sequence[Property], pipe: BinaryIO, *, 
             os.nice(_NICENESS)
         with without_deadlines():
             simulation = LiveSimulation(model, properties, SEED, MAX_LENGTH)
-            reported = 0.0
-            for finding in simulation.findings():
-                if finding is not None:
-                    send(finding)
-                if finding is not None or time.monotonic() > reported + _REPORT_SECONDS:
-                    send(replace(simulation.tally))
-                    reported = time.monotonic()
+            threading.Thread(target=report, args=(simulation,), daemon=True).start()
+            for finding in filter(None, simulation.findings()):
+                send(finding)
     except ModelMistake as mistake:
         send((mistake.problem, mistake.remedy, mistake.position))
     finally:

@@ -15,7 +15,7 @@ from conclave.actors.local import LocalState, MoveOutcome
 from conclave.actors.model import ActorSystem
 from conclave.actors.numbering import LookupKind, Numbering, TableShape
 from conclave.actors.process import ActorEvent, EventKind
-from conclave.actors.tables import AFTER, ENABLED, TIMED, TIMERS, WITHIN, Tables
+from conclave.actors.tables import AFTER, ENABLED, RUNNING, TIMED, TIMERS, WITHIN, Tables
 from conclave.language.classes.bound_rules import Rule, RuleParameter
 from conclave.language.data.types import Plain
 from conclave.language.network import ANY
@@ -119,6 +119,9 @@ class LiveSystem(ProgramSystem):
                 self._set_ticks(i, ALARM, left)
             for target, message in outcome.sent:
                 self._post(i, target, self._tables.numbering.numbers[message])
+
+    def _may_start_or_time_out(self, i: int) -> bool:
+        return not self._view(i, RUNNING) or self._is_due(i, ALARM)
 
     def _ticks_to_next_alarm(self) -> int | None:
         """Return how long nothing expires in a process that is not paused; None if nothing ever does."""

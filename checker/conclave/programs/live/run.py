@@ -13,13 +13,13 @@ from conclave.language.model import Rule
 from conclave.language.properties import NO_MODEL_ERROR, Property, Scope
 from conclave.language.rules import RuleKind, Timing
 from conclave.language.steps import Argument, Step
-from conclave.programs.live.binding import ALARM, LiveSystem
+from conclave.programs.live.binding import LiveSystem
 from conclave.runs.interpreter import Interpreter, StepOutcome
 from conclave.runs.refutation import is_in_scope
 from conclave.runs.replay import rule_signature
 
-_SOURCE, _MESSAGE = 1, 2
-"""Places among the arguments of a rule on messages. The first is the receiver."""
+_RECEIVER, _SOURCE, _MESSAGE = range(3)
+"""Places among the arguments of a rule on messages."""
 _OF_LEADERS = ("uniqueness",)
 """The properties that depend only on who is alive, who leads, and in which term."""
 
@@ -78,8 +78,7 @@ class LiveRun:
         """Return the starts, arrivals and timeouts that may be enabled. Time passes only if none is."""
         model = self.rules.model
         model.load(self.state)
-        states = model._tables.numbering.states
-        is_due = [not states[model.actor[i]].is_running or model._is_due(i, ALARM) for i in model.Member]
+        is_due = [model._may_start_or_time_out(i) for i in model.Member]
 
         steps = []
         for rule in self.rules.urgent:
@@ -154,7 +153,7 @@ class LiveRun:
 
     def _link(self, network: str, values: Sequence[Plain]) -> tuple[int, ...]:
         links = self.state[list(self.rules.model.variables).index(network)]
-        link: tuple[int, ...] = links[values[_SOURCE]][values[0]]
+        link: tuple[int, ...] = links[values[_SOURCE]][values[_RECEIVER]]
         return link
 
     def _check_invariants(self) -> None:

@@ -6,7 +6,7 @@ import time
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import suppress
 from copy import deepcopy
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from random import Random
 from typing import NamedTuple
 
@@ -87,6 +87,7 @@ class LiveSimulation:
         self._span = _FIRST_SPAN
         self.found: set[str] = set()
         self.tally = Tally()
+        self._current: LiveRun | None = None
         self._started = time.process_time()
 
     def findings(self) -> Iterator[Finding | None]:
@@ -122,7 +123,7 @@ class LiveSimulation:
         while True:
             run = None
             try:
-                run = self._new_run()
+                run = self._current = self._new_run()
                 drive(run)
                 return run
             except Retuned:
@@ -140,13 +141,23 @@ class LiveSimulation:
             self._rules = Rules(rebind(model, behavior.restarted()))
         return LiveRun(self._rules, self._open)
 
+    def progress(self) -> Tally:
+        """Return the tally with the run that is going on. Any thread may ask."""
+        return self._tally_with(self._current)
+
+    def _tally_with(self, run: LiveRun | None) -> Tally:
+        tally = replace(self.tally, processor_seconds=time.process_time() - self._started)
+        if run is not None:
+            seconds = run.now * run.rules.model._constants.world.tick / 1000
+            tally.runs += 1
+            tally.steps += len(run.steps)
+            tally.max_steps = max(tally.max_steps, len(run.steps))
+            tally.max_seconds = max(tally.max_seconds, seconds)
+        return tally
+
     def _count(self, run: LiveRun) -> None:
-        tally = self.tally
-        tally.runs += 1
-        tally.processor_seconds = time.process_time() - self._started
-        tally.steps += len(run.steps)
-        tally.max_steps = max(tally.max_steps, len(run.steps))
-        tally.max_seconds = max(tally.max_seconds, run.now * run.rules.model._constants.world.tick / 1000)
+        self._current = None
+        self.tally = self._tally_with(run)
         if run.first_leader is not None:  # it follows the time to the first leader, slowly
             self._span = max(10, (3 * self._span + 2 * run.first_leader) // 4)
 
