@@ -21,7 +21,7 @@ from conclave.runs.verdict import Outcome
 from tests.random_cases import large
 
 HEAD = """
-import os, random, socket, threading, time, weakref
+import os, random, socket, threading, time
 from conclave import Program, invariant, reachable
 
 
@@ -129,6 +129,7 @@ def test_each_live_run_is_a_run_of_the_search(tmp_path, seed):
     assert any(run.rules.by_name[step.rule] in run.rules.optional for run in runs for step in run.steps)
 
 
+UNREADABLE = '__import__("sqlite3").connect(":memory:")'
 COUNTING = """
 def main(self):
     self.held = {held}
@@ -138,7 +139,7 @@ def main(self):
 """
 
 
-@pytest.mark.parametrize("held", ["weakref.proxy(Node)", large("{id(one): one for one in (object(), object())}")])
+@pytest.mark.parametrize("held", [UNREADABLE, large("{id(one): one for one in (object(), object())}")])
 def test_a_state_that_cannot_be_read_hides_no_violation(tmp_path, held):
     run = check(program(tmp_path, COUNTING.format(held=held, rounds=3, leader="self.me")), n=2)
     assert len(run.violated["uniqueness"].trace) == 11  # two starts, then three times a tick and two timeouts
@@ -146,7 +147,7 @@ def test_a_state_that_cannot_be_read_hides_no_violation(tmp_path, held):
 
 def test_a_state_that_cannot_be_read_is_unknown_with_its_variable_and_line(tmp_path, monkeypatch):
     monkeypatch.setattr(checking, "RUN_SECONDS", 3)
-    path = program(tmp_path, COUNTING.format(held="weakref.proxy(Node)", rounds=200, leader=0))
+    path = program(tmp_path, COUNTING.format(held=UNREADABLE, rounds=200, leader=0))
     line = next(k for k, text in enumerate(path.read_text().splitlines(), 1) if "self.held" in text)
     verdict = check(path, n=1).verdict("uniqueness")
     assert verdict.outcome is Outcome.UNKNOWN and f"node.py:{line}:1: held holds" in verdict.reason, verdict.reason
@@ -219,6 +220,6 @@ def test_a_crash_within_a_step_is_taken(tmp_path):
 
 
 def test_what_only_a_late_step_does_is_refused_with_its_line(tmp_path):
-    path = program(tmp_path, COUNTING.format(held="weakref.proxy(Node)", rounds=20, leader="input()"))
+    path = program(tmp_path, COUNTING.format(held=UNREADABLE, rounds=20, leader="input()"))
     with pytest.raises(ModelMistake, match=r"node.py:\d+:1: .*reads from the terminal"):
         check(path, n=1)
