@@ -370,3 +370,27 @@ def test_without_the_guard_a_compiled_package_has_to_be_called_harmless(install,
     with pytest.raises(ModelMistake, match=r'(?s)imports leaky._leaky, which is compiled.*harmless = \("leaky",\)'):
         check(write_doubler(tmp_path, head), n=1)
     assert check(write_doubler(tmp_path, head, "harmless = ('leaky',)"), n=1).holds
+
+
+# The journal
+
+
+def test_the_journal_notices_and_undoes_any_change_of_a_library(jobs, tmp_path):
+    (tmp_path / "site-packages").mkdir()
+    (tmp_path / "site-packages" / "kept.py").write_text(
+        "import collections\nclass Box: size = 0\nbox = Box()\nbox.size = number = 0\ntable = {1: 0, 2: 0}\n"
+        "order = collections.OrderedDict(table)\n"
+        "def state(): return repr((number, Box.size, vars(box), table, order))"
+    )
+    head = f"import sys; sys.path.append({str(tmp_path / 'site-packages')!r}); import kept\n"
+    first = jobs.run(f"{head}result = kept.state()")
+    changes = [
+        *(f"kept.{place} = k" for place in ("number", "Box.size", "box.size", "table[1]", "order[1]")),
+        "kept.table[1] = kept.table.pop(1)",
+        "kept.order.move_to_end(1)",
+    ]
+    for change in changes:
+        # The loop lets Python specialize the store, and only a late one counts.
+        loop = f"for k in [0] * 200 + [1]: {change}\n"
+        assert jobs.run(f"{head}{loop}result = kept.state()") != first, change
+        assert jobs.run(f"{head}result = kept.state()") == first, change

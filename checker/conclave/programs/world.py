@@ -68,6 +68,10 @@ class World:
             parts.append(f"a step takes no time, and time passes in ticks of {self.tick / 1000:g} s (see tick_ms=)")
         return parts
 
+    def note_import(self) -> None:
+        """Earlier states are differences from another first state of the libraries, so the search begins again."""
+        self.version += 1
+
     def _retune(self) -> NoReturn:
         self.version += 1
         raise Retuned

@@ -5,13 +5,15 @@ the objects in them. It finds what a process has changed, takes that back when a
 """
 
 import _random
+import ctypes
 import gc
+import sys
 from collections import OrderedDict, deque
 from collections.abc import Iterable, Iterator
 from contextlib import suppress
 from functools import cache
 from itertools import chain
-from operator import is_
+from operator import attrgetter, is_
 from types import CellType, GeneratorType
 from typing import Any, NamedTuple
 
@@ -21,6 +23,11 @@ from conclave.programs.identity.fingerprint import PLAIN, is_host_class, is_reso
 
 _SEQUENCES = (list, deque, bytearray)
 _CHUNK = 100
+
+_HAS_VERSIONS = sys.version_info < (3, 13)
+"""Whether each change of a dict gives it a new version (PEP 509). Later Pythons can change attributes without that."""
+_VERSION_OFFSET = object.__basicsize__ + ctypes.sizeof(ctypes.c_ssize_t)
+_VALUE = attrgetter("value")
 
 
 class Change(NamedTuple):
@@ -36,34 +43,52 @@ class _Chunk:
 
     def __init__(self, collections: list[Any]) -> None:
         self.collections = collections
-        self._views = list[Any]()
         self._others = list[Any]()
+        dicts = list[Any]()
+        views = list[Any]()
 
         for collection in collections:
             if isinstance(collection, type):
-                self._views.append(vars(collection).values())
+                dicts += gc.get_referents(vars(collection))  # the dict behind the proxy
+            elif isinstance(collection, OrderedDict):  # its order is not that of the dict beneath
+                views += OrderedDict.keys(collection), OrderedDict.values(collection)
             elif isinstance(collection, dict):
-                if "__builtins__" not in collection:
-                    self._views.append(dict.keys(collection))
-                if type(collection) is OrderedDict:  # its order is not that of the dict beneath
-                    self._views.append(collection.values())
-                else:
-                    self._views.append(dict.values(collection))
+                dicts.append(collection)
             elif isinstance(collection, (set, *_SEQUENCES)):
-                self._views.append(collection)
+                views.append(collection)
             else:
                 self._others.append(collection)
 
-        self._lengths = list(map(len, self._views))
-        self._items = list(chain.from_iterable(self._views))
+        keys = (dict.keys(one) for one in dicts if "__builtins__" not in one)
+        self._dicts = _Items([*keys, *map(dict.values, dicts)])
+        self._rest = _Items(views)
         self._referents = gc.get_referents(*self._others)
 
+        self._counters = [ctypes.c_uint64.from_address(id(one) + _VERSION_OFFSET) for one in dicts if _HAS_VERSIONS]
+        self._versions = list(map(_VALUE, self._counters))
+        """The versions of the dicts when they last had their first contents."""
+
     def is_unchanged(self) -> bool:
-        return (
-            list(map(len, self._views)) == self._lengths
-            and all(map(is_, chain.from_iterable(self._views), self._items))
-            and _is_same(gc.get_referents(*self._others), self._referents)
-        )
+        versions = list(map(_VALUE, self._counters))
+        if versions != self._versions or not _HAS_VERSIONS:
+            if not self._dicts.is_unchanged():
+                return False
+            self._versions = versions
+        return self._rest.is_unchanged() and _is_same(gc.get_referents(*self._others), self._referents)
+
+
+class _Items:
+    """The first items of some live views."""
+
+    def __init__(self, views: list[Any]) -> None:
+        self._views = views
+        self._lengths = list(map(len, views))
+        self._items = list(chain.from_iterable(views))
+
+    def is_unchanged(self) -> bool:
+        if list(map(len, self._views)) != self._lengths:
+            return False
+        return all(map(is_, chain.from_iterable(self._views), self._items))
 
 
 def _is_same(items: Any, others: Any) -> bool:

@@ -40,6 +40,9 @@ class LiveWorld(World):
         self.is_absolute = True
         self.fresh_values = MAX_TICKS
 
+    def note_import(self) -> None:
+        """A run goes on, since it compares no states."""
+
     @property
     def horizon(self) -> int:
         return 1 + int(self._last_tick or MAX_TICKS)

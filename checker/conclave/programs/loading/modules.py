@@ -181,9 +181,11 @@ class Modules:
         self._is_sharing = True
         self.switch(None)
 
+        search = [*self.sys.path, *self.sys.meta_path]
         try:
             while not self._try_sharing(name, path):
                 pass
+            has_other_search = search != [*self.sys.path, *self.sys.meta_path]
         except Impure:
             self.impure.add(name)
             return False
@@ -193,8 +195,10 @@ class Modules:
             self.switch(owner)
             self.resume()
 
-        if owner is not None:
-            owner.world.version += 1  # earlier states are differences from another first state
+        if owner is not None and has_other_search:
+            owner.world.version += 1  # the owner's own lists would hide what the library has added to them
+        elif owner is not None:
+            owner.world.note_import()
         return True
 
     def _try_sharing(self, name: str, path: list[str]) -> bool:

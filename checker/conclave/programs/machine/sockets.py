@@ -335,6 +335,16 @@ class Socket:
         data, origin, is_truncated = self._receive(size, flags)
         return data, [], _socket.MSG_TRUNC if is_truncated else 0, origin
 
+    def recvmsg_into(self, buffers: Iterable[Any], ancillary_size: int = 0, flags: int = 0, /) -> tuple[Any, ...]:
+        views = [memoryview(buffer).cast("B") for buffer in buffers]
+        data, *rest = Socket.recvmsg(self, sum(map(len, views)), ancillary_size, flags)
+        start = 0
+        for view in views:
+            part = data[start : start + len(view)]
+            view[: len(part)] = part
+            start += len(view)
+        return len(data), *rest
+
     # Writing
 
     def _send(self, data: bytes, flags: int, address: Any = None) -> int:
