@@ -6,9 +6,11 @@ from itertools import product
 
 import pytest
 
+from conclave import check
 from conclave.actors.process import ActorEvent, ActorMove, EventKind
 from conclave.actors.sandbox import Retuned, call_sandboxed, capture_output, without_collector
 from conclave.base.errors import ModelMistake
+from conclave.command.main import main as conclave
 from conclave.programs.machine import console, files
 from conclave.programs.machine.packets import Alarm
 from tests.programs.test_programs import behavior_of, write_program
@@ -103,3 +105,24 @@ def test_what_the_real_machine_raises_is_the_programs_own(run, call, kind):
     with pytest.raises(kind):
         run(call, 0)
     run(call, 1)
+
+
+PROXY = "class Proxy:\n def __getattribute__(self, name): raise RuntimeError('outside of a request')"
+ODD_PROGRAMS = {
+    "import asyncio; raise asyncio.CancelledError": "CancelledError",
+    f"{PROXY}\nself.a = Proxy(), {{0: Proxy()}}; b = Proxy(); time.sleep(1); 1 / 0": "ZeroDivisionError",
+    "class A:\n def __repr__(self): raise BaseException\nself.a = A(); time.sleep(1); 1 / 0": "ZeroDivisionError",
+}
+
+
+@pytest.mark.parametrize(("main", "error"), ODD_PROGRAMS.items())
+def test_an_odd_program_gets_a_report(tmp_path, capsys, main, error):
+    assert conclave(["run", str(write_program(tmp_path, main)), "n=1", "--engine", "simulate"]) == 1
+    assert error in capsys.readouterr().out
+
+
+@pytest.mark.full
+def test_a_local_that_grows_is_named_whatever_else_the_program_holds(tmp_path):
+    main = "import socket\nself.states = {socket.socket(): 0}\nrounds = 0\nwhile True: time.sleep(1); rounds += 1"
+    reason = check(write_program(tmp_path, main), n=1, engine="explorer").verdict("no model error").reason
+    assert "return self.locals.get('rounds', 0) <=" in reason

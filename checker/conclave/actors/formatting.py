@@ -9,8 +9,8 @@ from typing import Any
 
 from conclave.actors.actor import state_of
 from conclave.actors.runtime import Reply, Request, Runtime
-from conclave.actors.sandbox import StepAborted
 from conclave.actors.snapshot import attributes_of
+from conclave.base.deadline import GaveUp
 from conclave.language.diagnostics.source_positions import is_checker_file
 
 _MAX_DEPTH = 6
@@ -30,8 +30,22 @@ def format_message(message: Any) -> str:
     return message if type(message) is str and message else format_value(message)
 
 
+def has_type(value: Any, kinds: Any) -> bool:
+    """Like ``isinstance``, but without asking the object: a proxy would raise an exception, or run code."""
+    return issubclass(type(value), kinds)
+
+
 def format_value(value: Any, depth: int = _MAX_DEPTH, is_own: _Filter = _every) -> str:
     """Format a value. An object of a library, for which ``is_own`` is false, is shown by its class."""
+    try:
+        return _format_value(value, depth, is_own)
+    except (KeyboardInterrupt, GaveUp):
+        raise
+    except BaseException:  # its methods may fail, or need the machine of a program
+        return f"<{type(value).__name__}>"
+
+
+def _format_value(value: Any, depth: int, is_own: _Filter) -> str:
     cls = type(value)
     if hasattr(cls, "_member_map_"):  # a program has its own copy of Enum
         return str(value.name)
@@ -43,10 +57,7 @@ def format_value(value: Any, depth: int = _MAX_DEPTH, is_own: _Filter = _every) 
     is_record = _is_record(value)
     is_collection = isinstance(value, tuple | list | deque | set | frozenset | dict) and not hasattr(cls, "_fields")
     if not is_record and not is_collection:
-        try:
-            return re.sub(r" at 0x[0-9a-f]+", "", repr(value))
-        except (Exception, StepAborted):  # an object of a program may need its machine
-            return f"<{cls.__name__}>"
+        return re.sub(r" at 0x[0-9a-f]+", "", repr(value))
 
     if depth == 0:
         return "..."
@@ -97,7 +108,7 @@ def election_parts(actor: Any) -> dict[str, str]:
 
 def _is_data(value: Any, is_own: _Filter) -> bool:
     cls = type(value)
-    return isinstance(value, _DATA) or hasattr(cls, "_member_map_") or cls.__name__ == "Instant" or is_own(value)
+    return has_type(value, _DATA) or hasattr(cls, "_member_map_") or cls.__name__ == "Instant" or is_own(value)
 
 
 def flatten(
@@ -123,8 +134,8 @@ def _is_record(value: Any) -> bool:
 
 def _is_table(value: Any) -> bool:
     """Return whether a value is a dict of records or dicts, which is too long for one line."""
-    items = value.values() if isinstance(value, dict) else ()
-    return bool(items) and all(isinstance(item, dict) or (_is_record(item) and user_attributes(item)) for item in items)
+    items = value.values() if has_type(value, dict) else ()
+    return bool(items) and all(has_type(item, dict) or (_is_record(item) and user_attributes(item)) for item in items)
 
 
 def _suspended_frames(runtime: Runtime) -> Iterator[tuple[str, str]]:
@@ -145,7 +156,7 @@ def _is_plain_object(value: Any) -> bool:
 
 
 def user_attributes(value: Any) -> dict[str, Any]:
-    return {name: item for name, item in attributes_of(value).items() if not isinstance(item, Runtime)}
+    return {name: item for name, item in attributes_of(value).items() if not has_type(item, Runtime)}
 
 
 def _unmangle(name: str) -> str:

@@ -9,7 +9,7 @@ from random import Random
 from typing import Any
 
 from conclave.actors.actor import overrides
-from conclave.actors.formatting import format_value, user_attributes
+from conclave.actors.formatting import format_value, has_type, user_attributes
 from conclave.actors.local import Behavior, LocalState
 from conclave.actors.process import CheckedProcess
 from conclave.actors.sandbox import Retuned, capture_output
@@ -122,21 +122,22 @@ def _numbers(value: Any, name: str, expr: str, bound: str, depth: int) -> Iterat
     if type(value) is int:
         sign = "-" if value < 0 else ""
         yield sign + name, bound.replace("@", f"{sign}{expr} <= #"), abs(value)
-    elif isinstance(value, str | tuple | list | deque | set | frozenset | dict):
+    elif has_type(value, str | tuple | list | deque | set | frozenset | dict):
         yield f"len({name})", bound.replace("@", f"len({expr}) <= #"), len(value)
 
-    if depth and isinstance(value, tuple | list | dict):
-        is_dict = isinstance(value, dict)
+    if depth and has_type(value, tuple | list | dict):
+        is_dict = has_type(value, dict)
         x = "wzyxv"[depth - 1]
         elements = f"{expr}.values()" if is_dict else expr
         each = bound.replace("@", f"all(@ for {x} in {elements})")
-        entries = value.items() if isinstance(value, dict) else enumerate(value)
+        entries = value.items() if has_type(value, dict) else enumerate(value)
         for key, item in entries:
-            field = f"{expr}.get({key!r}, 0)" if is_dict and type(item) is int else f"{expr}[{key!r}]"
+            shown = format_value(key)
+            field = f"{expr}.get({shown}, 0)" if is_dict and type(item) is int else f"{expr}[{shown}]"
             if is_dict and type(item) is bytes and item.isdigit():  # a counter in a store
-                yield f"{name}[{key!r}]", bound.replace("@", f"int({expr}.get({key!r}, 0)) <= #"), int(item)
-            inner = (field, bound) if isinstance(key, str) or isinstance(value, tuple) else (x, each)
-            yield from _numbers(item, f"{name}[{format_value(key)}]", *inner, depth - 1)
-    elif depth and not isinstance(value, type):
+                yield f"{name}[{shown}]", bound.replace("@", f"int({expr}.get({shown}, 0)) <= #"), int(item)
+            inner = (field, bound) if has_type(key, str) or has_type(value, tuple) else (x, each)
+            yield from _numbers(item, f"{name}[{shown}]", *inner, depth - 1)
+    elif depth and not has_type(value, type):
         for attribute, item in user_attributes(value).items():
             yield from _numbers(item, f"{name}.{attribute}", f"{expr}.{attribute}", bound, depth - 1)

@@ -34,6 +34,7 @@ from conclave.programs.config import ProgramConfig
 from conclave.programs.directory import DirectoryProcess, sharing_mistakes
 from conclave.programs.formatting import format_packet, format_program
 from conclave.programs.loading.modules import Modules
+from conclave.programs.machine.gaps import as_failure
 from conclave.programs.machine.packets import Alarm, Reset
 from conclave.programs.machine.peers import has_silence
 from conclave.programs.machine.scheduler import Machine, Unshown
@@ -135,9 +136,9 @@ class ProgramBehavior(Behavior):
         variables = {
             name: value
             for name, value in process.globals.items()
-            if name.isidentifier() and not name.startswith("__") and not isinstance(value, ModuleType)
+            if str(name).isidentifier() and not name.startswith("__") and type(value) is not ModuleType
         }
-        return {"disk": dict(process.disk), "globals": variables}, 4
+        return {"disk": dict(process.disk), "globals": variables, "locals": process.locals.in_use()}, 4
 
     def describe_assumptions(self) -> list[str]:
         hidden = "a process depends only on the objects that it can reach (tested with live objects, not proved)"
@@ -282,7 +283,10 @@ class ProgramBehavior(Behavior):
     def call_predicate(self, function: Callable[..., Any], *arguments: Any) -> Any:
         def call() -> Any:
             with as_guest(Machine(None, self.world)):
-                return function(*arguments)
+                try:
+                    return function(*arguments)
+                except BaseException as error:
+                    raise as_failure(error) from None
 
         return super().call_predicate(call)
 

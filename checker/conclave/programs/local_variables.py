@@ -7,7 +7,7 @@ from types import CoroutineType, FrameType
 from typing import Any
 
 from conclave.actors.frames import variables_of
-from conclave.programs.identity.fingerprint import EVERY_LOCAL, LOCAL
+from conclave.programs.identity.fingerprint import EVERY_LOCAL, LOCAL, live_variables
 from conclave.programs.machine.scheduler import frames_of, is_users
 
 
@@ -27,6 +27,12 @@ class Locals(Mapping[str, Any]):
         chains = filter(None, (list(_awaited_frames(task.get_coro())) for task in known))
         stacks += sorted(chains, key=lambda chain: [(frame.f_code.co_filename, frame.f_lineno) for frame in chain])
         return (frame for stack in stacks for frame in stack if is_users(frame.f_code.co_filename))
+
+    def in_use(self) -> dict[str, Any]:
+        """Return the variables that are part of the state anyway."""
+        scopes = reversed([live_variables(frame) for frame in self._frames()])
+        variables = {name: value for scope in scopes for name, value in scope.items() if name.isidentifier()}
+        return {name: value for name, value in variables.items() if value is not self._process.actor}
 
     def __getitem__(self, key: str) -> Any:
         function, _, name = str(key).rpartition(".")

@@ -32,7 +32,7 @@ from conclave.programs.loading.modules import Modules
 from conclave.programs.local_variables import Locals
 from conclave.programs.machine.endpoints import ANY_HOST, Endpoint
 from conclave.programs.machine.file_system import FileSystem
-from conclave.programs.machine.gaps import refusal_for
+from conclave.programs.machine.gaps import as_failure
 from conclave.programs.machine.network import Network
 from conclave.programs.machine.packets import Alarm, FileResult, Reset, Segment
 from conclave.programs.machine.scheduler import (
@@ -256,7 +256,7 @@ class ProgramProcess(VirtualProcess):
         if isinstance(machine.error, NotVirtual):
             raise _not_virtual(machine.error)
         if machine.error is not None:
-            raise refusal_for(machine.error) or machine.error
+            raise as_failure(machine.error)
 
         self.disk = self.files.contents()
         if event.kind is EventKind.CRASH or (move.cut and machine.is_halted):
@@ -569,7 +569,7 @@ class ProgramProcess(VirtualProcess):
         for prefix, scope in scopes:
             for name, value in scope.items():
                 is_code = callable(value) or type(value) is ModuleType or value is self.actor
-                is_hidden = is_code or name.startswith(("__", HIDDEN, "."))
+                is_hidden = is_code or type(name) is not str or name.startswith(("__", HIDDEN, "."))
                 if not is_hidden and not any(value is v and self.is_own(v) for v in variables.values()):
                     variables[prefix + name] = value
         return variables

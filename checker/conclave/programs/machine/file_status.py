@@ -107,14 +107,15 @@ def status_of_open(fd: int) -> StatResult:
 
 
 class DirEntry:
-    """As the real one, it knows the type from the listing, and asks for the rest once."""
+    """As the real one, it knows the type and the number from the listing, and asks for the rest once."""
 
-    def __init__(self, directory: Any, name: Any, kind: int) -> None:
+    def __init__(self, directory: Any, name: Any, kind: int, inode: int) -> None:
         is_open = isinstance(directory, int)
         self.name = name
         self.path = name if is_open else posixpath.join(directory, name)
         self._dir_fd = directory if is_open else None
         self._kind = kind
+        self._inode = inode
         self._results: dict[bool, StatResult] = {}
 
     def stat(self, *, follow_symlinks: bool = True) -> StatResult:
@@ -144,7 +145,8 @@ class DirEntry:
         return False
 
     def inode(self) -> int:
-        return self.stat(follow_symlinks=False).st_ino
+        current().world.use(INODES)
+        return self._inode
 
     def __fspath__(self) -> Any:
         return self.path
@@ -165,9 +167,9 @@ class Scan:
         if len(listing) > 1:
             current().world.assumptions.add("a directory lists its names in sorted order; sort them if that matters")
         self._entries = []
-        for name, kind in listing:
+        for name, kind, inode in listing:
             spelled = name.encode(errors="surrogateescape") if isinstance(directory, bytes) else name
-            self._entries.append(DirEntry(directory, spelled, kind))
+            self._entries.append(DirEntry(directory, spelled, kind, inode))
 
     def __next__(self) -> DirEntry:
         if not self._entries:

@@ -81,6 +81,18 @@ def refusal_for(error: BaseException | None) -> ModelMistake | None:
     return ModelMistake(problem, _REMEDY, place)
 
 
+def as_failure(error: BaseException) -> BaseException:
+    """Return what the checker raises for an exception that has ended a step or a property of a program."""
+    is_the_checkers = isinstance(error, KeyboardInterrupt) or type(error).__module__.startswith("conclave.")
+    if isinstance(error, Exception | SystemExit) or is_the_checkers:
+        return refusal_for(error) or error
+
+    # Such as ``asyncio.CancelledError``, which would pass all handlers of the checker.
+    names = {"__module__": type(error).__module__, "__qualname__": type(error).__qualname__}
+    ordinary: Exception = type(type(error).__name__, (Exception,), names)(*error.args)
+    return ordinary.with_traceback(error.__traceback__)
+
+
 def _rejected_call(error: BaseException) -> str | None:
     text = error.args[0] if type(error) is TypeError and error.args else None
     return text if isinstance(text, str) and text.startswith(_MARK) else None

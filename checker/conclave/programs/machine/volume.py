@@ -287,16 +287,16 @@ class Volume:
             raise Unsupported("uses an open directory that is removed", "name the directory by its path")
         return place
 
-    def listdir(self, path: str | int) -> tuple[tuple[str, int], ...]:
-        """Return the names in a directory, each with its type."""
+    def listdir(self, path: str | int) -> tuple[tuple[str, int, int], ...]:
+        """Return the names in a directory, each with its type and its number."""
         place = self.path_of(path)
         self._directory(place).require(stat.S_IRUSR)
         return self._children(place)
 
-    def _children(self, place: str) -> tuple[tuple[str, int], ...]:
+    def _children(self, place: str) -> tuple[tuple[str, int, int], ...]:
         own = {posixpath.basename(entry) for entry in self.entries if posixpath.dirname(entry) == place != entry}
         nodes = ((name, self._at(posixpath.join(place, name))) for name in sorted(own | self._real.names_in(place)))
-        return tuple((name, stat.S_IFMT(node.mode)) for name, node in nodes if node)
+        return tuple((name, stat.S_IFMT(node.mode), node.inode) for name, node in nodes if node)
 
     def mkdir(self, path: str, mode: int) -> None:
         self._create(self._vacancy(path, is_directory=True), stat.S_IFDIR | mode)
