@@ -131,6 +131,8 @@ def test_each_live_run_is_a_run_of_the_search(tmp_path, seed):
 
 UNREADABLE = '__import__("sqlite3").connect(":memory:")'
 COUNTING = """
+harmless = ("sqlite3",)
+
 def main(self):
     self.held = {held}
     for self.count in range({rounds}):

@@ -179,6 +179,7 @@ class RunThenProve:
         found = self._verdicts.found
         states = {prop.name for prop in (NO_MODEL_ERROR, *self._request.selection.states)}
         tally = self._runs.tally
+        runs = self._verdicts.builder(tally)
         was_cut_short = self._request.deadline.remaining != 0 and not result.interrupted
 
         def merged(verdict: Verdict) -> Verdict:
@@ -190,7 +191,9 @@ class RunThenProve:
             if found and was_cut_short and verdict.cause is Cause.TIME:
                 return replace(verdict, **_NOT_NEEDED._asdict())
             if verdict.property in states and tally.runs and not found:
-                return replace(verdict, reason=f"no violation in {tally}. No proof: {verdict.reason}")
+                verdict = replace(verdict, reason=f"no violation in {tally}. No proof: {verdict.reason}")
+            if result.figures is None and tally.runs:  # the runs are all that there was
+                return replace(verdict, scope=runs.scope, extent=runs.extent)
             return verdict
 
         verdicts = tuple(map(merged, result.verdicts))

@@ -556,7 +556,7 @@ class ProgramProcess(VirtualProcess):
         places = ((stack[-1].f_code.co_name, position_in(stack)) for stack in self._stacks())
         return [(name.replace("<module>", "main"), position) for name, position in places if position]
 
-    def variables(self) -> dict[str, Any]:
+    def variables(self, with_callables: bool = False) -> dict[str, Any]:
         """Return the attributes of the program, the globals of the user's modules, and the locals of waiting calls."""
         scopes = [("", vars(self.actor) if self.actor else {})]
         for module in filter(self._is_own_namespace, self.modules.loaded.values()):
@@ -568,11 +568,16 @@ class ProgramProcess(VirtualProcess):
         variables: dict[str, Any] = {}
         for prefix, scope in scopes:
             for name, value in scope.items():
-                is_code = callable(value) or type(value) is ModuleType or value is self.actor
+                is_function = callable(value) and not (with_callables and _is_instance(value))
+                is_code = is_function or type(value) is ModuleType or value is self.actor
                 is_hidden = is_code or type(name) is not str or name.startswith(("__", HIDDEN, "."))
                 if not is_hidden and not any(value is v and self.is_own(v) for v in variables.values()):
                     variables[prefix + name] = value
         return variables
+
+
+def _is_instance(value: Any) -> bool:
+    return not inspect.isroutine(value) and not isinstance(value, type)
 
 
 async def _and_go_on(main: Callable[[], Any], asyncio: Any) -> None:

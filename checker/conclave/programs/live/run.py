@@ -74,6 +74,9 @@ class LiveRun:
         self._properties = properties
         self._check_invariants()
 
+    def leaders(self) -> list[int]:
+        return [i for i, view in enumerate(self.leadership) if view is not None and view[0] == i + 1]
+
     def urgent_steps(self) -> list[Step]:
         """Return the starts, arrivals and timeouts that may be enabled. Time passes only if none is."""
         model = self.rules.model
@@ -162,7 +165,7 @@ class LiveRun:
             self.leadership = self.rules.interpreter.evaluate(_leadership, self.state)
         except ModelFault:  # the property that reads it fails, too
             self.leadership = ()
-        if self.first_leader is None and any(view and view[0] == i + 1 for i, view in enumerate(self.leadership)):
+        if self.first_leader is None and self.leaders():
             self.first_leader = len(self.steps)
 
         for prop in self._properties:

@@ -26,8 +26,8 @@ _CUTS = {
 _PRIORITIES = (1, 30, 1000)
 _ATTEMPTS = 12
 """A fault that is due is tried after so many steps, since it may need a message in transit, for example."""
-_AIMED = 0.75
-"""The probability that a fault strikes the process that has just taken a step, if it can."""
+_AIMED = 0.8
+"""The probability that a fault strikes a leader, or the process that has just taken a step, if it can."""
 
 
 @dataclass
@@ -150,7 +150,8 @@ class Swarm:
         self._random.shuffle(steps)
         if self._random.random() < _AIMED and rule.subject is not None:
             place = rule.subject
-            steps.sort(key=lambda step: step.arguments[place].value != self._last_process)
+            victim = self._random.choice([self._last_process, *self._run.leaders()])
+            steps.sort(key=lambda step: step.arguments[place].value != victim)
         return any(self._run.take(step) for step in steps)
 
     def _plan_recoveries(self) -> None:
@@ -160,9 +161,11 @@ class Swarm:
     def _duration(self) -> int:
         """Draw how long a fault lasts: hardly at all, or about as long as one of the programs' own waits."""
         random = self._random
-        if random.random() < 0.25 or not self._world.durations:
-            return random.choice((0, 1))
         durations = sorted(self._world.durations)
+        if random.random() < 0.15 or not durations:
+            return random.choice((0, 1))
+        if random.random() < 0.4:  # some violations need a fault that ends just as a lease does
+            return random.randint(1, 1 + durations[-1] // self._world.tick)
         milliseconds = durations[-1] if random.random() < 0.5 else random.choice(durations)
         return 1 + int(milliseconds * random.choice((0.5, 1, 1, 2, 3))) // self._world.tick
 
