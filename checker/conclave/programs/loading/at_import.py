@@ -15,16 +15,18 @@ from contextlib import contextmanager
 from typing import Any
 
 from conclave.language.diagnostics.source_positions import LIBRARY_DIRS
+from conclave.programs.machine.clock import WALL
 from conclave.programs.machine.file_system import FileSystem, Place
 from conclave.programs.machine.real_files import RealFiles, is_below
 from conclave.programs.machine.scheduler import Impure, Machine, current, frames_of
 from conclave.programs.machine.volume import Caller, Volume
 from conclave.programs.world import World
 
-_A_RECENT_TIME = 1_800_000_000
 _ANSWERS: dict[str, Callable[..., Any]] = {
     **dict.fromkeys(("time.clock_gettime", "time.monotonic"), lambda *_: 0.0),
-    "time.localtime": lambda: time.gmtime(_A_RECENT_TIME),
+    "time.localtime": lambda: time.gmtime(WALL),
+    "time.time": lambda: WALL,
+    "time.time_ns": lambda: WALL * 10**9,
     "os.getcwd": lambda: "/",
     "os.getpid": lambda: 0,
     "os.urandom": bytes,
@@ -34,6 +36,7 @@ _ANSWERS: dict[str, Callable[..., Any]] = {
 _INDIFFERENT = {
     "bson.objectid": ("os.getpid", "os.urandom", "random.SystemRandom"),  # draws again under another process id
     "dateutil.parser._parser": ("time.localtime",),  # for the century of years with two digits
+    "logging": ("time.time", "time.time_ns"),  # its start, for the output only
     "multiprocessing.process": ("os.getcwd", "os.urandom"),  # for subprocesses
     "opentelemetry.context": ("os.urandom",),  # for the names of keys in a context
     "pysyncobj.monotonic": ("time.clock_gettime", "time.monotonic"),  # tries whether the clock works

@@ -333,8 +333,6 @@ def _is_read_by_user() -> bool:
 
 
 def _read(epoch: int) -> Any:
-    if current().process is None and sys._getframe(2).f_globals["__name__"] == "logging":
-        return epoch  # its start, for the output only
     machine = of_process()
     machine.process.note_clock()
     note_reading(machine)
