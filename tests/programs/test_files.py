@@ -148,6 +148,20 @@ def test_a_lock_ends_with_a_crash_and_a_file_does_not(tmp_path, take, recovers):
     assert run.holds == recovers and bool(run.violated) != recovers
 
 
+@pytest.mark.parametrize("pauses", [large(0), 1])
+def test_a_process_may_be_paused_between_a_look_at_the_clock_and_its_call(tmp_path, pauses):
+    main = """
+        if self.me == 0:
+            return os.mkdir("/var/lock/a") if time.time() < 1_700_000_001 else None
+        time.sleep(2)
+        was_absent = not os.path.exists("/var/lock/a")
+        time.sleep(1)
+        self.is_late = was_absent and os.path.exists("/var/lock/a")
+    """
+    members = "shared = '/var/lock'\n@invariant\ndef in_time(self): return not getattr(self, 'is_late', False)"
+    assert bool(search(tmp_path, main, members, n=2, pauses=pauses).violated) == bool(pauses)
+
+
 def test_those_who_wait_for_each_other_with_lockf_get_an_error(tmp_path):
     main = """
         import errno

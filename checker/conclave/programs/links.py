@@ -258,6 +258,8 @@ class ProgramLinks(ActorSystem):
 
     def _admit_segment(self, i: int, sender: int) -> None:
         when(self._may_pass(sender, i))
+        # A process may be paused just before its call on the shared directory.
+        when(self._constants.is_networked[i] or not self.is_paused(sender))
         self.tcp_timed_out[i][sender] = False
 
     def _has_messages(self) -> bool:

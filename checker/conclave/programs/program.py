@@ -4,7 +4,7 @@ import os
 from collections.abc import Iterable, Mapping
 from importlib import import_module
 from types import MappingProxyType
-from typing import TYPE_CHECKING, Any, ClassVar
+from typing import TYPE_CHECKING, Any, ClassVar, cast
 
 from conclave.actors.actor import Actor
 from conclave.language.party import Party
@@ -27,8 +27,7 @@ class _LocalVariables:
     """Unlike a property, this gives way to an attribute of the same name."""
 
     def __get__(self, program: Any, owner: type) -> Mapping[str, Any]:
-        variables: Mapping[str, Any] = self if program is None else program._runtime.locals
-        return variables
+        return cast(Mapping[str, Any], self if program is None else program._runtime.locals)
 
 
 def shared_directory(cls: type) -> str | None:

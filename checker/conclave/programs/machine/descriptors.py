@@ -14,7 +14,7 @@ from typing import Any
 from conclave.language.diagnostics.source_positions import is_checker_file
 from conclave.programs.machine.file_system import FileSystem, Place
 from conclave.programs.machine.scheduler import current, may_preempt, of_process, refuse
-from conclave.programs.machine.volume import Offset, Unread, os_error
+from conclave.programs.machine.volume import O_PATH, Offset, Unread, os_error
 
 STANDARD_STREAMS = range(3)
 
@@ -38,7 +38,7 @@ class OpenFile:
 
     @property
     def is_readable(self) -> bool:
-        return self.flags & os.O_ACCMODE != os.O_WRONLY
+        return self.flags & os.O_ACCMODE != os.O_WRONLY and not self.flags & O_PATH
 
     @property
     def is_writable(self) -> bool:
@@ -84,6 +84,14 @@ def opened(descriptor: Any) -> OpenFile:
         kind = "a standard stream" if resource is None else "a socket"
         refuse(f"the program treats {kind} as a file, which is not virtual", "use its own methods")
     return resource
+
+
+def usable(descriptor: Any) -> OpenFile:
+    """Return an open file, unless that only stands for a place."""
+    file = opened(descriptor)
+    if file.flags & O_PATH:
+        raise os_error(errno.EBADF)
+    return file
 
 
 def as_path(path: Any) -> Any:

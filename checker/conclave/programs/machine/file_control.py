@@ -14,14 +14,14 @@ from conclave.programs.machine.descriptors import (
     descriptor_of,
     integer,
     known,
-    opened,
     resource_of,
     system,
+    usable,
 )
 from conclave.programs.machine.files import is_inheritable, set_inheritable
 from conclave.programs.machine.locks import OF_PROCESS, WHOLE
 from conclave.programs.machine.scheduler import refuse
-from conclave.programs.machine.volume import os_error
+from conclave.programs.machine.volume import O_PATH, os_error
 
 _CHANGEABLE = os.O_APPEND | os.O_NONBLOCK
 _ONLY_AT_OPEN = os.O_CREAT | os.O_EXCL | os.O_TRUNC | os.O_NOCTTY | os.O_CLOEXEC
@@ -45,7 +45,7 @@ def _flock(fd: Any, operation: int, /) -> None:
     descriptor = descriptor_of(fd)
     if integer(operation) & ~fcntl.LOCK_NB not in (fcntl.LOCK_SH, fcntl.LOCK_EX, fcntl.LOCK_UN):
         raise os_error(errno.EINVAL)
-    file = opened(descriptor)
+    file = usable(descriptor)
     _apply(file, file.place[1], WHOLE, operation)
 
 
@@ -72,7 +72,7 @@ def _lockf(fd: Any, cmd: int, length: int = 0, start: int = 0, whence: int = 0, 
             raise ValueError("unrecognized lockf argument")
         cmd = (fcntl.LOCK_SH if cmd & fcntl.LOCK_SH else fcntl.LOCK_EX) | cmd & fcntl.LOCK_NB
 
-    file = opened(descriptor)
+    file = usable(descriptor)
     span = _span(file, integer(length), integer(start), whence)
     if (cmd & fcntl.LOCK_SH and not file.is_readable) or (cmd & fcntl.LOCK_EX and not file.is_writable):
         raise os_error(errno.EBADF)
@@ -82,7 +82,7 @@ def _lockf(fd: Any, cmd: int, length: int = 0, start: int = 0, whence: int = 0, 
 def lock_section(fd: int, command: int, length: int, /) -> None:
     """``os.lockf``."""
     operations = {os.F_LOCK: fcntl.LOCK_EX, os.F_TLOCK: fcntl.LOCK_EX | fcntl.LOCK_NB, os.F_ULOCK: fcntl.LOCK_UN}
-    file = opened(fd)
+    file = usable(fd)
     if command in operations:
         _lockf(fd, operations[command], length, 0, os.SEEK_CUR)
     elif command != os.F_TEST:
@@ -99,7 +99,7 @@ def _control(fd: Any, cmd: int, arg: Any = 0, /) -> int:
     if cmd == fcntl.F_SETFD:
         set_inheritable(descriptor, not arg & fcntl.FD_CLOEXEC)
     elif cmd == fcntl.F_GETFL and isinstance(resource, OpenFile):
-        return resource.flags & ~_ONLY_AT_OPEN | _LARGE_FILE
+        return resource.flags if resource.flags & O_PATH else resource.flags & ~_ONLY_AT_OPEN | _LARGE_FILE
     elif cmd == fcntl.F_SETFL and isinstance(resource, OpenFile):
         resource.flags = resource.flags & ~_CHANGEABLE | arg & _CHANGEABLE
     else:

@@ -98,7 +98,7 @@ class FileSystem:
         self.mount = mount_of(cls)
         self._party: int | None = values.get(SHARED_PARTY)
         real = RealFiles([*own_directories(cls), *LIBRARY_DIRS], [*USUAL, self.mount or "/"], given)
-        self.volume = _PrivateVolume(real, self.mount)
+        self.volume: Volume = _PrivateVolume(real, self.mount)
         self._power_on()
 
     def _power_on(self) -> None:

@@ -26,14 +26,14 @@ from conclave.programs.machine.descriptors import (
     place_of,
     resource_of,
     system,
+    usable,
 )
 from conclave.programs.machine.file_status import USER, DirEntry, Scan, StatResult, status_of, status_of_open
 from conclave.programs.machine.file_system import TIMES
 from conclave.programs.machine.scheduler import caller, current, is_users, may_preempt, of_process, refuse
-from conclave.programs.machine.volume import Unread
+from conclave.programs.machine.volume import O_PATH, Unread
 from conclave.programs.machine.volume import os_error as os_error
 
-_O_PATH = getattr(os, "O_PATH", 0)
 _VARIANTS = """
 FACCESSAT FCHDIR FCHMOD FCHMODAT FCHOWN FCHOWNAT FSTATAT FTRUNCATE FUTIMENS LINKAT MKDIRAT OPENAT READLINKAT RENAMEAT
 SYMLINKAT UNLINKAT UTIMENSAT
@@ -47,8 +47,8 @@ _LOG_BUFFER = 128
 
 def _open(path: Any, flags: int, mode: int = 0o777, *, dir_fd: int | None = None) -> int:
     flags = integer(flags)
-    if flags & _O_PATH:
-        refuse("the program opens a file with O_PATH, which is not virtual", "use O_RDONLY")
+    if flags & O_PATH:
+        flags &= O_PATH | os.O_DIRECTORY | os.O_NOFOLLOW
     is_exclusive = flags & os.O_CREAT and flags & os.O_EXCL
     with Naming(as_path(path)):
         place = place_of(path, dir_fd, follows=not (is_exclusive or flags & os.O_NOFOLLOW))
@@ -83,7 +83,7 @@ def _close(fd: int) -> None:
         has_locks = any(file.has_locked for file in (resource, *remaining))
         is_last = resource not in remaining
         del machine, remaining
-        system().call(resource.place, "close", is_last, waits=has_locks)
+        system().call(resource.place, "close", is_last, bool(resource.flags & O_PATH), waits=has_locks)
     elif resource is not None:
         machine.process.network.release(resource)
 
@@ -182,7 +182,7 @@ def _seek(fd: int, position: int, whence: int, /) -> int:
     position = integer(position)
     if not isinstance(resource_of(fd), OpenFile):
         raise os_error(errno.ESPIPE)
-    file = opened(fd)
+    file = usable(fd)
     if whence in (getattr(os, name, None) for name in ("SEEK_DATA", "SEEK_HOLE")):
         refuse("the program looks for holes in a file, which is not virtual", "read the file")
     if whence not in (os.SEEK_SET, os.SEEK_CUR, os.SEEK_END):
@@ -205,7 +205,7 @@ def _seek(fd: int, position: int, whence: int, /) -> int:
 
 
 def _truncate(path: Any, length: int) -> None:
-    if integer(length) < 0 or (isinstance(path, int) and not opened(path).is_writable):
+    if integer(length) < 0 or (isinstance(path, int) and not usable(path).is_writable):
         raise os_error(errno.EINVAL)
     known(call_on(path, "truncate", length))
 
@@ -214,7 +214,7 @@ def _sync(fd: Any) -> None:
     file = resource_of(descriptor_of(fd))
     if not isinstance(file, OpenFile) or file.kind == stat.S_IFCHR:
         raise os_error(errno.EINVAL)
-    if not file.place[0]:  # no crash loses anything of the shared directory
+    if not usable(descriptor_of(fd)).place[0]:  # no crash loses anything of the shared directory
         system().call(file.place, "sync")
 
 

@@ -111,7 +111,7 @@ def _missing_attribute(error: BaseException, last: TracebackType) -> str | None:
         # A module in a package is missing until it is imported, on any machine.
         is_real = error.name in real and not isinstance(real[error.name], ModuleType)
     else:
-        cls = owner if issubclass(type(owner), type) else type(owner)
+        cls: Any = owner if issubclass(type(owner), type) else type(owner)
         counterpart = next((_counterparts[base] for base in cls.__mro__ if base in _counterparts), None)
         title = (counterpart or cls).__name__
         if counterpart is not None:

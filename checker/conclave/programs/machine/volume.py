@@ -23,6 +23,7 @@ LONG_AGO = 1_600_000_000 * 10**9
 _MAX_LINKS = 40
 _MAX_NAME = 255
 _MAX_SIZE = 1 << 26
+O_PATH = getattr(os, "O_PATH", 0)
 _O_TMPFILE = getattr(os, "O_TMPFILE", 0) & ~os.O_DIRECTORY
 _REAL_INODES = 1 << 20
 """The numbers of real files begin here."""
@@ -414,6 +415,8 @@ class Volume:
         access = flags & os.O_ACCMODE
         if flags & os.O_DIRECTORY and not node.is_directory:
             raise os_error(errno.ENOTDIR)
+        if flags & O_PATH:
+            return
         if stat.S_ISLNK(node.mode):
             raise os_error(errno.ELOOP)
         if node.is_directory and (access != os.O_RDONLY or flags & (os.O_CREAT | os.O_TRUNC)):
@@ -426,11 +429,12 @@ class Volume:
         if flags & os.O_TRUNC:
             self._change(node, b"")
 
-    def close(self, handle: int, is_last: bool = True) -> None:
+    def close(self, handle: int, is_last: bool = True, is_path: bool = False) -> None:
         """Any descriptor takes the process's locks on the file with it, and the last one that of the open file."""
         process = self._caller.process
         node = self._find(handle)
-        node.locks = without(node.locks, Lock(process, OF_PROCESS, *WHOLE, False))
+        if not is_path:
+            node.locks = without(node.locks, Lock(process, OF_PROCESS, *WHOLE, False))
         if not is_last:
             return
 
