@@ -67,7 +67,7 @@ def _cells(body, columns):
 
 class Client:
     def __init__(self, port):
-        self.socket = socket.create_connection(("127.0.0.1", port), timeout=60)
+        self.socket = socket.create_connection(("127.0.0.1", port), timeout=30)
         self.socket.sendall(LOG_IN)
         self.receive()
         self.pid = self.ask("SELECT pg_backend_pid()")["rows"][0][0]

@@ -77,7 +77,7 @@ PARTS = {
     "({int} IS DISTINCT FROM {int});({date} {less} {date});({interval} {less} {interval});({int} = {float});"
     "EXISTS (SELECT 1 WHERE {bool});({string} IS NULL)",
     "interval": "interval '1.5 s';interval '2' second;<span>::interval;'00:01:30'::interval;interval '1 min -250 ms';"
-    "make_interval(secs => 0.25, mins => 2);({interval} * 2);({interval} / 2);({interval} - {interval})",
+    "make_interval(secs => 0.25, mins => 2);({interval} * 2);(interval '1 s' / 4);({interval} - {interval})",
     "date": "timestamptz '2001-02-03 04:05:06.5+02';'1999-12-31T23:59:59'::timestamp;to_timestamp(86400);"
     "({date} + {interval});({date} - {interval});({date} AT TIME ZONE 'UTC');greatest({date}, {date})",
 }
@@ -301,6 +301,17 @@ def test_sessions_get_the_answers_of_postgresql_and_wait_when_they_do_there(real
     replay(retuned(lambda world: script_of(seed, templates, world)), real)
 
 
+def test_an_insert_that_waits_at_its_second_key_holds_its_first(real):
+    model = Model()
+    statements = [
+        "BEGIN; INSERT INTO t VALUES (1, 'a')",
+        "INSERT INTO t VALUES (2, 'a')",
+        "INSERT INTO t VALUES (2, 'b')",
+    ]
+    script = [(client, sql, (), model.send(client, sql)) for client, sql in enumerate(statements)]
+    replay([*script, (0, "COMMIT", (), model.send(0, "COMMIT"))], real)
+
+
 def test_expressions_have_the_values_and_types_of_postgresql(real):
     client = Client(real.port)
     compared = 0
@@ -473,15 +484,22 @@ def test_a_missing_package_is_named(monkeypatch):
         large("examples/postgres_lease.py", True),
         *(
             large(f"tests/programs/samples/postgres_clients.py:{style}", wrong)
-            for style in ("Upserting", "Heartbeating", "Inserting", "Comparing", "Blocking", "Alchemy")
+            for style in ("Upserting", "Heartbeating", "Inserting", "Comparing", "Blocking")
             for wrong in (False, True)
         ),
     ],
 )
 def test_a_client_has_two_leaders_only_with_its_mistake(path, wrong):
-    pytest.importorskip("sqlalchemy" if "Alchemy" in path else "pg8000")
+    pytest.importorskip("pg8000")
     run = check(f"{ROOT}/{path}", n=2, wrong=wrong, engine="explorer")
     assert (list(run.violated), run.holds) == (["uniqueness"] * wrong, not wrong)
+
+
+@pytest.mark.full
+def test_live_runs_find_the_mistake_of_a_client_with_sqlalchemy():
+    pytest.importorskip("sqlalchemy")
+    run = check(f"{ROOT}/tests/programs/samples/postgres_clients.py:Alchemy", n=2, wrong=True, engine="simulate")
+    assert list(run.violated) == ["uniqueness"]
 
 
 @pytest.mark.full

@@ -388,8 +388,6 @@ def _epoch_of(clock: int) -> int:
 
 
 def _calendar(seconds: Any = None) -> time.struct_time:
-    if seconds is None and sys._getframe(1).f_globals["__name__"] == "dateutil.parser._parser":
-        seconds = WALL  # at its import it asks for the year, to complete those of two digits
     if seconds is None:
         seconds = _read(WALL)
     return time.gmtime(float(seconds))

@@ -54,6 +54,7 @@ class Job(NamedTuple):
 
     todo: the rows that are left; None until the statement has taken its snapshot.
     written: the rows that an INSERT has written, or the columns that a query of advisory locks has computed.
+    indexed: the table, the key and the values of each entry that an unfinished write has made in a unique index.
     awaited: a lock, or a session whose transaction has to end. None if the job only lets others run.
     """
 
@@ -65,6 +66,7 @@ class Job(NamedTuple):
     todo: tuple[Any, ...] | None = None
     results: tuple[Any, ...] = ()
     written: Values = ()
+    indexed: tuple[tuple[str, Values, Values], ...] = ()
     awaited: Lock | Connection | None = None
     deadline: Moment | None = None
     timeout: str = ""

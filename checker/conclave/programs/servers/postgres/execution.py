@@ -235,6 +235,7 @@ class Execution:
         row = self._database.rows[slot]
         assert row.pending is not None
         values = self._filled(plan.schema, row.pending, plan.changes, names)
+        self._database.rows[slot] = row._replace(is_written=True)
         self._require_unique(plan.schema, values, slot[1])
         self._database.rows[slot] = row._replace(pending=values, is_written=True)
         return values
@@ -301,6 +302,10 @@ class Execution:
             return all(compare(schema.columns[k].kind, plain(values[k]), plain(other[k])) == 0 for k in key)
 
         for key in keys:
+            for other, session in self._database.sessions.items():
+                entries = session.job.indexed if session.job and other != self._me else ()
+                if any(entry[:2] == (schema.name, key) and is_equal(entry[2], key) for entry in entries):
+                    raise Wait(other)
             for number, row in self._database.rows_of(schema.name):
                 is_open = row.locker not in (None, self._me) and row.is_written
                 if is_open and (is_equal(row.committed, key) or is_equal(row.pending, key)):
@@ -310,8 +315,12 @@ class Execution:
         return None
 
     def _require_unique(self, schema: Schema, values: Values, own: int | None = None) -> None:
-        if self._duplicate(schema, values, schema.keys, own) is not None:
-            raise SqlError("23505", f'duplicate key value violates unique constraint of "{schema.name}"')
+        """Enter a version in one index after the other. While it waits at one, others find it in the earlier ones."""
+        for key in schema.keys:
+            if self._duplicate(schema, values, [key], own) is not None:
+                raise SqlError("23505", f'duplicate key value violates unique constraint of "{schema.name}"')
+            self.job = self.job._replace(indexed=(*self.job.indexed, (schema.name, key, values)))
+        self.job = self.job._replace(indexed=())
 
     # Advisory locks
 
