@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import _socket
 import operator
+import re
 from typing import Any
 
 from conclave.programs.machine.endpoints import ANY_HOST, LOOPBACK, Address, is_numeric
@@ -11,6 +12,8 @@ from conclave.programs.machine.scheduler import of_process, refuse
 
 _ALIASES = {"": ANY_HOST, "::": ANY_HOST, "localhost": LOOPBACK, "::1": LOOPBACK, "<broadcast>": "255.255.255.255"}
 _PROTOCOLS = {_socket.SOCK_STREAM: _socket.IPPROTO_TCP, _socket.SOCK_DGRAM: _socket.IPPROTO_UDP}
+_NUMBERS = re.compile(r"[\d.]+|.*[^\w.<>-].*")
+"""What cannot be the name of a host, and so has to be an address."""
 _PORTS = range(1 << 16)
 
 
@@ -20,7 +23,20 @@ def host_of(name: Any) -> str:
     text = name if isinstance(name, str) else name.decode()
     if "\0" in text:
         raise TypeError("host name must not contain null character")
+    if _NUMBERS.fullmatch(text) and not _is_address(text):
+        raise _not_found()
     return _ALIASES.get(text, text)
+
+
+def _is_address(text: str) -> bool:
+    try:
+        if ":" in text:
+            _socket.inet_pton(_socket.AF_INET6, text.partition("%")[0])
+        else:
+            _socket.inet_aton(text)
+    except OSError:
+        return False
+    return True
 
 
 def address_of(given: Any, family: int, call: str) -> Address:
@@ -76,6 +92,8 @@ def _getnameinfo(address: Any, flags: int, /) -> tuple[str, str]:
     if not isinstance(address, tuple):
         raise TypeError("getnameinfo() argument 1 must be a tuple")
     host, port = address_of(address, _socket.AF_INET6, "getnameinfo")
+    if not is_numeric(host) and not re.fullmatch(r"node\d+", host):  # peers see such names as addresses
+        raise _not_found()
     return address[0] if flags & _socket.NI_NUMERICHOST else _name_of(host), str(port)
 
 

@@ -36,7 +36,7 @@ def _endpoint_at(descriptor: int) -> Endpoint:
 
 
 def _close(descriptor: int) -> None:
-    endpoint = _endpoint_at(operator.index(descriptor))
+    endpoint = _endpoint_at(_integer(descriptor))
     del current().descriptors[descriptor]
     _network().release(endpoint)
 
@@ -51,8 +51,17 @@ def _checked_timeout(timeout: Any) -> float | None:
     return max(round(float(timeout), 4), 1e-6) if timeout > 0 else 0.0
 
 
+def _integer(value: Any) -> int:
+    if not hasattr(value, "__index__"):
+        raise TypeError(f"'{type(value).__name__}' object cannot be interpreted as an integer")
+    number = operator.index(value)
+    if number.bit_length() > 31:
+        raise OverflowError("Python int too large to convert to C int")
+    return number
+
+
 def _require_known(flags: int) -> None:
-    if operator.index(flags) & ~_KNOWN_FLAGS:
+    if _integer(flags) & ~_KNOWN_FLAGS:
         refuse(f"the program passes the flags {flags!r} to a socket, which are not virtual", "leave them out")
 
 
@@ -72,10 +81,10 @@ class Socket:
         # If the rest fails, ``__del__`` must find nothing to close.
         self._descriptor = -1
         self._machine = of_process()
-        self._proto = max(operator.index(proto), 0)
+        self._proto = max(_integer(proto), 0)
         self._timeout = 0.0 if type != -1 and type & _NONBLOCK else current().default_timeout
         if fileno is not None:
-            self._adopt(operator.index(fileno))
+            self._adopt(_integer(fileno))
             return
 
         self._family = _socket.AF_INET if family == -1 else int(family)
@@ -168,7 +177,7 @@ class Socket:
         _network().ports.bind(self._endpoint, *address_of(address, self._family, "bind"))
 
     def listen(self, backlog: int = 0, /) -> None:
-        operator.index(backlog)
+        _integer(backlog)
         endpoint = self._endpoint
         if endpoint.protocol == "udp":
             raise os_error(errno.EOPNOTSUPP)
@@ -233,7 +242,7 @@ class Socket:
     def shutdown(self, how: int, /) -> None:
         endpoint = self._endpoint
         network = _network()
-        if operator.index(how) not in (_socket.SHUT_RD, _socket.SHUT_WR, _socket.SHUT_RDWR):
+        if _integer(how) not in (_socket.SHUT_RD, _socket.SHUT_WR, _socket.SHUT_RDWR):
             raise os_error(errno.EINVAL)
         if endpoint.is_listening:
             if how != _socket.SHUT_WR:
@@ -381,7 +390,7 @@ class Socket:
         if len(arguments) not in (2, 3):
             raise TypeError(f"sendto() takes 2 or 3 arguments ({len(arguments)} given)")
         data = _bytes_of(arguments[0])
-        flags = operator.index(arguments[1]) if len(arguments) == 3 else 0
+        flags = _integer(arguments[1]) if len(arguments) == 3 else 0
         return self._send(data, flags, address_of(arguments[-1], self._family, "sendto"))
 
     def send(self, buffer: Any, flags: int = 0, /) -> int:
@@ -408,18 +417,7 @@ def _pair(family: int = _socket.AF_UNIX, kind: int = _socket.SOCK_STREAM, proto:
     return one, other
 
 
-_PURE = (
-    "CMSG_LEN",
-    "CMSG_SPACE",
-    "htonl",
-    "htons",
-    "inet_aton",
-    "inet_ntoa",
-    "inet_ntop",
-    "inet_pton",
-    "ntohl",
-    "ntohs",
-)
+_PURE = ("htonl", "htons", "inet_aton", "inet_ntoa", "inet_ntop", "inet_pton", "ntohl", "ntohs")
 
 SOCKET: dict[str, Any] = {
     **RESOLVER,
