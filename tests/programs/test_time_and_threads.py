@@ -165,6 +165,7 @@ KINDS = {
         {"(['left', 'main'], ['kept'])"},
     ),
 }
+SLOW = ("two spinners", "counted rounds")
 RACES = [
     "return race(threading.Lock())",
     "return race(threading.RLock())",
@@ -209,7 +210,7 @@ def outcomes(cases, body, **parameters):
     return cases.outcomes(BODIES.index(body) + 1, **parameters)
 
 
-@pytest.mark.parametrize("kind", KINDS)
+@pytest.mark.parametrize("kind", [large(kind) if kind in SLOW else kind for kind in KINDS])
 def test_outcomes(cases, kind):
     body, expected = KINDS[kind]
     assert outcomes(cases, body) == expected
@@ -221,7 +222,7 @@ def test_a_time_is_a_number(cases, body):
 
 
 @pytest.mark.parametrize(
-    "body", [RACES[0], *map(large, RACES[1:4]), RACES[4]], ids=["lock", "rlock", "semaphore", "file", "socket"]
+    "body", [RACES[0], *map(large, RACES[1:])], ids=["lock", "rlock", "semaphore", "file", "socket"]
 )
 def test_a_check_and_an_act_need_a_preemption_to_come_apart(cases, body):
     assert outcomes(cases, body) == {"1"}
@@ -281,7 +282,7 @@ def live_verdict(path, name, **parameters):
 
 
 @pytest.mark.parametrize(
-    ("clock", "skew", "is_violated"), [("time", 1, False), ("time", 3, True), ("monotonic", 0, True)]
+    ("clock", "skew", "is_violated"), [large("time", 1, False), ("time", 3, True), ("monotonic", 0, True)]
 )
 def test_clocks_of_two_machines_differ(tmp_path, clock, skew, is_violated):
     verdict = live_verdict(write_program(tmp_path, LEASE.replace("CLOCK", clock)), "uniqueness", n=2, skew=skew)

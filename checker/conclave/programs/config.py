@@ -2,8 +2,8 @@
 
 from dataclasses import dataclass, fields
 from functools import lru_cache
+from typing import Any
 
-from conclave.actors.actor import Actor
 from conclave.actors.config import ActorConfig, declarations
 from conclave.programs.program import Program
 from conclave.programs.world import World
@@ -13,7 +13,7 @@ ADDED_SETTINGS = {"preemptions": 0, "skew": 0, "hash_seeds": 4}
 
 
 @lru_cache(maxsize=16)
-def _own_names(cls: type[Actor]) -> frozenset[str]:
+def _own_names(cls: Any) -> frozenset[str]:
     """Return the names of the parameters and parties that a class declares."""
     return frozenset(declarations(cls))
 
@@ -28,7 +28,8 @@ class ProgramConfig(ActorConfig):
 
     def setting(self, name: str) -> int:
         """Return a parameter of ``ADDED_SETTINGS``; its default if the program uses the name for something else."""
-        if name in _own_names(self.classes[0]):
+        node_class: Any = self.classes[0]
+        if name in _own_names(node_class):
             return ADDED_SETTINGS[name]
         return int(self.values.get(name, ADDED_SETTINGS[name]))
 

@@ -69,6 +69,8 @@ class Cut(NamedTuple):
 class VirtualProcess(CheckedProcess):
     """An event's ``now`` is the ticks since the last step, up to ``span``; in absolute time, since the beginning."""
 
+    config: ProgramConfig
+
     def __init__(self, config: ProgramConfig, me: int) -> None:
         super().__init__(config, me)
         self.world = config.world

@@ -42,7 +42,7 @@ def _draw(limit: int) -> int:
     machine.world.assumptions.add(f"a random id is out of use when its line has drawn {fresh} more (see fresh_values=)")
 
     if _ties(site, limit, count):
-        return (count - 1) % limit  # a loop that draws until it has different values has to end
+        return int(count - 1) % limit  # a loop that draws until it has different values has to end
     # Eight more bytes than the limit needs make the bias of the remainder negligible.
     data = hashlib.shake_128(repr((process.me, site, rounds, count)).encode()).digest(limit.bit_length() // 8 + 8)
     return int.from_bytes(data) % limit

@@ -31,7 +31,7 @@ def is_numeric(value: Any) -> bool:
 
 def _name(value: Any) -> str | None:
     """Return a text that identifies a member of a set; None for an object that is only itself."""
-    cls = type(value)
+    cls: Any = type(value)
     for base in (str, bytes, int, float, type(None)):
         if issubclass(cls, base):
             return base.__repr__(value)  # type: ignore[call-arg]
