@@ -33,7 +33,6 @@ INSERT INTO t (id, holder) VALUES (<id>, <who>)|INSERT INTO t VALUES (<id>, <who
 INSERT INTO t (id, n) VALUES (<id>, DEFAULT), (<id>, <n>) ON CONFLICT (id) DO UPDATE SET n = t.n + 1 RETURNING id, n
 INSERT INTO t AS l VALUES (<id>, <who>, 1, {time}) ON CONFLICT (id) DO UPDATE SET holder = excluded.holder, \
 expires = excluded.expires WHERE l.expires {less} now() OR l.holder = excluded.holder RETURNING holder
-INSERT INTO t (id) VALUES (<id>) ON CONFLICT (id) DO UPDATE SET n = n + 1
 INSERT INTO t (id, holder) SELECT <id>, <who> WHERE NOT EXISTS (SELECT 1 FROM t WHERE {test})
 UPDATE t SET holder = <who>, expires = {time} WHERE id = <id> AND {test} RETURNING holder, n, expires > now()
 UPDATE t SET n = n + 1 WHERE id = <id>|UPDATE t SET n = <n> WHERE {test}|UPDATE t SET id = <id> WHERE id = <id>
@@ -48,6 +47,7 @@ INSERT INTO t (id) VALUES (<id>); SELECT count(*) FROM t|INSERT INTO t (id, n) V
 LOCKS = """BEGIN|COMMIT|ROLLBACK|SELECT 1 / 0|SELECT pg_advisory_unlock_all()|SELECT pg_advisory_unlock({key})
 SELECT pg_{try}advisory_{xact}lock{shared}({key})|SELECT pg_{try}advisory_{xact}lock{shared}({key}) AS got, 1
 SELECT pg_{try}advisory_lock{shared}({key})|SELECT pg_advisory_unlock{shared}({key})
+INSERT INTO t (id) VALUES (<id>) ON CONFLICT (id) DO UPDATE SET n = n + 1
 SELECT pg_try_advisory_lock({key}), pg_advisory_unlock({key})
 SELECT classid::int8, objid::int8, objsubid, mode, granted, pid = pg_backend_pid() FROM pg_locks \
 WHERE locktype = 'advisory' ORDER BY 1, 2, 3, 4, 5, 6"""

@@ -72,7 +72,7 @@ def _check_modes(options: list[Node]) -> None:
 
 def _transaction(database: Database, connection: Connection, fields: Node) -> str:
     session = database.sessions[connection]
-    verb = fields["kind"].removeprefix("TRANS_STMT_")
+    verb: str = fields["kind"].removeprefix("TRANS_STMT_")
     if verb not in ("BEGIN", "START", "COMMIT", "ROLLBACK"):
         raise Unsupported(verb.replace("_", " "))
     only(fields, "kind options")

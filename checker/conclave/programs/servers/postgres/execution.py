@@ -116,7 +116,7 @@ class Execution:
             rows = [self._project(query, row) for row in self._query(query)]
             if kind == "EXPR_SUBLINK" and len(rows) > 1:
                 raise SqlError("21000", "more than one row returned by a subquery used as an expression")
-            value = int(bool(rows))
+            value: Any = int(bool(rows))
             if kind == "EXPR_SUBLINK":
                 value = rows[0][0] if rows else None
             self.job = self.job._replace(subqueries=(*self.job.subqueries, value))
@@ -272,7 +272,7 @@ class Execution:
         values = list(old)
         for position, expression in changes.items():
             column = schema.columns[position]
-            value = self._value(expression, names) if expression else self._next_serial(schema.name, position)
+            value: Any = self._value(expression, names) if expression else self._next_serial(schema.name, position)
             if column.length and value and value[column.length :].strip(" "):
                 raise SqlError("22001", f"value too long for type character varying({column.length})")
             values[position] = value[: column.length] if column.length and value else stored(value, column.kind)
