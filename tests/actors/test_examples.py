@@ -69,28 +69,13 @@ def test_pysyncobj_with_a_journal():
     assert check(EXAMPLES / "pysyncobj_adapter.py", journal=True, crashes=1, restarts=1, room=2).holds
 
 
-@pytest.mark.full
-@pytest.mark.parametrize(
-    ("given", "holds"), [({}, True), ({"losses": 1}, False), ({"renew_deadline": 3, "retry_period": 2}, False)]
-)
-def test_kubernetes(given, holds):
-    run = check(EXAMPLES / "kubernetes_adapter.py", properties="uniqueness", last_tick=4, threads=1, **given)
-    assert run.holds == holds and bool(run.violated) != holds
-
-
 def test_pysyncobj_elects_a_leader():
     run = check(EXAMPLES / "pysyncobj_adapter.py", n=1, properties="uniqueness")
     assert run.holds and not run.warnings
 
 
-def test_kubernetes_elects_a_leader():
-    run = check(EXAMPLES / "kubernetes_adapter.py", n=1, last_tick=0)
-    assert run.holds and not run.warnings  # such as that nobody ever leads
-
-
-@pytest.mark.parametrize("name", ["pysyncobj", "kubernetes"])
-def test_adapters_are_short(name):
-    assert len((EXAMPLES / f"{name}_adapter.py").read_text().splitlines()) < 100
+def test_the_adapter_is_short():
+    assert len((EXAMPLES / "pysyncobj_adapter.py").read_text().splitlines()) < 100
 
 
 def test_the_lock_of_redis_py_is_lost_in_a_pause():

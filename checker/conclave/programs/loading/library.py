@@ -372,7 +372,7 @@ ADJUSTMENTS: dict[str, Callable[[Any], None]] = {
     "multiprocessing.pool": _refuse_subprocesses("Pool", "_setup_queues"),
     "multiprocessing.process": _refuse_subprocesses("BaseProcess", "start"),
     "subprocess": _refuse_subprocesses("Popen", "_get_handles"),
-    # Plugins only observe. Looking for them reads files, so that each process would have to import its own models.
+    # Plugins only observe. Looking for them would read the metadata of every installed package.
     "pydantic.plugin._loader": lambda module: setattr(module, "get_plugins", tuple),
     "random": _adjust_random,
     "redis.backoff": lambda module: setattr(module, "random", SimpleNamespace(random=lambda: 1, uniform=max)),
