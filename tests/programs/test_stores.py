@@ -47,6 +47,12 @@ def test_the_time_is_never_a_whole_second():
 
 
 @pytest.mark.full
+def test_pydantic_takes_and_gives_the_times_of_a_program():
+    pytest.importorskip("pydantic")
+    assert not check(f"{SAMPLES}:Validating", engine="simulate", n=1, runs=1).violated
+
+
+@pytest.mark.full
 @pytest.mark.parametrize("reboots", [0, 1])
 def test_a_server_may_crash_between_a_write_and_its_reply(reboots):
     assert list(search("Retrying", n=1, reboots=reboots).violated) == ["counted once"] * reboots

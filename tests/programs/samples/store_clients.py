@@ -232,3 +232,22 @@ class Portless(Server):
 
 class Unreachable(Alone):
     server = Party("server", actor=Portless)
+
+
+class Validating(Client):
+    """The client of Kubernetes keeps its times in models of pydantic."""
+
+    def main(self):
+        from datetime import UTC, date, datetime
+
+        from pydantic import BaseModel
+
+        class Spec(BaseModel):
+            at: datetime | None = None
+            day: date | None = None
+
+        moment = datetime(2024, 1, 2, 3, 4, 5, 6, UTC)
+        text = '{"at":"2024-01-02T03:04:05.000006Z","day":"2024-01-02"}'
+        spec = Spec(at=moment, day=moment.date())
+        assert spec.model_dump() == {"at": moment, "day": moment.date()} and spec.model_dump_json() == text
+        assert Spec.model_validate_json(text) == spec and Spec().model_dump() == {"at": None, "day": None}

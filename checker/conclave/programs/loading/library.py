@@ -16,6 +16,7 @@ from typing import Any
 from conclave.actors.import_draws import is_stdlib
 from conclave.actors.rewriting import HIDDEN
 from conclave.programs.loading.kazoo import KAZOO
+from conclave.programs.loading.pydantic import PYDANTIC
 from conclave.programs.loading.packages import PACKAGES
 from conclave.programs.machine import entropy, gaps, traits, users
 from conclave.programs.machine.addresses import address_of
@@ -372,8 +373,7 @@ ADJUSTMENTS: dict[str, Callable[[Any], None]] = {
     "multiprocessing.pool": _refuse_subprocesses("Pool", "_setup_queues"),
     "multiprocessing.process": _refuse_subprocesses("BaseProcess", "start"),
     "subprocess": _refuse_subprocesses("Popen", "_get_handles"),
-    # Plugins only observe. Looking for them would read the metadata of every installed package.
-    "pydantic.plugin._loader": lambda module: setattr(module, "get_plugins", tuple),
+    **PYDANTIC,
     "random": _adjust_random,
     "redis.backoff": lambda module: setattr(module, "random", SimpleNamespace(random=lambda: 1, uniform=max)),
     **dict.fromkeys(("redis.retry", "redis.asyncio.retry"), _adjust_backoff),

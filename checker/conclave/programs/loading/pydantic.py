@@ -1,0 +1,45 @@
+"""Adjustments of pydantic, whose compiled core knows the checker's ``datetime``, and not that of a program."""
+
+from __future__ import annotations
+
+import datetime
+from collections.abc import Callable
+from typing import Any
+
+_CONVERTED = ("date", "datetime", "time")
+
+
+def _converting(core_schema: Any, schema: Any, own: Any) -> Any:
+    """Wrap the schema of a program's class ``own``, so that the core sees the checker's class of that name."""
+
+    def to_real(value: Any) -> Any:
+        return getattr(datetime, own.__name__).fromisoformat(own.isoformat(value)) if isinstance(value, own) else value
+
+    def validate(value: Any, handler: Any) -> Any:
+        result = handler(to_real(value))
+        return value if isinstance(value, own) else own.fromisoformat(result.isoformat())
+
+    def serialize(value: Any, handler: Any, info: Any) -> Any:
+        if not isinstance(value, own):
+            return handler(value)  # in a union, this tells that the value is of another member
+        return handler(to_real(value)) if info.mode_is_json() else value
+
+    serialization = core_schema.wrap_serializer_function_ser_schema(serialize, schema=schema, info_arg=True)
+    return core_schema.no_info_wrap_validator_function(validate, schema, serialization=serialization)
+
+
+def _adjust_schemas(module: Any) -> None:
+    def generate(self: Any, own: Any) -> Any:
+        return _converting(module.core_schema, exact[own](self, own), own)
+
+    handlers = getattr(module.GenerateSchema, "_handlers", {})  # older versions have no such table
+    exact = dict(handlers)
+    for name in _CONVERTED:
+        handlers[getattr(module.datetime, name)] = generate
+
+
+PYDANTIC: dict[str, Callable[[Any], None]] = {
+    "pydantic._internal._generate_schema": _adjust_schemas,
+    # Plugins only observe. Looking for them would read the metadata of every installed package.
+    "pydantic.plugin._loader": lambda module: setattr(module, "get_plugins", tuple),
+}
