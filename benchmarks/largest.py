@@ -3,6 +3,8 @@
 These are uniqueness, termination and recovery; of Paxos, which claims none of them, one value and decision. Each
 algorithm has one crash, and gets more nodes until a property stays unknown within the time and the memory. Nobody
 chooses an engine. SPIN checks safety alone, which is all that the models in Promela state.
+
+``--five-nodes`` prints what the default engine decides for five nodes, property by property.
 """
 
 from __future__ import annotations
@@ -16,6 +18,7 @@ from collections.abc import Callable, Sequence
 from dataclasses import dataclass
 from itertools import takewhile
 from pathlib import Path
+from typing import Any
 
 from benchmarks import chang_roberts, page
 from benchmarks.bully import Bully
@@ -72,8 +75,16 @@ ALGORITHMS = [
 ]
 
 
-def table_cells(algorithm: Algorithm, n: int, seconds: int) -> tuple[str, ...]:
-    """Return the cells of a table row, or none if Conclave leaves a property undecided."""
+FIVE_NODES = [
+    Algorithm("`lamport`", _with_crash("lamport")),
+    Algorithm("`zookeeper`", _with_crash("zookeeper")),
+    Algorithm("`paxos`", _with_crash("paxos"), properties=("one value",)),
+    Algorithm("`ring`", _with_crash("ring")),
+]
+
+
+def _check(algorithm: Algorithm, n: int, seconds: int) -> tuple[dict[str, Any], float]:
+    """Return the verdicts as ``--json`` has them, and the seconds that they took."""
     selection = [argument for name in algorithm.properties for argument in ("--property", name)]
     limits = ["--seconds", str(seconds), "--memory", f"{GIGABYTES}G", "--json"]
     process = run(
@@ -82,16 +93,35 @@ def table_cells(algorithm: Algorithm, n: int, seconds: int) -> tuple[str, ...]:
     result = json.JSONDecoder().raw_decode(process.text, process.text.index("{"))[0]
     if result["not_claimed"]:
         raise Failed(f"{algorithm.name} does not claim {', '.join(result['not_claimed'])}; measure what it claims")
-    verdicts = {name: result["properties"][name] for name in algorithm.properties}
+    return {name: result["properties"][name] for name in algorithm.properties}, process.seconds
+
+
+def five_nodes_cells(algorithm: Algorithm, seconds: int) -> tuple[str, ...]:
+    """Return what is decided for five nodes and by which engine, what is not, and the time."""
+    verdicts, taken = _check(algorithm, 5, seconds)
+    decided = []
+    undecided = []
+    for name, verdict in verdicts.items():
+        caveat = "" if verdict["extent"]["confirmed"] else ", not wholly confirmed"
+        if verdict["verdict"] in ("holds", "violated"):
+            decided.append(f"{name} {verdict['verdict']} (`{verdict['engine']}`{caveat})")
+        else:
+            undecided.append(name)
+    return ", ".join(decided) or "nothing", ", ".join(undecided) or "nothing", page.seconds(taken)
+
+
+def table_cells(algorithm: Algorithm, n: int, seconds: int) -> tuple[str, ...]:
+    """Return the cells of a table row, or none if Conclave leaves a property undecided."""
+    verdicts, taken = _check(algorithm, n, seconds)
     summary = ", ".join(f"{name} {verdict['verdict']}" for name, verdict in verdicts.items())
-    print(f"{algorithm.name}, n={n}, {page.seconds(process.seconds)}: {summary}", file=sys.stderr, flush=True)
+    print(f"{algorithm.name}, n={n}, {page.seconds(taken)}: {summary}", file=sys.stderr, flush=True)
     if any(verdict["verdict"] not in ("holds", "violated") for verdict in verdicts.values()):
         return ()
     engines = ", ".join(sorted({f"`{verdict['engine']}`" for verdict in verdicts.values()}))
     if any(not verdict["extent"]["confirmed"] for verdict in verdicts.values()):
         engines += ", not wholly confirmed"
     violated = ", ".join(name for name, verdict in verdicts.items() if verdict["verdict"] == "violated")
-    return str(n), engines, violated or "none", page.seconds(process.seconds)
+    return str(n), engines, violated or "none", page.seconds(taken)
 
 
 def spin_finishes(promela: str, seconds: int) -> bool:
@@ -119,7 +149,14 @@ def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--only", default="", metavar="TEXT", help="the lines whose names have this text")
     parser.add_argument("--seconds", type=int, default=60, help="for one configuration (default: 60)")
+    parser.add_argument("--five-nodes", action="store_true", help="what is decided with n=5 crashes=1")
     args = parser.parse_args()
+    if args.five_nodes:
+        print(f"{page.machine()}\n\n{page.head('model', 'decided', 'undecided', 'time')}")
+        for algorithm in (entry for entry in FIVE_NODES if args.only in entry.name):
+            print(page.row(algorithm.name, *five_nodes_cells(algorithm, args.seconds)), flush=True)
+        return
+
     print(f"{page.machine()}\n\n{page.head('algorithm', 'nodes', 'engine', 'violated', 'time', 'SPIN: nodes')}")
     for algorithm in (entry for entry in ALGORITHMS if args.only in entry.name):
         rows = [

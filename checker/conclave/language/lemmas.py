@@ -8,6 +8,7 @@ from typing import Any, TypeVar, overload
 
 from conclave.base.errors import ModelMistake
 from conclave.language.classes.marks import LEMMA, MEASURE, mark_value, put_mark
+from conclave.language.classes.referenced_names import reachable_names
 from conclave.language.diagnostics.source_positions import mistake_here, position_of
 from conclave.language.model import Model
 
@@ -43,6 +44,11 @@ def lemma(function: Any = None, *more: Any, proves: str | Sequence[str] = ()) ->
 def lemmas_for(model: Model, property_name: str) -> list[str]:
     """Return the names of the lemmas that a proof of the property may use."""
     return [name for name, proves in _lemma_targets(model) if not proves or property_name in proves]
+
+
+def needs_history(model: Model, lemma_name: str) -> bool:
+    """Return whether a lemma uses ``ever``, judging by the names in it and in the methods that it calls."""
+    return ever.__name__ in reachable_names(type(model), (lemma_name,))
 
 
 def has_dedicated_lemma(model: Model, property_name: str) -> bool:

@@ -8,6 +8,7 @@ from pathlib import Path
 import pytest
 
 from conclave.base.deadline import Deadline
+from conclave.checking.engine import engines
 from conclave.checking.engines.auto.engine import Portfolio
 from conclave.checking.loading.find_model import find_model
 from conclave.checking.run_engine import run_engine
@@ -46,3 +47,8 @@ def test_a_prover_makes_the_explorer_wait_for_a_while_and_the_others_take_turns(
     assert all("every-n" in tick and len(tick) == 2 for tick in waiting)
     assert min(sum(name in tick for tick in waiting) for name in ("bmc", "bdd", "por")) > len(waiting) / 6
     assert TICK * len(waiting) == pytest.approx(ALL_ROLES["every-n"].max_promising_seconds, abs=1)
+
+
+@pytest.mark.parametrize(("name", "is_worth_it"), [("lamport", True), ("paxos", False), ("raft", False)])
+def test_induction_starts_early_only_with_lemmas_that_it_can_use(name: str, is_worth_it: bool) -> None:
+    assert engines()["induction"].can_finish(Request(find_model(name)())) is is_worth_it

@@ -39,7 +39,7 @@ from conclave.language.data.sizes import open_sizes
 from conclave.language.formulas.final_conditions import excusing_steps, final_condition, witness_condition
 from conclave.language.formulas.formula import Formula, atoms_of
 from conclave.language.formulas.negation_normal_form import Literal, to_nnf
-from conclave.language.lemmas import lemmas_for
+from conclave.language.lemmas import lemmas_for, needs_history
 from conclave.language.model import Model
 from conclave.language.properties import Property, Scope
 from conclave.runs.absolute_counters import absolute_model
@@ -112,7 +112,7 @@ class ProofSystem:
         names = model.lemma_names  # all other properties are about the ends of runs, and so share their lemmas
         if functions.keys() >= {*self._targets}:
             names = tuple(name for target in functions for name in lemmas_for(model, target))
-        functions |= {name: getattr(type(model), name) for name in names}
+        functions |= {name: getattr(type(model), name) for name in names if not needs_history(model, name)}
 
         predicates: dict[str, Predicate] = {}
         for name, function in functions.items():

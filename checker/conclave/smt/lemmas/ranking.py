@@ -37,11 +37,11 @@ def find_ranking(
     unsettled = set(signals)
     with ExitStack() as solvers:
         left = []
-        for step in system.steps:
-            if step.instance in steps:
+        for compiled in system.steps:
+            if compiled.instance in steps:
                 solver = solvers.enter_context(step_solver(system, limits))
                 solver.assume([*system.types, *assumed])
-                left.append(_RankedStep(system, step, solver, signals))
+                left.append(_RankedStep(system, compiled, solver, signals))
 
         while left := [step for step in left if step.is_possible()]:
             stable = unsettled.difference(*(example.raised for step in left for example in step.examples))

@@ -19,6 +19,7 @@ from conclave.checking.verdicts.unknown import compilation_stopped
 from conclave.compiler.compile import compile_model
 from conclave.compiler.size_limits import compile_limits
 from conclave.language.formulas.formula import is_ctl
+from conclave.language.lemmas import needs_history
 from conclave.language.properties import NO_MODEL_ERROR, Property, TemporalProperty
 from conclave.runs.engine_names import EXPLORER
 from conclave.runs.refutation import confirm_violation
@@ -427,13 +428,13 @@ class InductionEngine(SymbolicEngine):
         outlasts_search=True,
         keeps_trial=True,
         pauses_others=False,
-        max_promising_seconds=60,
+        max_promising_seconds=90,
     )
 
     def can_finish(self, request: Request) -> bool:
         """Return whether the model states lemmas, and the proof saves the explorer its search or its graph."""
         chosen = request.selection
-        return bool(request.model.lemma_names) and (bool(chosen.temporal) or not chosen.errors)
+        return _has_usable_lemmas(request.model) and (bool(chosen.temporal) or not chosen.errors)
 
     def check(self, request: Request) -> Run:
         from conclave.checking.engines.symbolic.lemma_verdicts import provable_formulas
@@ -449,7 +450,7 @@ class InductionEngine(SymbolicEngine):
         from conclave.checking.engines.symbolic.lemma_verdicts import LemmaCheck
         from conclave.smt.lemmas.prover import OpenErrors
 
-        request.report_activity("a proof from lemmas", is_promising=bool(request.model.lemma_names))
+        request.report_activity("a proof from lemmas", is_promising=_has_usable_lemmas(request.model))
         verdicts = []
         for verdict in LemmaCheck(request).verdicts(request.deadline.remaining, OpenErrors.FULL_LINK):
             verdicts.append(verdict)
@@ -471,7 +472,7 @@ class InductionEngine(SymbolicEngine):
 
         seconds = request.deadline.remaining
         if seconds is not None and states:
-            seconds /= 2
+            seconds *= 0.9  # a proof that fails mostly does so early, and leaves its time to the others
         # The other methods could exclude model errors only up to a lower limit of the counters.
         tolerated = OpenErrors.FULL_LINK if model.counting else OpenErrors.ANY
         check = LemmaCheck(request, certificate)
@@ -505,6 +506,11 @@ class InductionEngine(SymbolicEngine):
             notes.append(f"no certificate is written: {chosen.temporal[0][0].name} is not proved")
         merged = {**others, **verdicts, **others}  # the state properties come first
         return timed_run(request, model, merged.values(), notes, interrupted=interrupted, left_out=left_out)
+
+
+def _has_usable_lemmas(model: Model) -> bool:
+    """Return whether the model has lemmas, and none needs the history that only a proof for every n keeps."""
+    return bool(model.lemma_names) and not any(needs_history(model, name) for name in model.lemma_names)
 
 
 def _given_errors(verdict: Verdict, errors: Verdict | None, is_conditional: bool) -> Verdict:
