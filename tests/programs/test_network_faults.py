@@ -6,6 +6,7 @@ import pytest
 
 from conclave import check
 from conclave.base.errors import UsageError
+from conclave.runs.scope_text import describe_faults
 from conclave.runs.verdict import Outcome
 from tests.random_cases import large
 
@@ -50,7 +51,8 @@ def test_a_connection_never_has_a_gap_and_never_seems_complete_after_a_fault(fau
 def test_a_process_that_starts_late_misses_a_datagram():
     assert check(f"{FAULTS}:Greeting", engine="explorer").holds
     run = check(f"{FAULTS}:Greeting", engine="simulate", late_starts=1, properties="uniqueness")
-    assert "late_start" in str(run.violated["uniqueness"].trace)
+    assert "start_comes_late" in str(run.violated["uniqueness"].trace)
+    assert "at most 1 late start" in describe_faults(run.model)
 
 
 def test_a_party_is_up_first_unless_it_starts_late():

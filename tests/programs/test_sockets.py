@@ -123,6 +123,9 @@ def reserve_port(stack):
             stream.bind(("127.77.0.9", 0))
             try:
                 datagram.bind(stream.getsockname())
+                for host in HOSTS:  # an earlier script may have left it in TIME_WAIT
+                    with socket.socket() as probe:
+                        probe.bind((host, stream.getsockname()[1]))
             except OSError:
                 continue
             stack.enter_context(datagram.dup())

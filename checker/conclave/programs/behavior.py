@@ -118,7 +118,7 @@ class ProgramBehavior(Behavior):
         return max_ticks + 1
 
     def may_start_late(self, me: int) -> bool:
-        return bool(self.config.values["late_starts"]) and issubclass(self.config.classes[me], Program)
+        return bool(self.config.setting("late_starts")) and issubclass(self.config.classes[me], Program)
 
     def environment_bits(self) -> int:
         has_upper_half = has_silence(self.config.values, self.world) or self.config.setting("preemptions")

@@ -21,10 +21,11 @@ class ProgramBinder(Binder):
     def specialize(self, rule: Rule, model: ActorSystem) -> Rule | None:
         constants = model._constants
         assert isinstance(constants, ProgramConstants)
+        may_start_late = any(map(model._tables.behavior.may_start_late, range(constants.size)))
         is_needed = {
             "connections_time_out": constants.has_tcp and constants.has_link_faults,
             "lose_segment": constants.has_tcp and model.losses,
-            "late_start": model.parameters["late_starts"],
-            "launch_late": model.parameters["late_starts"],
+            "start_comes_late": may_start_late,
+            "launch_late": may_start_late,
         }
         return super().specialize(rule, model) if is_needed.get(rule.name, True) else None

@@ -8,7 +8,7 @@ from conclave.actors.config import ActorConfig, declarations
 from conclave.programs.program import Program
 from conclave.programs.world import World
 
-ADDED_SETTINGS = {"preemptions": 0, "skew": 0, "hash_seeds": 4}
+ADDED_SETTINGS = {"preemptions": 0, "skew": 0, "hash_seeds": 4, "late_starts": 0}
 """The defaults of the parameters whose names a program may use for parameters of its own."""
 
 

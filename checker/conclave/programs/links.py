@@ -139,7 +139,7 @@ class ProgramLinks(ActorSystem):
     # Starts
 
     @fault(i=Member)
-    def late_start(self, i: int) -> None:
+    def start_comes_late(self, i: int) -> None:
         """A program does not start with the others. Its ports are closed. A server is never late: it may crash."""
         when(self.late_starts != 0 and self.is_up(i) and not self.start_is_late[i])
         when(self._constants.is_program[i] and self._is_unstarted(i))

@@ -13,10 +13,10 @@ from conclave.programs.world import World
 def describe_network(config: ProgramConfig) -> Iterator[str]:
     values = config.values
     has_tcp = CONNECTS in config.world.features
-    if config.size > 1 and not values["late_starts"]:
+    if config.size > 1 and not config.setting("late_starts"):
         parties = ", parties first" if any(cls is not SharedDirectory for cls in config.classes[config.n :]) else ""
         yield f"all processes start in the first tick{parties} (see late_starts=)"
-    if values["late_starts"] and any(issubclass(cls, Server) for cls in config.classes):
+    if config.setting("late_starts") and any(issubclass(cls, Server) for cls in config.classes):
         yield "servers are up first (see crashes= and restarts= of their Party)"
     if SharedDirectory in config.classes and has_link_faults(values):
         yield "no process is cut off from the shared directory"

@@ -53,6 +53,8 @@ class Sockets:
 
     def open(self, slot, kind):
         self.keep(slot, socket.socket(type=socket.SOCK_STREAM if kind == "tcp" else socket.SOCK_DGRAM))
+        if kind == "tcp":  # or a write may wait for the acknowledgement of the last one
+            self.slots[slot].setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
 
     def pair(self, slot, other):
         for place, end in zip((slot, other), socket.socketpair(), strict=True):

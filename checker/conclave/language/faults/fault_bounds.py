@@ -26,6 +26,7 @@ _IRREGULAR_NAMES = {
     "suspect_wrongly": "wrong_suspicions",
     "link_fails": "broken_links",
     "lose_segment": "losses",
+    "start_comes_late": "late_starts",
     "gain_tick": "drift",
     "miss_tick": "drift",
 }

@@ -134,12 +134,14 @@ class Network:
         if endpoint.address == (ANY_HOST, port_of(endpoint)) and len(world.binders("udp", port_of(endpoint))) > 1:
             source = f"node{me}"  # several processes bind the port, so an answer finds this one only by its name
 
-        is_connected = endpoint.remote == (host, port) and not is_broadcast(host) and not is_multicast(host)
+        # The error for a closed port goes to any socket with this address that is connected to it.
+        connected = [one for one in self.ports.bound if (one.address, one.remote) == (endpoint.address, (host, port))]
+        is_connected = bool(connected) and not is_broadcast(host) and not is_multicast(host)
         members = self.ports.owners("udp", host, port)
         if is_multicast(host) and not endpoint.option(_socket.IP_MULTICAST_LOOP, _socket.IPPROTO_IP, 1):
             members = [member for member in members if member != me]
         if is_connected and self._is_nobody_there(members):
-            self._fail(endpoint, errno.ECONNREFUSED)
+            self._fail(connected[-1], errno.ECONNREFUSED)
             return
         for member in members:
             self._post_datagram(member, Datagram(data, port, (source, port_of(endpoint)), host, is_connected))
@@ -320,6 +322,7 @@ class Network:
             is_half_closed = segment.ends or (endpoint.has_ended and not endpoint.is_shut)
             error = errno.EPIPE if is_half_closed and not endpoint.is_shut else errno.ECONNRESET
             endpoint.has_ended |= segment.ends
+            endpoint.is_dead |= segment.ends and endpoint.is_shut
             self.notify(endpoint)
         if segment.closes and link in self.connections:
             self._detach(link, error if endpoint and segment.resets else 0)

@@ -255,6 +255,7 @@ class Socket:
         ends = how != _socket.SHUT_RD and not endpoint.is_shut
         if ends and endpoint.link is not None and not endpoint.link[2] and not endpoint.has_ended:
             network.linger(endpoint)
+        endpoint.is_dead |= ends and endpoint.has_ended and endpoint.link is not None
         endpoint.has_ended |= how != _socket.SHUT_WR
         endpoint.is_shut |= ends
         if ends and endpoint.protocol == "tcp":
