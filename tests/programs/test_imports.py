@@ -114,6 +114,12 @@ def test_packages_are_imported_once_for_all_processes(jobs, name):
     assert top not in jobs.modules.impure
 
 
+@pytest.mark.full
+def test_bully_with_flask_has_two_leaders_in_a_partition():
+    pytest.importorskip("flask")
+    assert check(EXAMPLES / "check_bully_flask.py", properties="uniqueness", n=3, partitions=1).violated
+
+
 # The machinery
 
 
@@ -350,6 +356,9 @@ def test_signals_and_the_files_of_the_program_work_under_the_guard(jobs, install
 def test_a_library_with_a_fallback_runs_without_its_compiled_module(jobs, install):
     head = install("either", "try: from ._leaky import twice\nexcept ImportError: twice = 'in Python'")
     assert jobs.run(f"{head}\nresult = either.twice") == "in Python" and not jobs.modules.compiled.imported
+
+    path, _, statement = install("uvloop").rpartition("; ")
+    assert jobs.run(f"{path}\ntry: {statement}\nexcept ImportError: result = 'asyncio'") == "asyncio"
 
 
 def write_doubler(directory, head, members=""):

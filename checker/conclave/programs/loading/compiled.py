@@ -26,6 +26,8 @@ from conclave.programs.machine.scheduler import Machine, caller, frames_of, refu
 _REMEDY = "use a library in Python, or replace the call in main"
 _POSTGRES_CLIENTS = ("asyncpg", "psycopg", "psycopg2")
 """Their input and output is compiled code, or needs the real event loop."""
+_EVENT_LOOPS = ("uvloop.",)
+"""They never only compute, so the user's own fallback is taken, too."""
 _OWN_DEPENDENCIES = ("greenlet", "numpy")
 """Conclave imports these itself. NumPy starts threads as it is imported."""
 
@@ -54,7 +56,8 @@ class CompiledPackages:
     def admit(self, name: str, file: str) -> None:
         """Called when a compiled module is imported. Raise ``NotVirtual`` to withhold it."""
         with kernel.guarded(None):
-            if _is_optional(frames_of(sys._getframe())) or kernel.guard() is None:
+            is_optional = _is_optional(frames_of(sys._getframe()), asks_user=name.startswith(_EVENT_LOOPS))
+            if is_optional or kernel.guard() is None:
                 raise NotVirtual(f"No module named {name!r}", name=name)
 
             # Compiled code imports the rest of its package from the checker's modules, so a package stays whole.
@@ -184,14 +187,14 @@ def is_dispensable() -> bool:
         return is_stdlib(importer) or _is_optional(frames)
 
 
-def _is_optional(frames: Sequence[FrameType]) -> bool:
+def _is_optional(frames: Sequence[FrameType], asks_user: bool = False) -> bool:
     """Return whether a library, between the user's code and an import, is prepared for that import to fail."""
     for frame in frames:
         file = frame.f_code.co_filename
         if is_checker_file(file) or is_stdlib(frame.f_globals.get("__name__")) or not os.path.isfile(file):
             continue
         if not is_installed(file):
-            return False
+            return asks_user and frame.f_lineno in _optional_lines(file)
         if frame.f_lineno in _optional_lines(file):
             return True
     return False
