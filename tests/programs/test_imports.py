@@ -120,6 +120,28 @@ def test_bully_with_flask_has_two_leaders_in_a_partition():
     assert check(EXAMPLES / "check_bully_flask.py", properties="uniqueness", n=3, partitions=1).violated
 
 
+def test_requests_needs_no_exact_time_until_it_has_cookies(jobs, tmp_path):
+    source = """
+        import email, requests, types
+        class Adapter(requests.adapters.BaseAdapter):
+            def send(self, request, **options):
+                response = requests.Response()
+                response._content = request.headers.get("Cookie", "none").encode()
+                response._content_consumed = True
+                original = types.SimpleNamespace(msg=email.message_from_string({!r}))
+                response.raw = types.SimpleNamespace(_original_response=original)
+                return response
+        session = requests.Session()
+        session.mount("mock://", Adapter())
+        responses = [session.get("mock://node.test/") for _ in range(2)]
+        result = [response.text for response in responses]
+    """
+    assert jobs.run(source.format("")) == ["none", "none"] and not jobs.behavior.world.is_absolute
+
+    source = source.format("Set-Cookie: term=1") + "    result.append(responses[0].elapsed.days)"
+    assert jobs.run(source) == really(source, tmp_path) == ["none", "term=1", 0]
+
+
 # The machinery
 
 

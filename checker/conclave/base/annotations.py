@@ -6,6 +6,8 @@ from collections.abc import Callable
 from types import FunctionType
 from typing import Any, get_args, get_origin
 
+ANNOTATION_READERS = ("get_annotations", "get_type_hints")
+"""The functions of the standard library that evaluate annotations."""
 ANNOTATION_ATTRIBUTES = frozenset({"__annotations__", "__annotations_cache__", "__annotate__", "__annotate_func__"})
 """The names under which a class keeps its annotations. Reading the annotations may add one of them."""
 

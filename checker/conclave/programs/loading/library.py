@@ -15,9 +15,10 @@ from typing import Any
 
 from conclave.actors.import_draws import is_stdlib
 from conclave.actors.rewriting import HIDDEN
+from conclave.base.annotations import ANNOTATION_READERS
 from conclave.programs.loading.kazoo import KAZOO
-from conclave.programs.loading.pydantic import PYDANTIC
 from conclave.programs.loading.packages import PACKAGES
+from conclave.programs.loading.pydantic import PYDANTIC
 from conclave.programs.machine import entropy, gaps, traits, users
 from conclave.programs.machine.addresses import address_of
 from conclave.programs.machine.clock import TIME
@@ -268,12 +269,11 @@ gaps.register(REPLACED | {"builtins": BUILTINS})
 REBOUND = {
     "codecs": ("open",),
     "inspect": (
-        *("getfile", "getmodule", "get_annotations"),
+        *("getfile", "getmodule", *ANNOTATION_READERS),
         *("findsource", "getsource", "getsourcefile", "getsourcelines"),
     ),
     "tokenize": ("open",),
-    **dict.fromkeys(("typing", "typing_extensions"), ("get_type_hints",)),
-    "annotationlib": ("get_annotations",),
+    **dict.fromkeys(("annotationlib", "typing", "typing_extensions"), ANNOTATION_READERS),
 }
 """Functions of shared modules that open files or read ``sys.modules``, and are given those of the program."""
 

@@ -1,4 +1,4 @@
-"""Adjustments of libraries that would make each start of a process slow, with no effect on what it does."""
+"""Adjustments of libraries that would make each start slow, the tick fine, or the time absolute, for no purpose."""
 
 from __future__ import annotations
 
@@ -7,9 +7,12 @@ import os
 import sys
 from collections.abc import Callable
 from functools import cache
+from types import SimpleNamespace
 from typing import Any
 
 from conclave.programs.loading import kernel
+from conclave.programs.machine.clock import WALL
+from conclave.programs.machine.scheduler import current
 
 
 @cache
@@ -55,7 +58,74 @@ def _adjust_context_keys(context: Any) -> None:
     context.create_key = create_key
 
 
+def _adjust_cookies(cookiejar: Any) -> None:
+    """A jar takes the time of day for each request, even if there are no cookies that could expire."""
+
+    def add_cookie_header(jar: Any, request: Any) -> None:
+        if jar._cookies:
+            exact_add(jar, request)
+
+    def make_cookies(jar: Any, response: Any, request: Any) -> Any:
+        headers = response.info()
+        if headers.get_all("Set-Cookie", []) or headers.get_all("Set-Cookie2", []):
+            return exact_make(jar, response, request)
+        return []
+
+    exact_add = cookiejar.CookieJar.add_cookie_header
+    exact_make = cookiejar.CookieJar.make_cookies
+    cookiejar.CookieJar.add_cookie_header = add_cookie_header
+    cookiejar.CookieJar.make_cookies = make_cookies
+
+
+def _adjust_elapsed(sessions: Any) -> None:
+    """requests converts the duration of each request to a ``timedelta``, which can wait until somebody asks."""
+
+    def elapsed(response: Any) -> Any:
+        value = vars(response)["elapsed"]
+        return value if isinstance(value, timedelta) else timedelta(seconds=value)
+
+    def set_elapsed(response: Any, value: Any) -> None:
+        vars(response)["elapsed"] = value
+
+    timedelta = sessions.timedelta
+    sessions.timedelta = lambda seconds: seconds
+    sessions.sys.modules["requests.models"].Response.elapsed = property(elapsed, set_elapsed)
+
+
+def _adjust_drain(serving: Any) -> None:
+    """After each response, Werkzeug discards input for 10 ms, which would become the tick of everything."""
+
+    def new_selector() -> Any:
+        current().world.assumptions.add("Werkzeug closes a connection right after its response, and not 10 ms later")
+        selector = selectors.DefaultSelector()
+        return SimpleNamespace(
+            register=selector.register, select=lambda timeout: selector.select(0), close=selector.close
+        )
+
+    selectors = getattr(serving, "selectors", None)
+    if selectors is not None:
+        serving.selectors = SimpleNamespace(DefaultSelector=new_selector, EVENT_READ=selectors.EVENT_READ)
+
+
+def _adjust_dates(server: Any) -> None:
+    """A server writes the time of day into each response, and into its log."""
+
+    def date_time_string(handler: Any, timestamp: Any = None) -> Any:
+        if timestamp is None and not current().world.is_absolute:
+            current().world.assumptions.add("nothing depends on the Date header of an HTTP response")
+            timestamp = WALL
+        return exact(handler, timestamp)
+
+    exact = server.BaseHTTPRequestHandler.date_time_string
+    server.BaseHTTPRequestHandler.date_time_string = date_time_string
+    server.BaseHTTPRequestHandler.log_date_time_string = lambda handler: "-"
+
+
 PACKAGES: dict[str, Callable[[Any], None]] = {
     **dict.fromkeys(("importlib.metadata", "importlib_metadata"), _adjust_metadata),
+    "http.cookiejar": _adjust_cookies,
+    "http.server": _adjust_dates,
     "opentelemetry.context": _adjust_context_keys,
+    "requests.sessions": _adjust_elapsed,
+    "werkzeug.serving": _adjust_drain,
 }
