@@ -49,7 +49,7 @@ def test_the_time_is_never_a_whole_second():
 @pytest.mark.full
 def test_pydantic_takes_and_gives_the_times_of_a_program():
     pytest.importorskip("pydantic")
-    assert not check(f"{SAMPLES}:Validating", engine="simulate", n=1, runs=1).violated
+    assert not check(f"{SAMPLES}:Validating", engine="simulate", n=1, options={"runs": 1}).violated
 
 
 @pytest.mark.full
@@ -64,6 +64,10 @@ def test_a_server_may_crash_between_a_write_and_its_reply(reboots):
 def test_tls_is_transparent(name, given, monkeypatch):
     monkeypatch.setenv("REQUESTS_CA_BUNDLE", "/etc/ssl/company.pem")
     assert list(check(f"{SAMPLES}:{name}", properties="no answer", **given).violated) == ["no answer"]
+
+
+def test_a_server_may_choose_in_a_live_run():
+    assert "no answer" in check(f"{SAMPLES}:Asking", engine="simulate", properties="no answer", n=1).violated
 
 
 def test_a_leader_of_kazoo_outlives_its_session_in_a_pause():
@@ -84,7 +88,7 @@ def test_kazoo_has_one_leader(name, given):
 @pytest.mark.parametrize("wrong", [False, True])
 def test_a_partition_needs_a_leader_that_steps_down_when_it_is_suspended(wrong):
     pytest.importorskip("kazoo")
-    run = check(f"{SAMPLES}:Ephemeral", engine="simulate", partitions=1, wrong=wrong, seconds=30)
+    run = check(f"{SAMPLES}:Ephemeral", engine="simulate", partitions=1, wrong=wrong, options={"runs": 30})
     assert list(run.violated) == ["uniqueness"] * wrong
 
 

@@ -222,7 +222,8 @@ class CheckedProcess(Runtime):
         if index < len(dictated):
             choice = min(dictated[index], len(options) - 1)
         elif seed:
-            choice = Random(seed * MAX_EFFECTS + index).randrange(len(options))
+            # The sandbox would take this draw for one of the actor.
+            choice = unwatched(lambda: Random(seed * MAX_EFFECTS + index).randrange(len(options)))
         else:
             choice = 0  # in a search, later moves try the other options
         self.chosen.append((choice, options))

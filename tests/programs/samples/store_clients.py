@@ -251,3 +251,25 @@ class Validating(Client):
         spec = Spec(at=moment, day=moment.date())
         assert spec.model_dump() == {"at": moment, "day": moment.date()} and spec.model_dump_json() == text
         assert Spec.model_validate_json(text) == spec and Spec().model_dump() == {"at": None, "day": None}
+
+
+class Moody(Server):
+    port = 7000
+
+    def on_data(self, connection, data):
+        self.write(connection, self.choose([b"1", b"0"]))
+
+
+class Asking(Client):
+    server = Party("server", actor=Moody)
+
+    def main(self):
+        import socket
+
+        with socket.create_connection(("server", 7000)) as connection:
+            connection.sendall(b"?")
+            self.answer = connection.recv(1)
+
+    @invariant
+    def no_answer(self):
+        return getattr(self, "answer", None) != b"0"
