@@ -34,7 +34,7 @@ def _idle_faults(config: ProgramConfig) -> Iterator[tuple[str, str]]:
     """Yield each fault that is switched on and can never happen, with the reason."""
     values = config.values
     protocols = config.world.features & {CONNECTS, "udp"}
-    reasons = {}
+    reasons: dict[str, str] = {}
 
     if config.size == 1:
         reasons |= dict.fromkeys(("partitions", "broken_links", "cut_links"), "there is only one process")
