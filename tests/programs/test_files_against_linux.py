@@ -212,4 +212,7 @@ def test_locks_of_three_processes_that_crash(tmp_path, seed):
     random = Random(seed)
     calls = (CRASH if random.random() < 0.01 else random_call(random, ON_LOCKS) for _ in range(cases(1200)))
     steps = [(me, call) for me in range(3) for call in OPENING]
+    # Random calls seldom show that a failed upgrade loses the shared lock.
+    upgrades = (0, "SH"), (1, "SH"), (0, "EX"), (1, "EX")
+    steps += [(me, f"fcntl.flock(fds[0], fcntl.LOCK_{kind} | fcntl.LOCK_NB)") for me, kind in upgrades]
     compare(steps + [(random.randrange(3), call) for call in calls], tmp_path, 3)
