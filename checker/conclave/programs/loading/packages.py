@@ -102,7 +102,7 @@ def _adjust_drain(serving: Any) -> None:
             register=selector.register, select=lambda timeout: selector.select(0), close=selector.close
         )
 
-    selectors = getattr(serving, "selectors", None)
+    selectors: Any = getattr(serving, "selectors", None)
     if selectors is not None:
         serving.selectors = SimpleNamespace(DefaultSelector=new_selector, EVENT_READ=selectors.EVENT_READ)
 
