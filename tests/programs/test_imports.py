@@ -184,7 +184,7 @@ def test_random_packages_are_imported_as_by_python(jobs, tmp_path, place):
         random = Random(seed)
         modules = random_tree(random, tmp_path / place, f"tree{seed}")
         stub, *wanted = random.sample(modules, 4)
-        replacement = random.choice(["None", "types.SimpleNamespace(done='stub', __spec__=None)"])
+        replacement = random.choice(["None", "types.SimpleNamespace(done='stub', __name__='stub', __spec__=None)"])
         sources.append(
             textwrap.dedent(f"""
                 import importlib, json, sys, types

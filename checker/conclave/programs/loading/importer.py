@@ -120,10 +120,18 @@ class Importer:
         module = self.bootstrap.__import__(name, globals, locals, fromlist, level)
         for member in fromlist or ():
             self._modules.note_use(module, member)
-            stub = self._modules.loaded.get(f"{getattr(module, '__name__', '')}.{member}")
-            if stub is not None and type(module) is ModuleType:  # likewise, Python would not find it
-                vars(module).setdefault(member, stub)
+            self._attach(f"{getattr(module, '__name__', '')}.{member}")
+        if not fromlist:
+            self._attach(name)  # for ``import package.stub as name``
         return module
+
+    def _attach(self, name: str) -> None:
+        """Give a package a stub that is only in ``sys.modules``. Python would look among the checker's modules."""
+        parent, _, child = name.rpartition(".")
+        package = self._modules.loaded.get(parent)
+        stub = self._modules.loaded.get(name)
+        if stub is not None and type(package) is ModuleType:
+            vars(package).setdefault(child, stub)
 
 
 def _is_called_from_c() -> bool:
