@@ -84,10 +84,11 @@ def _set_membership(endpoint: Endpoint, request: bytes, joins: bool) -> None:
 def get_option(endpoint: Endpoint, level: int, name: int) -> bytes:
     key = operator.index(level), operator.index(name)
     is_tcp = endpoint.protocol == "tcp"
+    protocol = IPPROTO_TCP if is_tcp else _socket.IPPROTO_UDP
     facts = _keys(
         SOL_SOCKET,
         SO_TYPE=_socket.SOCK_STREAM if is_tcp else _socket.SOCK_DGRAM,
-        SO_PROTOCOL=0 if endpoint.twin else IPPROTO_TCP if is_tcp else _socket.IPPROTO_UDP,
+        SO_PROTOCOL=0 if endpoint.twin else protocol,
         SO_DOMAIN=endpoint.family,
         SO_ACCEPTCONN=endpoint.is_listening,
     )

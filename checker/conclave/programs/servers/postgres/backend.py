@@ -20,7 +20,8 @@ from conclave.programs.servers.server import Connection
 
 _PLANNED = ("SelectStmt", "InsertStmt", "UpdateStmt", "DeleteStmt")
 _KINDS = {0: "unknown", 705: "unknown"} | {oid: kind for kind, oid in OIDS.items()}
-_RUN, _YIELD = b"run", b"yield"
+_RUN = b"run"
+_YIELD = b"yield"
 """The messages into which a simple query is split, besides Sync."""
 _REMEDY = "see the SQL that it has: conclave help postgres"
 

@@ -15,7 +15,11 @@ Slot = tuple[str, int]
 ENDED = -1, -1
 """Stands for a session whose awaited transaction has ended."""
 
-ACCESS_SHARE, ROW_SHARE, ROW_EXCLUSIVE, SHARE, EXCLUSIVE = 1, 2, 3, 5, 7
+ACCESS_SHARE = 1
+ROW_SHARE = 2
+ROW_EXCLUSIVE = 3
+SHARE = 5
+EXCLUSIVE = 7
 _CONFLICTS = {1: "8", 2: "78", 3: "5678", 4: "45678", 5: "34678", 6: "345678", 7: "2345678", 8: "12345678"}
 """The table "Conflicting Lock Modes" of PostgreSQL's manual. Modes have the numbers that its parser gives them."""
 
