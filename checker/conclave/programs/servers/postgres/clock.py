@@ -15,6 +15,8 @@ INFINITY = 8 * 10**18
 _BLUR = 2 * 10**18
 _FAR = 365 * 86_400 * 10**6
 """A date that is further from now is a constant, such as 'epoch'."""
+_LONG_AGO = 30
+"""More ticks into the past, as for a lease that begins expired, do not lengthen the runs in absolute time."""
 _SAME_TICK = 10
 """Readings in one tick differ by less, and readings in different ticks by more."""
 _FRESH = 480
@@ -75,7 +77,10 @@ class Clock:
 
     def shift(self, value: int, interval: int) -> int:
         milliseconds = _milliseconds(self.exact(interval))
-        self.durations.add(abs(milliseconds))
+        if milliseconds < -_LONG_AGO * self.timing.tick:
+            self.durations.add(-milliseconds % self.timing.tick)
+        else:
+            self.durations.add(abs(milliseconds))
         return value if abs(value) == INFINITY else value + milliseconds * 1000
 
     def subtract(self, a: int, b: int) -> int:
