@@ -60,6 +60,7 @@ class Job(NamedTuple):
     written: the rows that an INSERT has written, or the columns that a query of advisory locks has computed.
     indexed: the table, the key and the values of each entry that an unfinished write has made in a unique index.
     awaited: a lock, or a session whose transaction has to end. None if the job only lets others run.
+    seen: the number of each row that an UPDATE has matched, and its version in the snapshot.
     """
 
     statement: str
@@ -73,6 +74,7 @@ class Job(NamedTuple):
     indexed: tuple[tuple[str, Values, Values], ...] = ()
     awaited: Lock | Connection | None = None
     deadline: Moment | None = None
+    seen: tuple[tuple[int, Values], ...] = ()
     timeout: str = ""
 
 

@@ -127,6 +127,9 @@ class Execution:
             todo = tuple(self._proposed(plan, source, row) for source in plan.source for row in self._query(source))
         elif plan.locking:
             todo = tuple(row["slot"] for row in self._matches(plan))
+            if plan.verb == "UPDATE":
+                seen = tuple((number, values) for number, values in self._scan(plan.schema) if number in todo)
+                self.job = self.job._replace(seen=seen)
         elif any(output.function for output in plan.outputs or []):
             todo = tuple(None for _ in self._query(plan))
         else:
@@ -204,6 +207,12 @@ class Execution:
     def _change(self, plan: Plan, number: int) -> None:
         """Lock, update or delete a row of the snapshot."""
         assert plan.schema is not None
+        if plan.verb == "UPDATE":
+            # PostgreSQL builds and checks the new version before it notices that someone else has the row.
+            seen = dict(self.job.seen)[number]
+            computed: dict[int, str | None] = {position: sql for position, sql in plan.changes.items() if sql}
+            self._filled(plan.schema, seen, computed, _named("c", seen))
+
         slot = plan.schema.name, number
         row = self._database.rows.get(slot)
         if row is None:
