@@ -63,7 +63,10 @@ def all_unknown(request: Request, engine: str, stop: Stop, partial_results: Sequ
 
 def compilation_stopped(request: Request, engine: str, problem: GaveUp) -> Run:
     """Return the result for a model whose compilation timed out or was interrupted."""
+    return all_unknown(request, engine, compilation_stop(request, problem))
+
+
+def compilation_stop(request: Request, problem: GaveUp) -> Stop:
     if request.deadline.remaining == 0:  # the alarm of the time limit looks like an interrupt
         problem = OutOfTime.after(request.deadline)
-    stop = stop_with_remedy(problem.cause, f"{problem}, while the model was being compiled", SMALLER)
-    return all_unknown(request, engine, stop)
+    return stop_with_remedy(problem.cause, f"{problem}, while the model was being compiled", SMALLER)

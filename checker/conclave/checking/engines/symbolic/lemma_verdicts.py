@@ -14,7 +14,7 @@ from conclave.base.numerals import plural
 from conclave.checking.verdicts.certificates import save_certificate, subject_with_sizes
 from conclave.checking.verdicts.states import inapplicable_properties
 from conclave.checking.verdicts.temporal import formula_errors
-from conclave.checking.verdicts.unknown import stopped_by
+from conclave.checking.verdicts.unknown import compilation_stop, stopped_by
 from conclave.language.formulas.final_conditions import reachability_parts
 from conclave.language.formulas.formula import Formula, StepAtom, is_ctl
 from conclave.language.model import Model
@@ -62,6 +62,7 @@ class LemmaCheck:
         limits = Limits(seconds, memory=request.memory >> 20)
         pending = dict(self._properties)
         started = time.perf_counter()
+        subject = None
         try:
             with session(), interruptible(limits):
                 subject = ProofSystem(request.model, self._states, list(pending))
@@ -79,7 +80,8 @@ class LemmaCheck:
                     del pending[claim.name]
                     yield replace(verdict, seconds=time.perf_counter() - started)
         except (GaveUp, KeyboardInterrupt) as problem:
-            stop = stopped_by(problem if isinstance(problem, GaveUp) else Interrupted("interrupted"), limits)
+            cause = problem if isinstance(problem, GaveUp) else Interrupted("interrupted")
+            stop = compilation_stop(request, cause) if subject is None else stopped_by(cause, limits)
             yield from (self._unknown(name, stop) for name in pending)
 
     def _unknown(self, name: str, stop: Stop) -> Verdict:
