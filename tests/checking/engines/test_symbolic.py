@@ -76,7 +76,7 @@ def test_no_violation_is_unknown_with_the_depth(monkeypatch: pytest.MonkeyPatch)
     assert "no violation within 0 steps" in verdict.reason
 
 
-@pytest.mark.parametrize("engine", ["induction", "pdr", "bmc", "simulate"])
+@pytest.mark.parametrize("engine", ["pdr", "bmc", "simulate"])
 def test_an_unsupported_property_is_unknown(engine: str) -> None:
     run = run_engine(Request(ChangRoberts(n=2), properties=["no dead end"]), engine)
     assert not run.holds

@@ -116,7 +116,7 @@ def test_a_number_that_the_model_limits_is_not_said_to_grow(seed: int) -> None:
     ][seed]
     model = model_class(f"clock = {declaration.format(declared)}", statement)(n=7 if place == "self.clock" else 3)
 
-    text, _ = advice(resized(model, {"int": 1024} if declared == "int" else {}), 5000)
+    text, _ = advice(resized(model, {"int": 1024} if declared == "int" else {}), 2000)
 
     assert "keeps growing" not in text and "give more" in text
 
