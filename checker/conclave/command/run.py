@@ -21,7 +21,7 @@ from conclave.language.formulas.formula import is_ltl
 from conclave.language.lemmas import has_dedicated_lemma, lemmas_for
 from conclave.language.parameter_text import shown_parameters
 from conclave.language.properties import Scope
-from conclave.runs.engine_names import AUTO, EXPLORER
+from conclave.runs.engine_names import AUTO, EVERY_N, EXPLORER
 from conclave.runs.request import Option, Request
 from conclave.runs.subject import subject_of
 from conclave.runs.trace import Trace
@@ -186,7 +186,8 @@ def _suggest_every_n(request: Request, result: Run) -> Run:
 
     Measures, and lemmas that name one property, are assumed to be meant for the default parameters.
     """
-    may_hold = {v.property for v in result.verdicts if v.outcome in (Outcome.HOLDS, Outcome.UNKNOWN)}
+    unproved = [v for v in result.verdicts if v.engine != EVERY_N]
+    may_hold = {v.property for v in unproved if v.outcome in (Outcome.HOLDS, Outcome.UNKNOWN)}
     states = [prop for prop in request.selection.states if prop.name in may_hold]
     names = [p.name for p in states if p.scope is Scope.ALWAYS and lemmas_for(request.model, p.name)]
     if shown_parameters(request.model).keys() <= {"n"}:

@@ -210,6 +210,10 @@ def _search_summary(result: Run, everything: bool) -> str:
     stats = result.figures
     reduced = [v for v in result.verdicts if v.engine == POR and stats and v.extent.states == stats.states]
     proofs = [v for v in result.verdicts if v.engine == EVERY_N and v.trace is None]
+    for_this_n = [v for v in result.verdicts if v.engine != EVERY_N and v.outcome is Outcome.HOLDS]
+    if proofs and for_this_n:  # "every n" must not stand below a property that was proved for one n only
+        proofs = for_this_n
+
     # Verdicts of different engines differ in scope. The one that is shown should go with the figures.
     candidates = reduced or proofs or result.verdicts
     lines = [wrap_text(candidates[0].scope)] if candidates else []

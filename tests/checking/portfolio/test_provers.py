@@ -12,6 +12,7 @@ from conclave.checking.engine import engines
 from conclave.checking.engines.auto.engine import Portfolio
 from conclave.checking.loading.find_model import find_model
 from conclave.checking.run_engine import run_engine
+from conclave.command.show import show_run
 from conclave.runs.progress import Progress
 from conclave.runs.request import Request
 from conclave.runs.verdict import Outcome, Verdict
@@ -29,6 +30,18 @@ def test_a_proof_for_every_n_ends_the_search_and_says_what_it_leaves_open(monkey
     assert (verdict.outcome, verdict.engine) == (Outcome.HOLDS, "every-n")
     assert run.notes[-1].endswith("beside the explorer: for every n, runs without a model error")
     assert run.holds
+
+
+def test_the_summary_says_every_n_only_if_all_proofs_are_for_every_n(capsys: pytest.CaptureFixture[str]) -> None:
+    request = Request(Token(n=3), "token", ["one works"])
+    for_every_n = run_engine(request, "every-n")
+    for_three = run_engine(replace(request, properties=["no model error"]), "explorer")
+
+    show_run(for_every_n)
+    assert "interleavings, every n" in capsys.readouterr().out
+
+    show_run(replace(for_every_n, verdicts=(*for_every_n.verdicts, *for_three.verdicts)))
+    assert "interleavings, n=3" in capsys.readouterr().out
 
 
 def test_a_violation_with_another_number_of_nodes_is_not_reported() -> None:
