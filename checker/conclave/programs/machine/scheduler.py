@@ -126,6 +126,7 @@ class Machine:
 
     def spawn(self, function: Callable[[], object], is_daemon: bool = True) -> Thread:
         def run() -> None:
+            _unfinished.add(getcurrent())
             try:
                 function()
             except GreenletExit:
@@ -135,6 +136,8 @@ class Machine:
                     notice_exception()
                     self.error = error
                     self.is_halted = True
+            finally:
+                _unfinished.discard(getcurrent())
 
         least = MAIN_THREAD if self._scheduler is None else MAIN_THREAD + 1
         thread = Thread(lowest_free((other.ident for other in self.threads), least), is_daemon, run)
@@ -299,6 +302,8 @@ class Phrase(str):
 
 
 _discarded: dict[int, list[Thread]] = {}
+_unfinished: set[greenlet] = set()
+"""Keeps waiting threads from the garbage collector. On Python 3.15, collecting one can crash the interpreter."""
 
 
 @contextmanager
