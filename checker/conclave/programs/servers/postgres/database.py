@@ -33,12 +33,17 @@ class Table(NamedTuple):
 
 
 class Row(NamedTuple):
-    """``pending`` is what the session that holds the row's lock sees. None is a version in which there is no row."""
+    """``pending`` is what the session that holds the row's lock sees. None is a version in which there is no row.
+
+    superseded: the keys of versions that this session has written and replaced. They stay in the indexes, and make
+        others wait, until its transaction ends.
+    """
 
     committed: Values | None
     pending: Values | None
     locker: Connection | None = None
     is_written: bool = False
+    superseded: tuple[Values, ...] = ()
 
     def seen_by(self, connection: Connection | None) -> Values | None:
         return self.pending if self.locker == connection else self.committed

@@ -52,6 +52,17 @@ def _named(prefix: str, values: Values, first: int = 0) -> Names:
     return {f"{prefix}{k}": plain(value) for k, value in enumerate(values, first)}
 
 
+def _overwritten(schema: Schema, row: Row, values: Values | None) -> Row:
+    """Return a row after its locker has written a new version."""
+    superseded = row.superseded
+    if row.pending is not None and row.pending != row.committed:
+        indexed = {position for key in schema.keys for position in key}
+        entry = tuple(value if position in indexed else None for position, value in enumerate(row.pending))
+        if entry not in superseded:
+            superseded = (*superseded, entry)
+    return row._replace(pending=values, is_written=True, superseded=superseded)
+
+
 class Execution:
     """One attempt to finish ``job``. After ``Wait``, the job holds the progress, and another attempt goes on."""
 
@@ -229,7 +240,7 @@ class Execution:
         if plan.verb == "UPDATE":
             values = self._update(plan, slot, _named("c", values))
         elif plan.verb == "DELETE":
-            self._database.rows[slot] = self._database.rows[slot]._replace(pending=None, is_written=True)
+            self._database.rows[slot] = _overwritten(plan.schema, self._database.rows[slot], None)
         self._emit(plan, values)
 
     def _lock_row(self, slot: Slot) -> Values | None:
@@ -246,7 +257,7 @@ class Execution:
         values = self._filled(plan.schema, row.pending, plan.changes, names)
         self._database.rows[slot] = row._replace(is_written=True)
         self._require_unique(plan.schema, values, slot[1])
-        self._database.rows[slot] = row._replace(pending=values, is_written=True)
+        self._database.rows[slot] = _overwritten(plan.schema, row, values)
         return values
 
     def _proposed(self, plan: Plan, source: Plan, row: Names) -> Values:
@@ -317,7 +328,8 @@ class Execution:
                     raise Wait(other)
             for number, row in self._database.rows_of(schema.name):
                 is_open = row.locker not in (None, self._me) and row.is_written
-                if is_open and (is_equal(row.committed, key) or is_equal(row.pending, key)):
+                versions = (row.committed, row.pending, *row.superseded)
+                if is_open and any(is_equal(version, key) for version in versions):
                     raise Wait(row.locker)
                 if number != own and is_equal(row.seen_by(self._me), key):
                     return number
