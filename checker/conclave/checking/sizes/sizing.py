@@ -10,6 +10,7 @@ import ast
 from collections.abc import Mapping
 from contextlib import suppress
 from dataclasses import replace
+from math import perm
 from typing import Any
 
 from conclave.base.deadline import Cause, GaveUp, interruptible
@@ -29,6 +30,7 @@ from conclave.language.data.sizes import (
     describe_sizes,
     open_sizes,
     resized,
+    size_overrides,
 )
 from conclave.language.model import Model
 from conclave.language.network import Order, fifo_networks
@@ -36,6 +38,7 @@ from conclave.language.properties import NO_MODEL_ERROR
 from conclave.runs.engine_names import AUTO, BDD, EXPLORER, POR
 from conclave.runs.pumping import find_pump
 from conclave.runs.request import Request
+from conclave.runs.subject import subject_of
 from conclave.runs.verdict import Outcome, Run, Stop, Verdict
 
 MAX_CAPACITY = 128
@@ -49,8 +52,14 @@ _PROBE_ROUNDS = 2
 """How often the sizes are enlarged for such a search."""
 _SIZING_STATES = 3_000_000
 """State limit of a search that only determines sizes."""
-_FIRST_POR_CAPACITY = 8
-"""The minimum capacity of a FIFO link with which partial-order reduction starts."""
+_FIRST_CAPACITY = 8
+"""The capacity of a FIFO link with which partial-order reduction starts, and the explorer at most."""
+_FIRST_SLOTS = 80
+"""The explorer starts with shorter links if they would hold more messages than this in all. With many nodes, each
+further slot multiplies the states that it finds until a link that grows forever is full.
+"""
+_LINK_BITS = 63
+"""A link whose messages have at most this many bits takes one word of the state."""
 
 
 def check_with_sizing(request: Request, engine: str) -> Run:
@@ -153,8 +162,11 @@ class _SizeSearch:
         model = self._request.model
         if self._engine == POR:  # each round would repeat the proof, and longer links cost next to nothing
             links = fifo_networks(model)
-            longer = {name: max(size, _FIRST_POR_CAPACITY) for name, size in _values(model).items() if name in links}
+            longer = {name: max(size, _FIRST_CAPACITY) for name, size in _values(model).items() if name in links}
             model = resized(model, longer)
+        elif self._engine in (EXPLORER, AUTO) and (guess := _guess_capacities(self._request)):
+            with suppress(ModelMistake):
+                return self._search(resized(model, guess))
 
         # A search that resumes needs the sizes with which its states were written.
         directory = self._request.options.get("checkpoint")
@@ -307,6 +319,26 @@ class _SizeSearch:
         if is_enough and not self._growth_reason:
             sizes = tuple(describe_sizes(result.model))
         return replace(result, verdicts=tuple(map(restore, result.verdicts)), sizes=sizes)
+
+
+def _guess_capacities(request: Request) -> dict[str, int]:
+    """Return the capacities with which open FIFO links start, if their messages are small.
+
+    Few algorithms get along with one message on a link, and each overflow costs a compilation. A link within one word
+    costs the search little, unless whole states are written to files or sent to other machines.
+    """
+    model = request.model
+    if not subject_of(model).has_compiled_steps or any(map(request.options.get, ("disk", "checkpoint", "cluster"))):
+        return {}
+
+    guess = {}
+    for name in fifo_networks(model) & _values(model).keys() - size_overrides(model).keys():
+        links = model.networks[name]
+        fitting = _LINK_BITS // max(1, links.carries.bits)
+        share = _FIRST_SLOTS // max(1, perm(links.node.size, 2))
+        if fitting >= INITIAL_SIZE:
+            guess[name] = min(fitting, max(share, INITIAL_SIZE), _FIRST_CAPACITY)
+    return guess
 
 
 def _values(model: Model) -> dict[str, int]:
