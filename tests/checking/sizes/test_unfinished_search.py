@@ -105,7 +105,7 @@ def test_the_suggested_size_is_the_largest_with_as_few_states(name: str, n: int,
 @pytest.mark.parametrize("seed", range(4))
 def test_a_number_that_the_model_limits_is_not_said_to_grow(seed: int) -> None:
     random = Random(seed)
-    limit = random.randrange(300, 900)
+    limit = 100 * random.randrange(300, 900)  # too many states for one slice of the search
     declared = random.choice([f"Range({limit + 1})", "int"])
     declaration, place = random.choice([("Var({})", "self.clock"), ("Var(Map(Node, {}))", "self.clock[i]")])
     statement = [
@@ -116,7 +116,7 @@ def test_a_number_that_the_model_limits_is_not_said_to_grow(seed: int) -> None:
     ][seed]
     model = model_class(f"clock = {declaration.format(declared)}", statement)(n=7 if place == "self.clock" else 3)
 
-    text, _ = advice(resized(model, {"int": 1024} if declared == "int" else {}), 2000)
+    text, _ = advice(resized(model, {"int": 1 << 17} if declared == "int" else {}), 2000)
 
     assert "keeps growing" not in text and "give more" in text
 
