@@ -12,6 +12,8 @@ from typing import Any
 
 import z3
 
+from conclave.smt.connectives import ite
+
 Term = Any
 """A Z3 term."""
 
@@ -66,7 +68,7 @@ def rebound(number: Number, low: int, high: int) -> Number:
 
 
 def choose(condition: Term, a: Number, b: Number, low: int, high: int) -> Number:
-    return _build(lambda width: z3.If(condition, rebase(a, low, width), rebase(b, low, width)), low, high)
+    return _build(lambda width: ite(condition, rebase(a, low, width), rebase(b, low, width)), low, high)
 
 
 def equal(a: Number, b: Number) -> Term:

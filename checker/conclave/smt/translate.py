@@ -9,13 +9,14 @@ import z3
 
 from conclave.base.deadline import check_deadlines
 from conclave.smt import numbers, queue_slots
+from conclave.smt.connectives import and_, ite, not_, or_
 from conclave.smt.numbers import Number, Term
 from conclave.transitions.expr import Expr, Op, Sort, postorder
 
 Translated = Any
 """A Boolean term, a ``Number`` or a ``SlotQueue``."""
 
-_LOGIC: dict[Op, Callable[..., Term]] = {Op.NOT: z3.Not, Op.AND: z3.And, Op.OR: z3.Or, Op.ITE: z3.If}
+_LOGIC: dict[Op, Callable[..., Term]] = {Op.NOT: not_, Op.AND: and_, Op.OR: or_, Op.ITE: ite}
 _QUEUES: dict[Op, Callable[..., Translated]] = {
     Op.PUSH: queue_slots.push,
     Op.PREPEND: queue_slots.prepend,

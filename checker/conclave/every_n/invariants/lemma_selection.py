@@ -20,6 +20,9 @@ from conclave.smt.solvers import check, new_context
 
 SEEDS = (0, 1, 2)
 
+UNSPLIT_RLIMIT = 200_000
+"""Z3's resource limit for a query that may be split into cases instead."""
+
 FIRST_RLIMIT = 1_000_000
 """Z3's resource limit for the first attempts."""
 
@@ -52,13 +55,24 @@ class LemmaSelector:
         self._rules = rules
         self._count_cases = cache(lambda lemma: self._instance.count_cases(lemma.closed))
 
-    def refute(self, formulas: Sequence[Term], lemmas: Sequence[Lemma], target: Lemma | None = None) -> LemmaCore:
+    def refute(
+        self, formulas: Sequence[Term], lemmas: Sequence[Lemma], target: Lemma | None = None, cases: Sequence[Term] = ()
+    ) -> LemmaCore:
         """Return lemmas that contradict ``formulas`` for every number of nodes, or None if none are found.
 
-        Lemmas with few instantiations and ``target`` are tried first, then those that suffice in the small instance. If
-        the small instance satisfies the formulas and all lemmas, no refutation exists.
+        Lemmas with few instantiations and ``target`` are tried first, then each of the exhaustive ``cases`` by itself,
+        then the lemmas that suffice in the small instance. If the small instance satisfies the formulas and all lemmas,
+        no refutation exists.
         """
         simple = [lemma for lemma in lemmas if lemma is target or lemma.is_simple]
+        core = None
+        if cases:
+            core = self._first_core(formulas, [_Attempt(simple, use_mbqi=False, rlimit=UNSPLIT_RLIMIT)])
+            if core is None:
+                core = self._by_cases(formulas, lemmas, cases)
+        if core is not None:
+            return core
+
         first = [
             _Attempt(simple, use_mbqi=False, rlimit=FIRST_RLIMIT),
             _Attempt(lemmas, use_mbqi=False, rlimit=FIRST_RLIMIT),
@@ -82,6 +96,15 @@ class LemmaSelector:
         if len(relevant) < len(lemmas):
             return self._first_core(formulas, [*short, *long])
         return self._first_core(formulas, [*long, *short])
+
+    def _by_cases(self, formulas: Sequence[Term], lemmas: Sequence[Lemma], cases: Sequence[Term]) -> LemmaCore:
+        used: set[Lemma] = set()
+        for case in cases:
+            core = self._first_core([*formulas, case], [_Attempt(lemmas, use_mbqi=False, rlimit=SHORT_RLIMIT)])
+            if core is None:
+                return None
+            used.update(core)
+        return [lemma for lemma in lemmas if lemma in used]
 
     @cached_property
     def _instance(self) -> SmallInstance:
@@ -115,6 +138,7 @@ def try_unsat_core(text: str, use_mbqi: bool, rlimit: int, seed: int, names: Seq
     """
     check_deadlines()
 
+    _keep_freed_memory()
     context = new_context()
     solver = z3.SimpleSolver(ctx=context)
     solver.set("smt.random_seed", seed)
@@ -127,3 +151,12 @@ def try_unsat_core(text: str, use_mbqi: bool, rlimit: int, seed: int, names: Seq
         return None
     core = {flag.decl().name() for flag in solver.unsat_core()}
     return [name for name in names if name in core]
+
+
+@cache
+def _keep_freed_memory() -> None:
+    """Let each context reuse the pages of the last one. New pages take longer than an easy query.
+
+    glibc keeps free memory of up to twice the size of the largest block that it has unmapped, if that is below 32 MiB.
+    """
+    bytes(30 * 2**20)

@@ -161,7 +161,7 @@ def prove_inductive(
         used: Sequence[Lemma] | None = [lemma]
         if step.is_first or step.changes(lemma.formula):
             violation = [step.guard, *lemma.violation_after(step)]
-            used = selector.refute(violation, () if step.is_first else lemmas, target=lemma)
+            used = selector.refute(violation, () if step.is_first else lemmas, target=lemma, cases=step.cases)
         return None if used is None else [known.index(other) for other in used]
 
     steps = (rules.initially, *rules.steps)

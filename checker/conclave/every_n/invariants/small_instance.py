@@ -140,11 +140,21 @@ class SmallInstance:
         return minimal
 
     def _minimal_core(self, flags: Sequence[Term], assumed: Sequence[Lemma]) -> Sequence[Lemma]:
-        """Shrink ``assumed`` to a minimal core by deletion. Return all of it if it is not known to suffice."""
-        kept = initial = self._core(flags, assumed) or assumed
-        for lemma in initial:
-            if lemma in kept:
-                kept = self._core(flags, [other for other in kept if other is not lemma]) or kept
+        """Shrink ``assumed`` to a minimal core by deletion. Return all of it if it is not known to suffice.
+
+        The result does not depend on the cores that Z3 reports, which vary with its earlier queries.
+        """
+        core = self._core(flags, assumed)
+        if core is None:
+            return assumed
+
+        kept = assumed
+        for lemma in reversed(assumed):
+            others = [other for other in kept if other is not lemma]
+            smaller = self._core(flags, others) if lemma in core else core
+            if smaller is not None:
+                core = smaller
+                kept = others
         return kept
 
     def _core(self, flags: Sequence[Term], assumed: Sequence[Lemma]) -> Sequence[Lemma] | None:

@@ -6,6 +6,8 @@ from functools import lru_cache
 import z3
 
 from conclave.every_n.translation.signature import ScalarKind, Term
+from conclave.every_n.translation.term_views import subviews, view_of
+from conclave.smt.connectives import and_
 from conclave.smt.solvers import check
 
 HAVOC_PREFIX = "any!"
@@ -16,7 +18,7 @@ DETERMINED_PREFIX = f"{HAVOC_PREFIX}told!"
 
 
 def is_havoc(term: Term) -> bool:
-    return z3.is_app(term) and str(term.decl().name()).startswith(HAVOC_PREFIX)
+    return view_of(term).name.startswith(HAVOC_PREFIX)
 
 
 def with_sizes(term: Term, sizes: Mapping[Term, int]) -> Term:
@@ -30,36 +32,19 @@ def range_of(kind: ScalarKind, sizes: Mapping[Term, int]) -> range:
 
 def subterms(formula: Term, is_deep: bool = True) -> Iterator[Term]:
     """Yield each subterm once, in post-order. ``is_deep`` enters quantifiers, whose variables are de Bruijn indices."""
-    # The walk uses Z3's pointers, which ``formula`` keeps alive: a Python object for each edge would take most time.
-    context = formula.ctx
-    reference = context.ref()
-    seen: set[int] = set()
-    stack = [(formula.as_ast(), False)]
-    while stack:
-        ast, is_ready = stack.pop()
-        if is_ready:
-            yield z3.z3._to_expr_ref(ast, context)
-        elif ast.value not in seen:
-            seen.add(ast.value)
-            stack.append((ast, True))
-            kind = z3.Z3_get_ast_kind(reference, ast)
-            if kind == z3.Z3_APP_AST:
-                count = z3.Z3_get_app_num_args(reference, ast)
-                stack += [(z3.Z3_get_app_arg(reference, ast, k), False) for k in range(count)]
-            elif kind == z3.Z3_QUANTIFIER_AST and is_deep:
-                stack.append((z3.Z3_get_quantifier_body(reference, ast), False))
+    return (view.term for view in subviews(formula, is_deep))
 
 
 @lru_cache(maxsize=4096)
 def symbols_in(formula: Term) -> frozenset[str]:
-    return frozenset(term.decl().name() for term in subterms(formula) if z3.is_app(term))
+    return frozenset(view.name for view in subviews(formula) if view.operator is not None)
 
 
 def is_unsat(rlimit: int, *formulas: Term) -> bool:
     """Return whether Z3 refutes ``formulas`` within the resource limit."""
     solver = z3.SimpleSolver()
     solver.set("rlimit", rlimit)
-    solver.add(*formulas)
+    solver.add(and_(*formulas))
     return bool(check(solver) == z3.unsat)
 
 
@@ -77,15 +62,8 @@ def open_quantifier(quantifier: Term) -> tuple[list[Term], Term]:
     return names, z3.substitute_vars(quantifier.body(), *reversed(names))
 
 
-_HAS_QUANTIFIERS = z3.Probe("has-quantifiers")
-
-
 def has_quantifier(formula: Term) -> bool:
-    """Ask Z3 whether a term contains a quantifier, which spares a traversal in Python."""
-    goal = z3.Goal()
-    # A goal takes only formulas, so any other term is wrapped in an equation.
-    goal.add(formula if z3.is_bool(formula) else formula == formula)
-    return bool(_HAS_QUANTIFIERS(goal))
+    return view_of(formula).has_quantifier
 
 
 def outermost_quantifiers(formula: Term) -> list[Term]:

@@ -18,6 +18,8 @@ from typing import Any
 
 import z3
 
+from conclave.smt.connectives import and_
+
 Term = Any
 """A Z3 term or formula."""
 
@@ -27,6 +29,7 @@ INT_LIMIT = z3.Int("end of int")
 """The type ``int`` has the values from ``-INT_LIMIT`` up to, but excluding, ``INT_LIMIT``."""
 TRUE = z3.BoolVal(True)
 FALSE = z3.BoolVal(False)
+_TRUTH_VALUES = {z3.Z3_L_TRUE: True, z3.Z3_L_FALSE: False}
 
 MAX_ENUMERATED_VALUES = 16
 """A type with at most this many values, whatever n is, counts as small."""
@@ -83,7 +86,7 @@ class ScalarKind:
         if self.high is None:
             in_range = self.low <= term
         else:
-            in_range = z3.And(self.low <= term, term < self.high)
+            in_range = and_(self.low <= term, term < self.high)
         return z3.Or(term == NIL, in_range) if self.optional else in_range
 
     def value(self, parts: Sequence[Term]) -> Term:
@@ -211,11 +214,7 @@ def as_term(value: object) -> Term:
 def as_bool(formula: Term) -> bool | None:
     """Return the truth value of a formula that simplifies to a constant, and otherwise None."""
     simplified = z3.simplify(formula)
-    if z3.is_true(simplified):
-        return True
-    if z3.is_false(simplified):
-        return False
-    return None
+    return _TRUTH_VALUES.get(z3.Z3_get_bool_value(simplified.ctx_ref(), simplified.ast))
 
 
 class KindMismatch(TypeError):

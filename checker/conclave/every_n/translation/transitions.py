@@ -46,6 +46,7 @@ from conclave.language.model import Model, Rule, RuleAction
 from conclave.language.network import Order
 from conclave.language.rules import RuleKind, Timing
 from conclave.language.timers import tick
+from conclave.smt.connectives import and_
 
 _LANGUAGE = Path(language.__file__).parent
 _SATISFIABILITY_EFFORT = 1_000_000
@@ -83,6 +84,14 @@ class GuardedTransition:
         if key not in self._preconditions:
             self._preconditions[key] = formula, self._precondition(formula)  # without the formula, Z3 reuses its id
         return self._preconditions[key][1]
+
+    @cached_property
+    def cases(self) -> list[Term]:
+        """A case for each value of the first enumeration among the arguments, such as the kind of a message."""
+        for constant in (part for argument in self.arguments for part in constants_of(argument)):
+            if isinstance(constant, z3.DatatypeRef):
+                return [constant == member for member in signature.member_terms(constant.sort())]
+        return []
 
     @cached_property
     def _preconditions(self) -> dict[int, tuple[Term, Term]]:
@@ -176,10 +185,10 @@ def translate_rules(model: Model, counts_messages: bool = False) -> TranslatedRu
         results = [translate_or_refuse(vocabulary, rule, leaves) for rule in rules]
         ticks = {rule.name for rule in model.rules if rule.timing is Timing.TICK}
         results = [_with_urgency(step, results, model) if step.name in ticks else step for step in results]
-        steps = [step for step in results if _may_be_satisfiable(vocabulary, step.guard)]
-        changed = {name for step in results for name in constants if _may_change(vocabulary, step, name)}
+        changed = {name for name in constants if any(_may_change(vocabulary, step, name) for step in results)}
         constants = {name: start for name, start in constants.items() if name not in changed}
 
+    steps = [step for step in results if _may_be_satisfiable(vocabulary, step.guard)]
     mutable = {name: leaf for name, leaf in leaves.items() if name not in constants}
     impossible = [replace(t, writes={}, leaves=mutable, is_impossible=True) for t in results if t not in steps]
     return TranslatedRules(vocabulary, mutable, steps, initial_transition(vocabulary, mutable), impossible=impossible)
@@ -450,9 +459,8 @@ def _may_vary(translator: RuleTranslator, weight: Any) -> bool:
 
 def _may_be_satisfiable(vocabulary: Vocabulary, *conditions: Term) -> bool:
     """Return False only if the quantifier-free conjuncts of ``conditions`` are unsatisfiable."""
-    parts = [part for part in conjuncts(z3.And(conditions)) if not has_quantifier(part)]
-    typed = (formula for part in parts for formula in (part, *vocabulary.typing(part)))
-    return not is_unsat(_SATISFIABILITY_EFFORT, *typed)
+    plain = and_(*(part for part in conjuncts(z3.And(conditions)) if not has_quantifier(part)))
+    return not is_unsat(_SATISFIABILITY_EFFORT, plain, *vocabulary.typing(plain))
 
 
 def _may_change(vocabulary: Vocabulary, step: GuardedTransition, name: str) -> bool:

@@ -10,9 +10,9 @@ import z3
 
 from conclave.base.errors import ModelMistake, Position
 from conclave.every_n.translation.evidence import Witness
-from conclave.every_n.translation.formulas import subterms
 from conclave.every_n.translation.records import AnyKind
 from conclave.every_n.translation.signature import INT_LIMIT, NIL, Leaf, N, ScalarKind, Term, is_term
+from conclave.every_n.translation.term_views import subviews
 from conclave.language.data.domains import Domain, Fifo
 
 
@@ -144,8 +144,8 @@ class Vocabulary:
         """Return the type invariants for all reads in ``formula`` outside of quantifiers."""
         facts = [self.min_nodes <= N, *(kind.low > NIL for kind in self.declared.values())]
         leaves = self.leaves
-        for term in filter(z3.is_app, subterms(formula, is_deep=False)):
-            leaf = leaves.get(term.decl().name())
+        for view in subviews(formula, is_deep=False):
+            leaf = leaves.get(view.name)
             if leaf is not None and leaf.value.low is not None:
-                facts.append(leaf.value.contains(term))
+                facts.append(leaf.value.contains(view.term))
         return facts

@@ -8,6 +8,7 @@ import z3
 from conclave.base.errors import Position
 from conclave.every_n.translation.formulas import subterms
 from conclave.every_n.translation.signature import TRUE, Leaf, Term, as_bool
+from conclave.smt.connectives import and_
 
 Keys = tuple[Term, ...]
 
@@ -47,7 +48,7 @@ class Write:
             else:
                 conditions.append(place == key)
 
-        hit = z3.substitute(z3.And(conditions), *bindings.values())
+        hit = z3.substitute(and_(*conditions), *bindings.values())
         rest = [loop.variable for loop in self.loop_vars if loop.variable.get_id() not in bindings]
         is_hit = z3.Exists(rest, hit) if rest else hit
         return is_hit, z3.substitute(self.value, *bindings.values())
@@ -93,4 +94,5 @@ def are_trivially_independent(variable: Term, accesses: Sequence[Access]) -> boo
 
 
 def mentions(formula: Term, variable: Term) -> bool:
-    return any(term.eq(variable) for term in subterms(formula))
+    address = variable.ast.value
+    return any(term.ast.value == address for term in subterms(formula))

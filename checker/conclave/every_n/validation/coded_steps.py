@@ -12,6 +12,7 @@ import z3
 from conclave.base.errors import Position
 from conclave.every_n.invariants.structures import NONE
 from conclave.every_n.translation.signature import Leaf, Term, as_bool
+from conclave.every_n.translation.term_views import name_of
 from conclave.every_n.translation.transitions import GuardedTransition
 from conclave.every_n.translation.writes import LoopVariable, Write, value_after
 from conclave.every_n.validation.errors import TranslationMismatch
@@ -91,7 +92,8 @@ class CodedStep:
                 pairs = self._expected_entries(leaf, instance, before.tables[k], after[k])
                 checks[name] = [partial(before.has_value, self._after[name], *entry) for entry in pairs]
                 for added, loop_vars in self._added[name]:
-                    iteration = {str(x.variable): instance.random_value(x.variable, self._random) for x in loop_vars}
+                    names = (name_of(loop.variable) for loop in loop_vars)
+                    iteration = {name: instance.random_value(name, self._random) for name in names}
                     checks[name].append(partial(before.is_added, leaf, added, iteration, after[k]))
             elif before.tables[k] != after[k] and not self.step.is_first:
                 raise TranslationMismatch(f"{label} changes {leaf.title}, and its formula does not", self._position)

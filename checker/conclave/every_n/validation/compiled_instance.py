@@ -16,6 +16,7 @@ from conclave.every_n.validation.errors import Inconclusive
 from conclave.language.data.sizes import INT_SIZE, NEGATIVE_INT_SIZE, SIZES, Size, open_sizes, size_overrides
 from conclave.language.data.types import FifoLeaf, MapType, ScalarLeaf, Type
 from conclave.language.model import InitialKind, InitialValues, Model
+from conclave.smt.connectives import and_
 from conclave.smt.numbers import Number, Term, width_of
 from conclave.smt.solvers import check
 from conclave.smt.state_conditions import initial_conditions, type_constraints
@@ -55,7 +56,7 @@ def with_size(model: Model, size: InstanceSize) -> Model:
 
 @dataclass
 class SolverBudget:
-    """Z3 resource units shared by several queries. About three million take a second."""
+    """Z3 resource units shared by several queries. About five million take a second."""
 
     remaining: int
 
@@ -179,8 +180,8 @@ class CompiledInstance:
             return None
 
         typing = {id(inv): inv for cell in sorted(cells_in([query])) if (inv := self._typing.get(cell)) is not None}
-        solver = z3.SolverFor("QF_BV")
-        solver.add(*typing.values(), self._translator.truth(query))
+        solver = z3.SolverFor("QF_FD")
+        solver.add(and_(*typing.values(), self._translator.truth(query)))
         result = budget.solve(solver)
         if result == z3.unknown:
             raise Inconclusive

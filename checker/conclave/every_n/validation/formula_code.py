@@ -14,9 +14,10 @@ from typing import Any
 import z3
 
 from conclave.every_n.invariants.structures import NONE, enum_index
-from conclave.every_n.translation.formulas import DETERMINED_PREFIX, is_havoc, subterms
+from conclave.every_n.translation.formulas import DETERMINED_PREFIX, is_havoc
 from conclave.every_n.translation.majorities import majority_body
 from conclave.every_n.translation.signature import NIL, Leaf, N, Term
+from conclave.every_n.translation.term_views import TermView, name_of, subviews
 from conclave.every_n.translation.vocabulary import Vocabulary
 
 Function = Callable[..., Any]
@@ -79,48 +80,48 @@ class FormulaCompiler:
 
     def _scope(self, formula: Term, bound: list[str], lines: list[str], indent: str) -> str:
         """Return the expression for ``formula``, and append the statements that it needs to ``lines``."""
-        parts = list(subterms(formula, is_deep=False))
-        children = [_child_ids(term) for term in parts]
+        views = list(subviews(formula, is_deep=False))
+        children = [() if view.operator is None else view.parts for view in views]
         uses = Counter(chain(*children))
-        emitted: dict[int, tuple[str, int]] = {}
+        emitted: dict[TermView, tuple[str, int]] = {}
 
-        for term, ids in zip(parts, children, strict=True):
-            text, depth = self._term(term, [emitted[k] for k in ids], bound, lines, indent)
+        for view, parts in zip(views, children, strict=True):
+            text, depth = self._term(view, [emitted[part] for part in parts], bound, lines, indent)
             has_havoc = "U(" in text and len(text) < _MAX_INLINE_CHARS  # query the oracle only where the value matters
-            is_shared = uses[term.get_id()] > 1 and depth > 0 and not has_havoc
+            is_shared = uses[view] > 1 and depth > 0 and not has_havoc
             if is_shared or depth > _MAX_NESTING:
                 name = f"t{next(self._numbers)}"
                 lines.append(f"{indent}{name} = {text}")
                 text = name
                 depth = 0
-            emitted[term.get_id()] = text, depth
-        return emitted[formula.get_id()][0]
+            emitted[view] = text, depth
+        return emitted[views[-1]][0]
 
     def _term(
-        self, term: Term, children: Sequence[tuple[str, int]], bound: list[str], lines: list[str], indent: str
+        self, view: TermView, children: Sequence[tuple[str, int]], bound: list[str], lines: list[str], indent: str
     ) -> tuple[str, int]:
-        """Return the expression for ``term`` and its nesting depth, given those of its children."""
+        """Return the expression for a term and its nesting depth, given those of its children."""
+        term = view.term
+        kind = view.operator
         if z3.is_quantifier(term):
             return self._quantifier(term, bound, lines, indent), 1
-        if z3.is_var(term):
+        if kind is None:
             return bound[-1 - z3.get_var_index(term)], 0  # a de Bruijn index counts from the innermost variable
 
         parts = [text for text, _ in children]
         depth = 1 + max((depth for _, depth in children), default=-1)
-        declaration = term.decl()
-        kind = declaration.kind()
         if kind in _INFIX_OPERATORS:
             if not parts:  # an empty conjunction is true, an empty disjunction false
                 return str(kind == z3.Z3_OP_AND), depth
             return f"({_INFIX_OPERATORS[kind].join(parts)})", depth
         if kind in _TEMPLATES:
             return _TEMPLATES[kind].format(*parts), depth
-        if z3.is_int_value(term):
+        if kind == z3.Z3_OP_ANUM:
             return f"({term.as_long()})", 0
         if kind == z3.Z3_OP_DT_CONSTRUCTOR:
             return str(enum_index(term)), 0
 
-        name = declaration.name()
+        name = view.name
         if kind != z3.Z3_OP_UNINTERPRETED:
             raise NotImplementedError(f"{name} in a formula")
 
@@ -131,12 +132,12 @@ class FormulaCompiler:
         key = f"({''.join(f'{part}, ' for part in parts)})"
         if name in self.table_index:
             table = f"T[{self.table_index[name]}]"
-            if term.sort() == z3.BoolSort():
+            if z3.is_bool(term):
                 return f"({key} in {table})", 1
             return f"{table}[{key}]", 1
-        if term.eq(N):
+        if name == name_of(N):
             return "n", 0
-        if term.eq(NIL):
+        if name == name_of(NIL):
             return "NONE", 0
         if is_havoc(term):
             return f"U({name!r}, {self._range_index(term.sort(), None)}, {key})", 1
@@ -221,14 +222,6 @@ class FormulaCompiler:
         return len(self.ranges) - 1
 
 
-def _child_ids(term: Term) -> list[int]:
-    """Return the ids of the arguments, without a Python object for each. A quantifier has none."""
-    if not z3.is_app(term):
-        return []
-    context = term.ctx_ref()
-    return [z3.Z3_get_ast_id(context, z3.Z3_get_app_arg(context, term.ast, k)) for k in range(term.num_args())]
-
-
 def _conjuncts(formula: Term, is_true: bool) -> Iterator[tuple[Term, bool]]:
     """Split "``formula`` has the value ``is_true``" into a conjunction of (subformula, value) pairs."""
     if z3.is_not(formula):
@@ -244,5 +237,5 @@ def _conjuncts(formula: Term, is_true: bool) -> Iterator[tuple[Term, bool]]:
 
 
 def has_havoc_values(formula: Term, ignore_determined: bool = False) -> bool:
-    names = (str(term.decl().name()) for term in subterms(formula) if is_havoc(term))
+    names = (view.name for view in subviews(formula) if is_havoc(view.term))
     return any(not (ignore_determined and name.startswith(DETERMINED_PREFIX)) for name in names)

@@ -14,6 +14,7 @@ from conclave.every_n.translation.evidence import ChoiceWitness, Meaning, SumWit
 from conclave.every_n.translation.formulas import is_havoc
 from conclave.every_n.translation.majorities import majority_body
 from conclave.every_n.translation.signature import ScalarKind, Term
+from conclave.every_n.translation.term_views import name_of, view_of
 from conclave.every_n.translation.vocabulary import Vocabulary
 
 
@@ -69,26 +70,25 @@ class FormulaGraph:
 
     def node(self, term: Term, bound: tuple[Symbol, ...] = ()) -> FormulaNode:
         """Convert ``term``. ``bound`` has the variables of the enclosing quantifiers, outermost first."""
-        key = term.get_id(), bound
+        key = term.ast.value, bound
         if key not in self._cache:
-            self._cache[key] = term, self._read(term, bound)  # the term is kept, or Z3 might reuse its id
+            self._cache[key] = term, self._read(term, bound)  # the term is kept, or Z3 might reuse its address
         return self._cache[key][1]
 
     def _read(self, term: Term, bound: tuple[Symbol, ...]) -> FormulaNode:
-        if z3.is_var(term):
-            return _name_node(bound[-1 - z3.get_var_index(term)])
+        view = view_of(term)
+        operator = view.operator
+        name = view.name
         if z3.is_quantifier(term):
             return self._quantifier(term, bound)
-        if z3.is_int_value(term):
+        if operator is None:
+            return _name_node(bound[-1 - z3.get_var_index(term)])
+        if operator == z3.Z3_OP_ANUM:
             return _make_node(NodeForm.NUMBER, (), term.as_long())
-
-        declared = term.decl()
-        operator = declared.kind()
-        name = declared.name()
         if operator == z3.Z3_OP_DT_CONSTRUCTOR:
             return _make_node(NodeForm.NUMBER, (), enum_index(term))
 
-        arguments = [self.node(child, bound) for child in term.children()]
+        arguments = [self.node(part.term, bound) for part in view.parts]
         if operator != z3.Z3_OP_UNINTERPRETED:
             return _make_node(operator, arguments)
         if name in self._functions:
@@ -133,7 +133,7 @@ class FormulaGraph:
             self._witnesses[name].append(self._meaning(witness.meaning))
         slot = self._witnesses[name]
         is_exact = all(node.is_exact for node in slot)
-        return _make_node(NodeForm.HAVOC, arguments, ([str(param) for param in witness.parameters], slot), is_exact)
+        return _make_node(NodeForm.HAVOC, arguments, ([*map(name_of, witness.parameters)], slot), is_exact)
 
     def _meaning(self, meaning: Meaning) -> FormulaNode:
         match meaning:

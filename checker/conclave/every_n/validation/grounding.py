@@ -8,6 +8,7 @@ import z3
 
 from conclave.base.deadline import check_deadlines
 from conclave.every_n.translation.signature import NIL
+from conclave.every_n.translation.term_views import name_of
 from conclave.every_n.validation.abstraction import AbstractedState, Parts, Value, ValueEncoder
 from conclave.every_n.validation.errors import Inconclusive
 from conclave.every_n.validation.formula_graph import FormulaNode, NodeForm, Symbol
@@ -48,8 +49,8 @@ class Grounding:
         instance = values.instance
         terms = values.terms
         sizes = instance.rules.vocabulary.sizes(instance.size.nodes, instance.size.numbers)
-        self.constants: dict[str, Value] = {str(name): terms.int(size) for name, size in sizes.items()}
-        self.constants[str(NIL)] = values.nil
+        self.constants: dict[str, Value] = {name_of(name): terms.int(size) for name, size in sizes.items()}
+        self.constants[name_of(NIL)] = values.nil
         self._cache: dict[tuple[object, ...], Value] = {}
         self._fuel = MAX_CASES
 

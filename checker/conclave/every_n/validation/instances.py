@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
+from functools import cache
 from itertools import combinations, islice
 from random import Random
 from typing import Any
@@ -16,6 +17,7 @@ from conclave.every_n.translation.formulas import with_sizes
 from conclave.every_n.translation.history import History
 from conclave.every_n.translation.records import constants_of
 from conclave.every_n.translation.signature import COPIES, Leaf, ScalarKind, Term
+from conclave.every_n.translation.term_views import name_of
 from conclave.every_n.translation.transitions import GuardedTransition, TranslatedRules
 from conclave.every_n.translation.vocabulary import StateVariable
 from conclave.every_n.validation.formula_code import FormulaCompiler, Function
@@ -99,6 +101,7 @@ class ConcreteInstance:
         numbers = integer_bounds(types_of(model))
         self._numbers = range(min([0, *numbers]) - 1, max([self.nodes, end, *numbers]) + 2)
         self._values: list[Collection[Any]] = []
+        self._domain = cache(self._declared_values)
         self._tables: dict[tuple[str, Any], Mapping[str, Table]] = {}
 
     def tables(self, state: State, memory: GhostState = ()) -> list[Table]:
@@ -175,7 +178,7 @@ class ConcreteInstance:
         bindings: dict[str, Any] = {}
         for symbolic, argument in zip(step.arguments, given, strict=False):
             if parts := constants_of(symbolic):
-                bindings |= zip(map(str, parts), numbers_of(argument.type, argument.value), strict=True)
+                bindings |= zip(map(name_of, parts), numbers_of(argument.type, argument.value), strict=True)
         return bindings
 
     # Evaluation of formulas.
@@ -206,11 +209,14 @@ class ConcreteInstance:
         value = with_sizes(bound, self._sizes)
         return int(value.as_long()) if z3.is_int_value(value) else None
 
-    def random_value(self, variable: Term, random: Random) -> Any:
-        kind = self.rules.vocabulary.kinds[str(variable)]
-        values: Collection[Any] = self._values_of(kind.sort, kind)
-        if kind.low is not None:
-            values = range(self._number(kind.low) or 0, self._number(kind.high) or 0) or values
+    def _declared_values(self, kind: ScalarKind) -> Collection[Any]:
+        values = self._values_of(kind.sort, kind)
+        if kind.low is None:
+            return values
+        return range(self._number(kind.low) or 0, self._number(kind.high) or 0) or values
+
+    def random_value(self, variable: str, random: Random) -> Any:
+        values = self._domain(self.rules.vocabulary.kinds[variable])
         return next(islice(values, random.randrange(len(values)), None))
 
     def is_satisfiable(self, conditions: Sequence[Callable[[Any], bool]]) -> bool:

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from contextlib import suppress
 from dataclasses import dataclass
+from enum import IntEnum
 from functools import cached_property, partial
 from itertools import groupby
 from typing import Any
@@ -15,6 +16,7 @@ from conclave.base.errors import Position
 from conclave.every_n.translation.evidence import Branch, PredicateFormula
 from conclave.every_n.translation.records import constants_of
 from conclave.every_n.translation.signature import Leaf, Term, as_term
+from conclave.every_n.translation.term_views import name_of
 from conclave.every_n.translation.transitions import GuardedTransition
 from conclave.every_n.validation.abstraction import AbstractedState, ValueEncoder
 from conclave.every_n.validation.coded_steps import key_names
@@ -32,7 +34,7 @@ from conclave.transitions.system import Instance
 WHOLE_RULE_RLIMIT = 500_000
 """Z3's budget for a rule in a single query."""
 
-SPLIT_RULE_RLIMIT = 4_000_000
+SPLIT_RULE_RLIMIT = 6_000_000
 """Z3's budget for a rule with one query per node or link, if the single query is inconclusive."""
 
 DEFAULT_RLIMIT = 6_000_000
@@ -42,6 +44,14 @@ RECENT_STATES = 3
 """Number of states found last that are tried on a branch before Z3 is asked."""
 
 Describer = Callable[[Sequence[Any]], str]
+
+
+class Effort(IntEnum):
+    """What a check takes. A rule that was ``TOO_HARD`` in a smaller instance gets only one short query."""
+
+    WHOLE = 0
+    IN_PARTS = 1
+    TOO_HARD = 2
 
 
 @dataclass(frozen=True, eq=False)
@@ -91,7 +101,7 @@ class RefinementChecker:
             names = key_names(leaf)
             types = z3.And(*(kind.contains(name) for kind, name in zip(leaf.keys, names, strict=True)))
             types = z3.And(types, leaf.value.contains(leaf(*names)))
-            is_typed = grounding.ground(self._graph.node(types), dict(zip(map(str, names), keys, strict=True)))
+            is_typed = grounding.ground(self._graph.node(types), dict(zip(map(name_of, names), keys, strict=True)))
             problem = f"{leaf.title} has another type than the formulas say"
             differences.append(_Difference(terms.and_(is_key, terms.not_(is_typed)), problem, position))
 
@@ -108,26 +118,30 @@ class RefinementChecker:
                 differences.append(_Difference(clash, f"{leaf.title} does not tell nodes apart", position))
         self._exclude(terms.true, differences, lambda _: "in an initial state")
 
-    def check_rule(self, rule: Rule, is_hard: bool = False) -> None:
-        """Check that the formulas include all steps of ``rule``. If ``is_hard``, try only one short query."""
+    def check_rule(self, rule: Rule, known: Effort = Effort.WHOLE) -> Effort:
+        """Check that the formulas include all steps of ``rule``. ``known`` is what a smaller instance took."""
         system = self.instance.system
         instances = [inst for inst in system.instances if system.rules[inst.rule].name == rule.name]
         if not instances:
-            return
+            return Effort.WHOLE
         step = next((step for step in (*self._rules.steps, *self._rules.impossible) if step.name == rule.name), None)
         if step is None:  # duplication has no effect unless messages are counted
             is_left_out = rule.action is RuleAction.DUPLICATE and not self._rules.vocabulary.counts_messages
             step = GuardedTransition(rule.name, as_term(is_left_out), {}, {}, is_impossible=not is_left_out)
 
-        try:
-            self._check_steps(rule, step, instances, SolverBudget(WHOLE_RULE_RLIMIT), is_part=False)
-        except Inconclusive:  # one node or link at a time is easier
-            if is_hard:
-                raise
-            budget = SolverBudget(SPLIT_RULE_RLIMIT)
-            arguments_per_group = 1 if rule.network is None else 2  # a node, or both ends of a link
-            for _, group in groupby(instances, key=lambda inst: inst.arguments[:arguments_per_group]):
-                self._check_steps(rule, step, list(group), budget, is_part=True)
+        if known is not Effort.IN_PARTS:
+            try:
+                self._check_steps(rule, step, instances, SolverBudget(WHOLE_RULE_RLIMIT), is_part=False)
+                return Effort.WHOLE
+            except Inconclusive:  # one node or link at a time is easier
+                if known is Effort.TOO_HARD:
+                    raise
+
+        budget = SolverBudget(SPLIT_RULE_RLIMIT)
+        arguments_per_group = 1 if rule.network is None else 2  # a node, or both ends of a link
+        for _, group in groupby(instances, key=lambda inst: inst.arguments[:arguments_per_group]):
+            self._check_steps(rule, step, list(group), budget, is_part=True)
+        return Effort.IN_PARTS
 
     def _check_steps(
         self, rule: Rule, step: GuardedTransition, insts: Sequence[Instance], budget: SolverBudget, is_part: bool
@@ -225,7 +239,7 @@ class RefinementChecker:
             given.insert(2, partial(self._values.packed, system.model.networks[rule.network].carries, code))
         for argument, value in zip(step.arguments, given, strict=False):
             if names := constants_of(argument):
-                yield from zip(map(str, names), value(), strict=True)
+                yield from zip(map(name_of, names), value(), strict=True)
 
     def _differences(
         self, grounding: Grounding, step: GuardedTransition, after: AbstractedState, at: Position | None, by_link: bool
@@ -269,7 +283,7 @@ class RefinementChecker:
             choices = [(*source, *target, *keys[2:]) for source in ends for target in ends]
 
         for chosen in choices:
-            expected = grounding.ground(node, dict(zip(map(str, names), chosen, strict=True)))
+            expected = grounding.ground(node, dict(zip(map(name_of, names), chosen, strict=True)))
             mismatches.append(self._terms.not_(self._values.equal([expected], [after.read(leaf, chosen)])))
         return self._terms.and_(is_key, self._terms.or_(*mismatches))
 

@@ -151,6 +151,7 @@ class SampledValidation:
         vocabulary = rules.vocabulary
         constants = vocabulary.constants.items()
         self._constants = [(vocabulary.leaves[name], self.coder.function(as_term(value))) for name, value in constants]
+        self._constant_cases: set[object] = set()  # the values that have passed ``check_constants``
         self._instances: list[tuple[ConcreteInstance, list[SamplePoint]]] = []
 
     def check_rules(self) -> None:
@@ -273,11 +274,16 @@ class SampledValidation:
         self.check_constants(instance, point.state)
 
     def check_constants(self, instance: ConcreteInstance, state: State) -> None:
+        values = dict(zip(instance.model.variables, state, strict=True))
         for leaf, value in self._constants:
+            case = instance, leaf, values[leaf.variable]
+            if case in self._constant_cases:
+                continue
             (expected,) = value((), instance.constants, instance.values(), None)
             if any(value != expected for value in instance.leaf_values(leaf, state)):
                 problem = f"with n={instance.nodes}, {leaf.title} changes, although no formula says so"
                 raise TranslationMismatch(problem, self._rules.vocabulary.declaration(leaf).position)
+            self._constant_cases.add(case)
 
 
 class _StepComparison:

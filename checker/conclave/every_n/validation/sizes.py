@@ -14,12 +14,14 @@ from conclave.base.lazy_imports import global_value
 from conclave.every_n.translation.evidence import DEFAULT_CAPACITY, Branch, SumWitness, TermWitness
 from conclave.every_n.translation.formulas import is_havoc, subterms
 from conclave.every_n.translation.signature import COPIES, N, Term
+from conclave.every_n.translation.term_views import name_of
 from conclave.every_n.translation.transitions import TranslatedRules
 from conclave.every_n.validation.compiled_instance import InstanceSize
 from conclave.language.classes.bytecode import instructions_of
 from conclave.language.data.domains import Domain
 from conclave.language.data.expressions import Expression
 from conclave.language.model import Model
+from conclave.smt.connectives import and_
 from conclave.smt.solvers import check
 
 ALWAYS_CHECKED_NODES = 3
@@ -159,7 +161,7 @@ class BranchSizes:
     def _solver(self, formula: Term, excluded: Collection[InstanceSize]) -> Any:
         solver = z3.SimpleSolver()
         solver.set("rlimit", RLIMIT)
-        solver.add(formula, *self._facts, *self._vocabulary.typing(formula))
+        solver.add(and_(formula, *self._facts, *self._vocabulary.typing(formula)))
         if not self._vocabulary.unbounded and not self._open_networks:
             solver.add(self._numbers == InstanceSize.numbers)
         solver.add(*(z3.Or(size.nodes != N, self._numbers > size.numbers) for size in excluded))
@@ -174,7 +176,7 @@ class BranchSizes:
 
     def _facts_about(self, term: Term) -> Iterator[Term]:
         vocabulary = self._vocabulary
-        name = term.decl().name()
+        name = name_of(term)
         leaf = self._rules.leaves.get(name)
         if leaf is not None and leaf.value is COPIES:
             yield term <= vocabulary.capacities.get(name, self._numbers - 2)

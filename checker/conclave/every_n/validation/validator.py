@@ -20,7 +20,7 @@ from conclave.every_n.translation.transitions import TranslatedRules
 from conclave.every_n.validation.compiled_instance import CompiledInstance, InstanceSize, with_size
 from conclave.every_n.validation.errors import Inconclusive, NotCovered
 from conclave.every_n.validation.formula_graph import FormulaGraph
-from conclave.every_n.validation.refinement import EndConditions, RefinementChecker
+from conclave.every_n.validation.refinement import Effort, EndConditions, RefinementChecker
 from conclave.every_n.validation.sampled import SampledValidation
 from conclave.every_n.validation.sizes import BranchSizes, first_sizes
 from conclave.language.model import Model
@@ -33,7 +33,7 @@ SAFE_NODES = 20
 """With more nodes than this, the compiler may refuse a model because of its size alone."""
 
 Predicates = Sequence[PredicateFormula]
-Checks = list[tuple[str, Callable[[], None]]]
+Checks = list[tuple[str, Callable[[], Effort | None]]]
 
 
 class Validator:
@@ -45,7 +45,7 @@ class Validator:
         self._graph = FormulaGraph(rules.vocabulary)
         self._branch_sizes = BranchSizes(rules, model.declared_parameters["n"].most)
         self._instances: dict[InstanceSize, RefinementChecker | None] = {}
-        self._inconclusive: dict[InstanceSize, list[str]] = {}
+        self._efforts: dict[InstanceSize, dict[str, Effort]] = {}
         self._rule_branches = [branch for step in rules.steps for branch in step.branches]
         self._rule_branches += [replace(branch, is_code=False) for step in rules.impossible for branch in step.branches]
         self._entered: set[object] = set()
@@ -117,11 +117,12 @@ class Validator:
         if size not in self._instances:
             checker = self._compiled(size)
             if checker is not None:
-                # A rule that was too hard for Z3 in a smaller instance gets only one short query.
-                hard = {name for other_size, names in self._inconclusive.items() if other_size < size for name in names}
-                rules = {f"step {rule.name}": rule for rule in checker.instance.model.rules}
-                checks = [(name, partial(checker.check_rule, rule, name in hard)) for name, rule in rules.items()]
-                self._inconclusive[size] = _run_checks([("the initial states", checker.check_initial_states), *checks])
+                checks: Checks = [("the initial states", checker.check_initial_states)]
+                for rule in checker.instance.model.rules:
+                    name = f"step {rule.name}"
+                    smaller = (done.get(name, Effort.WHOLE) for other, done in self._efforts.items() if other < size)
+                    checks.append((name, partial(checker.check_rule, rule, max(smaller, default=Effort.WHOLE))))
+                self._efforts[size] = dict(_run_checks(checks))
             self._instances[size] = checker
         return self._instances[size]
 
@@ -148,7 +149,8 @@ class Validator:
         checks: Checks = [(pred.function.__name__, partial(checker.check_predicate, pred)) for pred in preds]
         if ends is not None:
             checks.append(("the ends of runs", partial(checker.check_ends, ends)))
-        inconclusive = [*self._inconclusive[size], *_run_checks(checks)]
+        efforts = [*self._efforts[size].items(), *_run_checks(checks)]
+        inconclusive = [name for name, effort in efforts if effort is Effort.TOO_HARD]
 
         states = checker.covering_states(sites)
         if inconclusive:
@@ -157,18 +159,16 @@ class Validator:
         return inconclusive
 
 
-def _run_checks(checks: Checks) -> list[str]:
-    """Run the checks, and return the names of the inconclusive ones."""
-    results = shared_map(_is_conclusive, [check for _, check in checks])
-    return [name for (name, _), is_conclusive in zip(checks, results, strict=True) if not is_conclusive]
+def _run_checks(checks: Checks) -> list[tuple[str, Effort]]:
+    efforts = shared_map(_effort, [check for _, check in checks])
+    return [(name, effort) for (name, _), effort in zip(checks, efforts, strict=True)]
 
 
-def _is_conclusive(check: Callable[[], None]) -> bool:
+def _effort(check: Callable[[], Effort | None]) -> Effort:
     try:
-        check()
+        return check() or Effort.WHOLE
     except Inconclusive:
-        return False
-    return True
+        return Effort.TOO_HARD
 
 
 def _describe_checks(checked: dict[InstanceSize, list[str]]) -> str:
