@@ -178,7 +178,7 @@ PEERS: tuple[Checker, ...] = (Spin(reduces=False), Spin(reduces=True), Rumur(), 
 
 MODES = {
     "plain": ("--engine", "explorer", "--no-symmetry", "--exhaustive"),
-    "reduced": ("--engine", "por", "--reduced-only"),
+    "reduced": ("--engine", "por"),
     "default": (),
 }
 """The options of each of Conclave's columns."""
@@ -190,8 +190,10 @@ _WARM_UP = ("chang-roberts", "n=6", "--exhaustive")
 def arguments_of(benchmark: Benchmark, mode: str) -> list[str]:
     """Return the arguments of ``conclave run``. Asking for model errors keeps a search going after a violation."""
     arguments = [*benchmark.conclave, *MODES[mode]]
-    if mode == "reduced" or (mode == "default" and benchmark.is_violated):
+    if mode != "plain" and benchmark.is_violated:
         arguments += ["--property", "no model error"]
+    if mode == "reduced" and benchmark.is_violated:  # otherwise the explorer would check the capacities of links
+        arguments.append("--reduced-only")
     return arguments
 
 

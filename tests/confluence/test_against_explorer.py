@@ -72,9 +72,9 @@ def test_random_rings(first: int, monkeypatch: pytest.MonkeyPatch) -> None:
     sizes, prove = [], reduced_check.find_reduction
 
     def spy(*arguments):
-        reduction = prove(*arguments)
+        *_, reduction = prove(*arguments)
         sizes.append(len(reduction.stubborn))
-        return reduction
+        yield reduction
 
     monkeypatch.setattr(reduced_check, "find_reduction", spy)
     shown = sum((compare_protocol(seed, is_ring=True) for seed in range(first, first + 20)), Counter())

@@ -1,7 +1,7 @@
 """Collects the eager steps, dead cells and stubborn sets of a system, as plain data."""
 
 from collections import defaultdict
-from collections.abc import Collection, Sequence
+from collections.abc import Collection, Iterator, Sequence
 from contextlib import suppress
 from itertools import groupby
 
@@ -14,6 +14,9 @@ from conclave.runs.horizon import HORIZONS
 from conclave.transitions.expr import Expr
 from conclave.transitions.system import SHARED, Reduction, TransitionSystem
 
+COSTLY_NODES = 400_000
+"""If one part of a proof adds this many BDD nodes, the rest is likely to take as long as a million states."""
+
 
 def find_reduction(
     system: TransitionSystem,
@@ -21,25 +24,41 @@ def find_reduction(
     observed: Sequence[Expr],
     open_links: Collection[int],
     memory: int,
-) -> Reduction:
-    """Return a reduction of which any part may be used. The arguments are those of ``AbstractSystem``.
+) -> Iterator[Reduction | None]:
+    """Yield a reduction of which any part may be used. The arguments are those of ``AbstractSystem``.
 
+    None comes first if the proof turns out to be costly, so that the caller may do without it.
     Raises ``Unsupported``, and ``MemoryError`` if the BDDs grow too large.
     """
     instances = [instance for instance in system.instances if system.rules[instance.rule] not in HORIZONS]
     abstract = AbstractSystem(system, instances, visible, observed, open_links, memory)
+
+    is_costly = False
+    nodes = 0
+
+    def pause_once_if_costly() -> Iterator[None]:
+        nonlocal is_costly, nodes
+        earlier = nodes
+        nodes = abstract.variables.manager.approx_num_inner_nodes()
+        if not is_costly and nodes - earlier >= COSTLY_NODES:
+            is_costly = True
+            yield
 
     # The slots of an unordered link keep changing places.
     candidates = (k for k in abstract.steps if abstract.is_driving(k) and instances[k].message_code is None)
     eager: dict[int, Bdd] = {}
     for _, steps in groupby(candidates, lambda k: instances[k].rule):
         with suppress(MemoryError):  # a rule is reduced for all nodes or for none, which keeps the symmetry
-            conditions = {k: eager_condition(abstract, k) for k in steps}
+            conditions = {}
+            for k in steps:
+                yield from pause_once_if_costly()
+                conditions[k] = eager_condition(abstract, k)
             eager |= {k: condition for k, condition in conditions.items() if condition.satisfiable()}
 
     stubborn: dict[int, Bdd] = {}
     with suppress(MemoryError):
         for process in sorted(abstract.local_cells.keys() - {SHARED}):
+            yield from pause_once_if_costly()
             stubborn[process] = StubbornSet(abstract, process).condition()
 
     # Cells that are dead in the same states are reset together.
@@ -52,7 +71,7 @@ def find_reduction(
         return (abstract.initial.about(step.reads) & step.succeeds & eager[k]).satisfiable()
 
     decisions = abstract.variables.decisions
-    return Reduction(
+    yield Reduction(
         {k: decisions(condition) for k, condition in eager.items()},
         [(decisions(states), values) for states, values in resets.items()],
         frozenset(filter(may_hold_initially, eager)),

@@ -76,7 +76,8 @@ class RunGraph:
         """Bytes left for products and other temporary graphs."""
 
         self.exploration = exploration
-        raw = build_graph(search, request.threads, _reporter(exploration))
+        raw = exploration.graph or build_graph(search, request.threads, _reporter(exploration))
+        exploration.graph = None  # the labels may be renumbered in place
 
         heads = _fifo_heads(exploration)
         self._beyond = self._find_cut_steps(heads)

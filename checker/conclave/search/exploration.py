@@ -39,6 +39,7 @@ if TYPE_CHECKING:
     from conclave.search.background_compile import BackgroundCompile
     from conclave.search.memory.memory_search import MemorySearch
     from conclave.search.memory.search_problem import SearchProblem
+    from conclave.search.memory.state_graph import StateGraph
     from conclave.search.persistence import OnCluster, Persistence
 
 _FIRST_SLICE = 0.02
@@ -72,6 +73,8 @@ class Exploration:
     seconds: float = 0.0
     persistent: PersistentSearch | None = None
     """The driver of the search, if it uses a disk, a checkpoint or a cluster."""
+    graph: StateGraph | None = None
+    """The state graph, if it was built before the temporal properties ask for it."""
 
     @property
     def model(self) -> Model:
@@ -164,7 +167,7 @@ def explore(
     on_violation: Callable[[Exploration, int], object] | None = None,
     may_reduce: bool = False,
     for_graph: bool = False,
-    transform: Callable[[TransitionSystem], TransitionSystem] | None = None,
+    system: TransitionSystem | None = None,
     meter: Meter | None = None,
     tabled: NativeSystem | None = None,
 ) -> Exploration:
@@ -175,15 +178,18 @@ def explore(
     on_violation: called during the search with the index of each violated property.
     may_reduce: allow symmetry reduction.
     for_graph: the state graph will be needed afterwards.
-    transform: returns the system to search, given the compiled one.
+    system: the result of ``compile_for_search``, if the caller has it already.
     meter: counts the work of the compiler.
     tabled: the interpreter's table, which is searched in place of the compiled model; see ``tabled.py``.
 
     Raises ``ModelMistake`` for an invalid model, ``UsageError`` if it is too large to start, ``GaveUp`` if compilation
     does not finish, and ``MemoryError`` if the initial states do not fit.
     """
-    # The labels in a checkpoint must not depend on what the compiler can prune.
-    native = tabled or _compile(request, properties, transform, meter, may_prune=persistence is None)
+    native = tabled
+    if native is None:
+        # The labels in a checkpoint must not depend on what the compiler can prune.
+        system = system or compile_for_search(request, properties, meter, may_prune=persistence is None)
+        native = _start_machine_code(request, system)
     system = native.system
 
     # LLVM may still be compiling in another thread, so these imports overlap with it.
@@ -233,32 +239,29 @@ def explore(
     return exploration
 
 
-def _compile(
-    request: Request,
-    properties: Sequence[Property],
-    transform: Callable[[TransitionSystem], TransitionSystem] | None,
-    meter: Meter | None,
-    may_prune: bool,
-) -> NativeSystem:
-    """Compile the model to a transition system, and start to compile that to machine code."""
-    from conclave.native.compiled import compile_native
-
+def compile_for_search(
+    request: Request, properties: Sequence[Property], meter: Meter | None = None, may_prune: bool = True
+) -> TransitionSystem:
+    """Compile the model within the limits of the request. Raises like ``explore``."""
     model = request.model
-    has_company = request.has_company
     require_enumerable_initial(model)
 
     with interruptible(request.deadline):
         compile_system = partial(compile_model, properties=list(properties), for_search=may_prune)
         with compile_limits(model, compile_system, request.deadline):
-            system = compile_system(model, on_rule=_compile_reporter(request), meter=meter)
-        if transform is not None:
-            system = transform(system)
+            return compile_system(model, on_rule=_compile_reporter(request), meter=meter)
 
-        # On the first call in a process, optimization is free: it overlaps with the imports of the search. A reduced
-        # system has too many functions for that, and often few states.
-        is_first = "conclave.search.memory.memory_search" not in sys.modules
-        has_time = is_first and not has_company and system.reduction is None
-        return compile_native(system, None if has_time else False, is_probed=subject_of(model).has_compiled_steps)
+
+def _start_machine_code(request: Request, system: TransitionSystem) -> NativeSystem:
+    from conclave.native.compiled import compile_native
+
+    # On the first call in a process, optimization is free: it overlaps with the imports of the search. A reduced
+    # system has too many functions for that, and often few states.
+    is_first = "conclave.search.memory.memory_search" not in sys.modules
+    has_time = is_first and not request.has_company and system.reduction is None
+    is_probed = subject_of(request.model).has_compiled_steps
+    with interruptible(request.deadline):
+        return compile_native(system, None if has_time else False, is_probed)
 
 
 def _search_problem(

@@ -64,12 +64,11 @@ def build_graph(
     threads: int | None = None,
     report: Callable[[int, int], None] | None = None,
     levels: int | None = None,
-    keeps_log: bool = False,
 ) -> StateGraph:
     """Return the state graph of a finished search, or the transitions out of its first ``levels`` levels.
 
-    States are expanded again unless the search logged its transitions. Building the whole graph consumes the log,
-    unless it ``keeps_log``. ``report`` is called periodically with the numbers of states and transitions done.
+    States are expanded again unless the search logged its transitions. Building the whole graph consumes the log.
+    ``report`` is called periodically with the numbers of states and transitions done.
 
     Raises ``ValueError`` if some of the states are unexpanded, ``MemoryError`` if the arrays do not fit, and
     ``RuntimeError`` if the steps differ from those that the search took.
@@ -103,7 +102,7 @@ def build_graph(
 
     if levels is not None:  # the states of the next level are known, but their transitions are not
         offsets[int(numbering.starts[levels].sum()) + 1 :] = total
-    elif not keeps_log:
+    else:
         search.drop_log()
     return StateGraph(offsets, targets[:total], labels[:total], np.arange(search.initial_states, dtype=np.int64))
 

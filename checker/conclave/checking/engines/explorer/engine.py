@@ -28,6 +28,7 @@ if TYPE_CHECKING:
     from conclave.search.exploration import Exploration
     from conclave.search.persistence import OnCluster
     from conclave.search.tabled import TabledSystem
+    from conclave.transitions.system import TransitionSystem
 
 EXHAUSTIVE = Option("exhaustive", False, "explore all states, even if the result is known earlier")
 NO_SYMMETRY = Option("no_symmetry", False, "turn off symmetry reduction")
@@ -97,7 +98,13 @@ class ExplorerEngine(Engine):
             return check_in_tiers(request, self._check)
         return self._check(request, None, None)
 
-    def _check(self, request: Request, meter: Meter | None, tabled: TabledSystem | None) -> Run:
+    def check_compiled(self, request: Request, system: TransitionSystem | None) -> Run:
+        """Like ``check``, with the result of ``compile_for_search`` for the request's state properties, if known."""
+        return self.check(request) if system is None else self._check(request, None, None, system)
+
+    def _check(
+        self, request: Request, meter: Meter | None, tabled: TabledSystem | None, system: TransitionSystem | None = None
+    ) -> Run:
         from conclave.checking.hints.common_mistakes import violation_hints
         from conclave.frontend.class_body import unchecked_predicates
 
@@ -108,7 +115,7 @@ class ExplorerEngine(Engine):
             request = replace(request, memory=fit_address_space(request.memory, SEARCH_FACTOR))
 
         try:
-            exploration = _explore(request, meter, tabled)
+            exploration = _explore(request, meter, tabled, system)
         except NoProcessor as problem:
             return all_unknown(request, self.name, stop_with_remedy(Cause.TIME, problem, "leave --cluster out"))
         except GaveUp as problem:
@@ -136,7 +143,9 @@ class ExplorerEngine(Engine):
         )
 
 
-def _explore(request: Request, meter: Meter | None, tabled: TabledSystem | None) -> Exploration:
+def _explore(
+    request: Request, meter: Meter | None, tabled: TabledSystem | None, system: TransitionSystem | None
+) -> Exploration:
     """Search as far as the request needs, and report each violation as soon as it is found."""
     from conclave.checking.verdicts.states import violation_verdict
     from conclave.search.exploration import explore
@@ -159,6 +168,7 @@ def _explore(request: Request, meter: Meter | None, tabled: TabledSystem | None)
         on_violation=report if request.on_verdict is not None else None,
         may_reduce=is_compiled and not (request.option(NO_SYMMETRY) or has_figures),
         for_graph=needs_graph,
+        system=system,
         meter=meter,
         tabled=tabled,
     )

@@ -1,22 +1,36 @@
 """The engine ``por``: the explorer with partial-order reduction. It stores few states if many messages commute."""
 
+from __future__ import annotations
+
+import math
 from dataclasses import replace
+from typing import TYPE_CHECKING
 
 from conclave.base.deadline import Cause
-from conclave.checking.engine import Engine, PortfolioRole, engines
+from conclave.checking.engine import Engine, PortfolioRole
 from conclave.checking.engines.bdd.engine import has_bdd_library, require_bdd_library
-from conclave.checking.engines.explorer.engine import NO_SYMMETRY
+from conclave.checking.engines.explorer.engine import NO_SYMMETRY, ExplorerEngine
 from conclave.language.data.sizes import open_sizes
 from conclave.language.network import fifo_networks
 from conclave.language.properties import NO_MODEL_ERROR
-from conclave.runs.engine_names import EXPLORER, POR
+from conclave.runs.engine_names import POR
+from conclave.runs.progress import Progress
 from conclave.runs.request import Option, Request
 from conclave.runs.verdict import Outcome, Run
+
+if TYPE_CHECKING:
+    from conclave.transitions.system import TransitionSystem
 
 REDUCED_ONLY = Option("reduced_only", False, "leave unknown what the reduced search cannot decide")
 
 _CAPACITY_STATES = 1_000_000
 """So many states are searched just to check the capacities of links, unless ``no model error`` is named."""
+
+_FEW_STATES = 1_500_000
+"""The explorer finds this many states in about the time that the rest of a costly proof takes."""
+_MIN_FORECAST_STATES = 50_000
+_FORECAST_SLOPE = 5
+"""A low value of the slope that ``runs/forecast.py`` fits, for which the explorer has too few samples here."""
 
 _ROLE = PortfolioRole(
     trial_seconds=18,
@@ -26,6 +40,17 @@ _ROLE = PortfolioRole(
     options={REDUCED_ONLY.name: True},
     keeps_trial=True,  # it shows progress only after its proof, and a waiting explorer leaves it a core
 )
+
+
+class _Answered(BaseException):
+    """Ends the proof: the explorer has answered without it."""
+
+    def __init__(self, result: Run) -> None:
+        self.result = result
+
+
+class _ManyStates(BaseException):
+    """Ends the explorer's attempt."""
 
 
 class PartialOrderEngine(Engine):
@@ -45,27 +70,33 @@ class PartialOrderEngine(Engine):
         require_bdd_library()
         from conclave.checking.engines.por.verdicts import ReducedCheck
 
-        reduced_check = ReducedCheck(
-            request, may_use_symmetry=not request.option(NO_SYMMETRY), is_alone=request.option(REDUCED_ONLY)
-        )
-        reduced = reduced_check.check()
+        is_alone = request.option(REDUCED_ONLY)
+        options = {name: value for name, value in request.options.items() if name == NO_SYMMETRY.name}
+        plain = replace(request, options=options)
+
+        def try_explorer() -> None:
+            if not is_alone:
+                _answer_if_small(plain, reduced_check.plain_system)
+
+        reduced_check = ReducedCheck(request, not request.option(NO_SYMMETRY), is_alone, try_explorer)
+        try:
+            reduced = reduced_check.check()
+        except _Answered as answered:
+            return _with_note(answered.result, "the proof of a reduction would take longer")
 
         left = [verdict for verdict in reduced.verdicts if verdict.cause is Cause.UNSUPPORTED]
         has_error = any(verdict.outcome is Outcome.MODEL_ERROR for verdict in reduced.verdicts)
-        if not left or has_error or reduced.interrupted or request.option(REDUCED_ONLY):
+        if not left or has_error or reduced.interrupted or is_alone:
             return reduced
 
-        options = {name: value for name, value in request.options.items() if name == NO_SYMMETRY.name}
-        request = replace(request, options=options)
-        explorer = engines()[EXPLORER]
+        explorer = ExplorerEngine()
         if reduced.figures is None:
-            result = explorer.check(request)
-            return replace(result, notes=(*result.notes, f"all states were searched: {reduced_check.obstacle}"))
+            return _with_note(explorer.check_compiled(plain, reduced_check.plain_system), reduced_check.obstacle)
 
         names = [verdict.property for verdict in left]
         is_optional = names == [NO_MODEL_ERROR.name] and not request.properties
         limit = _CAPACITY_STATES if is_optional else None
-        full = explorer.check(replace(request, properties=names, max_states=limit))
+        full = explorer.check(replace(plain, properties=names, max_states=limit))
 
         errors = {v.property: v for v in full.verdicts if v.outcome is Outcome.MODEL_ERROR}
         decided = {v.property: v for v in full.verdicts if v.property in names and (v.is_final or not is_optional)}
@@ -87,3 +118,34 @@ class PartialOrderEngine(Engine):
             interrupted=full.interrupted,
             left_out=reduced.left_out,
         )
+
+
+def _with_note(result: Run, reason: str | None) -> Run:
+    is_complete = result.figures is not None and result.figures.complete
+    method = "all states were searched" if is_complete else "the search was not reduced"
+    return replace(result, notes=(*result.notes, f"{method}: {reason}"))
+
+
+def _answer_if_small(request: Request, system: TransitionSystem | None) -> None:
+    """Search without a reduction while there seem to be few states. Raise ``_Answered`` if that ends the check."""
+
+    def watch(progress: Progress) -> None:
+        if request.on_progress is not None:
+            request.on_progress(progress)
+        if progress.states < _MIN_FORECAST_STATES or progress.has_all_states:
+            return
+        expanded = max(1, progress.states - progress.frontier)
+        if _FORECAST_SLOPE * math.log(progress.states / expanded) ** 2 > math.log(_FEW_STATES / progress.states):
+            raise _ManyStates
+
+    try:
+        # If the attempt fails, the reduced search reports the same violations.
+        result = ExplorerEngine().check_compiled(replace(request, on_progress=watch, on_verdict=None), system)
+    except _ManyStates:
+        return
+
+    # The reduction keeps links short, so it may get along with the present sizes.
+    has_overflow = any(verdict.overflow for verdict in result.verdicts)
+    is_out_of_memory = any(verdict.cause is Cause.MEMORY for verdict in result.verdicts)
+    if not has_overflow and not is_out_of_memory:
+        raise _Answered(result)

@@ -2,15 +2,14 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from contextlib import suppress
 from dataclasses import replace
-from functools import partial
 
 from conclave.base.deadline import Cause, GaveUp, cancel_alarm, interruptible
 from conclave.base.errors import ModelMistake
 from conclave.base.numerals import plural
-from conclave.base.waiting import await_result, start_in_thread
+from conclave.base.waiting import iterate_in_thread
 from conclave.bdd.encoding import links_of
 from conclave.bdd.queues import INDEXING_UNSUPPORTED
 from conclave.bdd.subject import OpenLinkTerms, proof_subject
@@ -32,7 +31,7 @@ from conclave.runs.request import Request
 from conclave.runs.scope_text import Extent, Method
 from conclave.runs.subject import subject_of
 from conclave.runs.verdict import Outcome, Run, Stop, Verdict, VerdictBuilder
-from conclave.search.exploration import Exploration, explore
+from conclave.search.exploration import Exploration, compile_for_search, explore
 from conclave.search.search import NoConcreteRun, SearchStatus
 from conclave.transitions.expr import Expr
 from conclave.transitions.state_formulas import StateFormulas
@@ -55,9 +54,13 @@ class ReducedCheck:
     """One reduced search. What it cannot decide is unknown, with the cause ``UNSUPPORTED``.
 
     is_alone: no explorer follows, as in a worker of the default engine, which forwards only reports of an activity.
+    on_costly_proof: called at most once, while the proof waits. It may raise to end the check.
     """
 
-    def __init__(self, request: Request, may_use_symmetry: bool, is_alone: bool) -> None:
+    def __init__(
+        self, request: Request, may_use_symmetry: bool, is_alone: bool, on_costly_proof: Callable[[], None]
+    ) -> None:
+        self._on_costly_proof = on_costly_proof
         self._request = request
         self._may_use_symmetry = may_use_symmetry
         self._is_alone = is_alone
@@ -68,10 +71,16 @@ class ReducedCheck:
         self._states = [prop for prop in request.selection.states if prop.is_plain or not self._has_open_links]
 
         self._hides_full_link = False
+        self._system: TransitionSystem | None = None
         self._reduction: Reduction | None = None
         self._reported: set[str] = set()
         self.obstacle: str | None = None
         """Why there is no reduction, if ``check`` has found none."""
+
+    @property
+    def plain_system(self) -> TransitionSystem | None:
+        """The compiled model without the reduction, if the explorer can use it for the same request."""
+        return self._system if len(self._states) == len(self._request.selection.states) else None
 
     def check(self) -> Run:
         with suppress(NoConcreteRun):
@@ -126,16 +135,17 @@ class ReducedCheck:
         return replace(result, figures=replace(result.figures, total=request.deadline.elapsed))
 
     def _explore(self) -> Exploration:
-        request = self._request
+        request = replace(self._request, on_progress=self._on_progress)
         chosen = self._request.selection
+        self._system = self._system or compile_for_search(request, self._states)
         return explore(
-            replace(request, on_progress=self._on_progress),
+            request,
             self._states,
             not (chosen.errors or chosen.temporal),
             on_violation=lambda search, k: self._report(self._violation(search, k)),
             may_reduce=self._may_use_symmetry and self._is_compiled,
             for_graph=True,
-            transform=self._with_reduction,
+            system=self._with_reduction(self._system),
         )
 
     def _on_progress(self, progress: Progress) -> None:
@@ -157,13 +167,19 @@ class ReducedCheck:
 
     def _with_reduction(self, system: TransitionSystem) -> TransitionSystem:
         """Raise ``Unsupported`` if nothing can be reduced."""
-        reduction = self._reduction or self._prove(system)
-        self._reduction = reduction
-        if not any(reduction):
-            raise Unsupported("its proof finds no step that the search may take at once or put off")
-        return replace(system, reduction=reduction)
+        proof = self._prove(system)
+        while self._reduction is None:
+            with interruptible(self._request.deadline):
+                self._reduction = next(proof)
+            if self._reduction is None and self._is_compiled:
+                self._on_costly_proof()
 
-    def _prove(self, system: TransitionSystem) -> Reduction:
+        if not any(self._reduction):
+            raise Unsupported("its proof finds no step that the search may take at once or put off")
+        return replace(system, reduction=self._reduction)
+
+    def _prove(self, system: TransitionSystem) -> Iterator[Reduction | None]:
+        """Yield like ``find_reduction``."""
         proved = system
         open_links = frozenset[int]()
         if self._has_open_links:
@@ -184,16 +200,11 @@ class ReducedCheck:
         if isinstance(proved.terms, OpenLinkTerms) and proved.terms.is_indexed:
             raise Unsupported(INDEXING_UNSUPPORTED)
 
-        prove = partial(find_reduction, proved, visible, observed, open_links, self._request.memory)
-        # An operation on BDDs cannot be interrupted; the handlers of actors must run in this thread.
-        if self._is_compiled:
-            reduction = await_result(start_in_thread(prove))
-        else:
-            reduction = prove()
-
-        reduction = _transfer(reduction, proved, system)
         self._hides_full_link = not open_links.issuperset(links_of(proved))
-        return reduction
+        proof = find_reduction(proved, visible, observed, open_links, self._request.memory)
+        # An operation on BDDs cannot be interrupted; the handlers of actors must run in this thread.
+        for reduction in iterate_in_thread(proof) if self._is_compiled else proof:
+            yield None if reduction is None else _transfer(reduction, proved, system)
 
     def _questions(self, system: TransitionSystem) -> tuple[list[Expr], list[Expr]]:
         """Return the conditions that an eager step must not make false, and all that is asked of a state."""
@@ -397,7 +408,9 @@ def _may_ignore_steps(exploration: Exploration) -> bool:
     is_partial = evaluate(search, exploration.native.address("stubborn_process"), request.threads) != 0
     if not is_partial.any():
         return False
-    graph = build_graph(search, request.threads, keeps_log=bool(request.selection.temporal))
+    graph = build_graph(search, request.threads)
+    if request.selection.temporal:
+        exploration.graph = graph
     return has_cycle(graph.offsets, graph.targets, np.where(is_partial, 0, -1).astype(np.int32))
 
 

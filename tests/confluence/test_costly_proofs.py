@@ -1,0 +1,73 @@
+"""``por`` asks the explorer if its proof is costly, and gives the same verdicts whoever answers."""
+
+from dataclasses import replace
+
+import pytest
+
+from conclave import check
+from conclave.checking.engines.por import engine
+from conclave.checking.run_engine import run_engine
+from conclave.confluence import reduction
+from conclave.runs.request import Request
+from conclave.runs.verdict import Outcome, Run
+from conclave.search import exploration
+from conclave.search.memory import state_graph
+from tests.confluence.protocols import protocol
+from tests.random_cases import cases
+
+
+@pytest.fixture
+def costly(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(reduction, "COSTLY_NODES", 0)
+
+
+def is_given_up(run: Run) -> bool:
+    return any("would take longer" in note for note in run.notes)
+
+
+@pytest.mark.usefixtures("costly")
+def test_the_explorer_answers_if_there_are_few_states() -> None:
+    run = check("chang-roberts", n=4, engine="por")
+    truth = check("chang-roberts", n=4, engine="explorer")
+    assert is_given_up(run) and run.holds
+    assert run.figures.states == truth.figures.states
+
+    reduced = check("chang-roberts", n=4, engine="por", options={"reduced_only": True})
+    assert not is_given_up(reduced) and reduced.figures.states < truth.figures.states
+
+
+@pytest.mark.usefixtures("costly")
+def test_the_proof_goes_on_if_there_are_many_states() -> None:
+    """The explorer would find 6 566 016."""
+    run = check("franklin", n=6, engine="por", properties="uniqueness")
+    assert not is_given_up(run) and run.holds
+    assert run.figures.states < 10_000
+
+
+@pytest.mark.usefixtures("costly")
+@pytest.mark.parametrize("seed", range(1, 1 + cases(16)))
+def test_random_protocols(seed: int, monkeypatch: pytest.MonkeyPatch) -> None:
+    if seed % 2:  # the explorer's attempt ends at its first report
+        monkeypatch.setattr(exploration, "_FIRST_SLICE", 1e-6)
+        monkeypatch.setattr(engine, "_MIN_FORECAST_STATES", 1)
+        monkeypatch.setattr(engine, "_FEW_STATES", 0.5)
+
+    request = Request(protocol(seed, False, False).model(), memory=1 << 30, threads=1, max_states=100_000)
+    run = run_engine(request, "por")
+    truth = run_engine(replace(request, options={"exhaustive": True}), "explorer")
+    for verdict in run.verdicts:
+        expected = truth.verdict(verdict.property).outcome
+        assert verdict.outcome is expected or Outcome.UNKNOWN in (verdict.outcome, expected)
+
+
+def test_stubborn_sets_and_temporal_properties_share_one_graph(monkeypatch: pytest.MonkeyPatch) -> None:
+    graphs = []
+    build = state_graph.build_graph
+
+    def spy(*arguments):
+        graphs.append(build(*arguments))
+        return graphs[-1]
+
+    monkeypatch.setattr(state_graph, "build_graph", spy)
+    assert check("chang-roberts", n=4, engine="por", properties="termination").holds
+    assert len(graphs) == 1
