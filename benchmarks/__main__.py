@@ -17,7 +17,6 @@ from statistics import median, median_low
 from benchmarks import page
 from benchmarks.cases import BENCHMARKS, RECORDED_RATIOS, Benchmark
 from benchmarks.peers import PEERS, Checker, Conclave, Measurement
-from benchmarks.process import Failed
 
 TIME_BUDGET_SECONDS = 10
 """Total time on one benchmark after which a checker is not repeated: noise matters less in long measurements."""
@@ -41,18 +40,14 @@ def main() -> int:
         else:
             checkers.append(checker)
     cases = [case for case in BENCHMARKS if args.only in case.name and (not args.guard or case.name in RECORDED_RATIOS)]
-    try:
-        for conclave in (conclave for conclave in conclaves if conclave in checkers and not conclave.reduces):
-            conclave.warm_up()
-        print(f"{page.machine()}. {'; '.join(dict.fromkeys(checker.version() for checker in checkers))}.\n")
-        print(page.head("model", *(checker.name for checker in checkers)), flush=True)
-        results = []
-        for case in cases:
-            results.append(_measure(case, checkers, args.repeat))
-            print(page.row(case.name, *(_format_times(checker.name, results[-1]) for checker in checkers)), flush=True)
-    except Failed as failure:
-        print(failure, file=sys.stderr)
-        return 1
+    for conclave in (conclave for conclave in conclaves if conclave in checkers and not conclave.reduces):
+        conclave.warm_up()
+    print(f"{page.machine()}. {'; '.join(dict.fromkeys(checker.version() for checker in checkers))}.\n")
+    print(page.head("model", *(checker.name for checker in checkers)), flush=True)
+    results = []
+    for case in cases:
+        results.append(_measure(case, checkers, args.repeat))
+        print(page.row(case.name, *(_format_times(checker.name, results[-1]) for checker in checkers)), flush=True)
     reducers = ("Conclave reduced", "SPIN reduced")
     columns = "states", "transitions", *(f"states, {name}" for name in reducers), "memory, Conclave", "SPIN"
     print("\n" + page.head("model", *columns))

@@ -16,7 +16,7 @@ from typing import NamedTuple
 from benchmarks import page
 from benchmarks.cases import BENCHMARKS
 from benchmarks.peers import MODES, Conclave, arguments_of
-from benchmarks.process import ROOT, Failed, ProcessResult, run
+from benchmarks.process import ROOT, ProcessResult, run
 
 MAIN = "main thread"
 
@@ -81,14 +81,10 @@ def main() -> int:
     if args.arguments:
         rows = {" ".join(args.arguments): args.arguments}
 
-    try:
-        Conclave().warm_up()
-        print(f"{page.machine()}. Seconds; for each thread, of processor time.")
-        for title, arguments in rows.items():
-            print_profile(title, arguments)
-    except Failed as failure:
-        print(failure, file=sys.stderr)
-        return 1
+    Conclave().warm_up()
+    print(f"{page.machine()}. Seconds; for each thread, of processor time.")
+    for title, arguments in rows.items():
+        print_profile(title, arguments)
     return 0
 
 

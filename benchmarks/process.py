@@ -32,8 +32,8 @@ PAUSE_SECONDS = 0.2
 """Pause before each program, so that the system can reclaim the memory of the previous one."""
 
 
-class Failed(Exception):
-    """A program failed or gave an unexpected result."""
+class Failed(SystemExit):
+    """A program failed or gave an unexpected result. Any benchmark then prints the message, and ends with status 1."""
 
 
 def run(command: Sequence[str], directory: Path, allowed: Sequence[int] = (0,)) -> ProcessResult:

@@ -31,23 +31,19 @@ def main() -> int:
     conclave = Conclave(python=args.python, threads=args.threads)
     columns = "bits", "states", "transitions", "search", "transitions a second", "of the first"
     rates: list[float] = []
-    try:
-        conclave.warm_up()
-        print(f"{page.machine()}\n\n{page.head('`conclave run`', *columns)}")
-        for configuration in CONFIGURATIONS:
-            options = "--engine", "explorer", "--no-symmetry", "--seconds", args.seconds
-            report, _ = conclave.invoke([*configuration.split(), *options])
-            if not report.get("transitions"):
-                raise Failed(f"the search of {configuration} did not begin in {args.seconds} s: raise --seconds")
+    conclave.warm_up()
+    print(f"{page.machine()}\n\n{page.head('`conclave run`', *columns)}")
+    for configuration in CONFIGURATIONS:
+        options = "--engine", "explorer", "--no-symmetry", "--seconds", args.seconds
+        report, _ = conclave.invoke([*configuration.split(), *options])
+        if not report.get("transitions"):
+            raise Failed(f"the search of {configuration} did not begin in {args.seconds} s: raise --seconds")
 
-            seconds = report["seconds"]["search"]
-            rates.append(report["transitions"] / seconds)
-            counts = map(page.count, (report["bits"], report["states"], report["transitions"]))
-            speeds = f"{page.rounded(rates[-1] / 1e6)} million", f"{rates[-1] / rates[0]:.2f}"
-            print(page.row(f"`{configuration}`", *counts, page.seconds(seconds), *speeds), flush=True)
-    except Failed as failure:
-        print(failure, file=sys.stderr)
-        return 1
+        seconds = report["seconds"]["search"]
+        rates.append(report["transitions"] / seconds)
+        counts = map(page.count, (report["bits"], report["states"], report["transitions"]))
+        speeds = f"{page.rounded(rates[-1] / 1e6)} million", f"{rates[-1] / rates[0]:.2f}"
+        print(page.row(f"`{configuration}`", *counts, page.seconds(seconds), *speeds), flush=True)
     return 0
 
 
