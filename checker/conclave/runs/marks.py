@@ -78,18 +78,24 @@ class Marks:
         return len(self._nodes) - 1
 
     def _marker(self, function: FunctionType, is_rule: bool) -> ast.NodeTransformer:
+        # Calls and deletions are located at an expression in their statement.
+        source = source_of(function)
+        simple = (node for node in source.nodes if isinstance(node, ast.Expr | ast.Delete))
+        enclosing = {_span(part): _span(node) for node in simple for part in ast.walk(node) if hasattr(part, "lineno")}
+
         statements = defaultdict(list)
         elements = defaultdict(list)
         for node in lower(function).nodes:
             if isinstance(node, core.Statement) and isinstance(node.at.syntax, ast.stmt):
                 statements[_span(node.at.syntax)].append(node)
+            elif isinstance(node, core.Evaluate | core.Delete) and _span(node.at.syntax) in enclosing:
+                statements[enclosing[_span(node.at.syntax)]].append(node)
             elif isinstance(node, core.Statement):
                 self.unmarked.add(node)
             elif isinstance(node, core.Generator) and isinstance(node.element.at.syntax, ast.expr):
                 elements[_span(node.element.at.syntax)].append(node.element)
 
         # A name is also read by ``+=`` and in a pattern, where no mark can stand.
-        source = source_of(function)
         hiding = [node.target for node in source.nodes if isinstance(node, ast.AugAssign)]
         hidden = {node.id for node in hiding if isinstance(node, ast.Name)}
         patterns = (node for node in source.nodes if isinstance(node, ast.pattern))

@@ -77,7 +77,19 @@ def test_generated_sets(tmp_path: Path, seed: int) -> None:
     assert compare(gossip(tmp_path, seed))
 
 
-@pytest.mark.parametrize("seed", range(cases(24)))
+@pytest.mark.parametrize(
+    "statement", ["self.chosen[i].add(0)", large("(self.box[i].clear())"), large("self.phase[i] = 0")]
+)
+def test_a_line_that_no_step_runs_is_named(tmp_path: Path, statement: str) -> None:
+    last = "        self.chosen[i] = keep\n"
+    model = gossip(tmp_path, 0, last, f"{last}        if self.phase[i] == 0:\n            {statement}\n")
+    result, is_tabled = check(model(), 0)
+    lines = (tmp_path / "gossip.py").read_text().splitlines()
+    assert is_tabled
+    assert statement in [lines[part["first"] - 1].strip() for part in result["unreached"]]
+
+
+@pytest.mark.parametrize("seed", [*range(cases(24)), *map(large, range(24, 48))])
 def test_random_models(seed: int) -> None:
     random = model_of(seed + 1, size=1)
     compare((random if seed % 2 else with_counters(random, seed + 1)).model)
