@@ -15,7 +15,7 @@ from conclave.bdd import confirm, prover
 from conclave.bdd.diagrams import TransitionRelation
 from conclave.bdd.discharge import Confirmation
 from conclave.bdd.encoding import Encoding
-from conclave.bdd.prover import Attempt
+from conclave.bdd.prover import Abstraction, Attempt
 from conclave.checking.engines.bdd import verdicts as bdd
 from conclave.checking.loading.find_model import find_model
 from conclave.checking.run_engine import run_engine
@@ -35,7 +35,7 @@ def run_of(model: Model, *names: str):
 )
 def test_the_exact_encoding_has_the_states_of_the_explorer(name, parameters) -> None:
     model = find_model(name)(**parameters)
-    attempt = Attempt(Encoding(compile_model(model), False), False, 1 << 24, lambda: None)
+    attempt = Attempt(Encoding(compile_model(model), False), Abstraction.EXACT, 1 << 24, lambda: None)
     list(attempt.search.search())
     bits = attempt.search.diagrams.manager.num_vars()
     count = attempt.search.states.sat_count(bits) >> bits - sum(one.width for one in attempt.encoding.state)

@@ -43,7 +43,7 @@ class ConfirmationScript:
 
     def confirm(self, limits: Limits, threads: int | None = None) -> Confirmation:
         """Test the invariant on random runs, then check all obligations with Z3, by default on all cores."""
-        step = find_escaping_step(self.encoding, self._proof.invariant)
+        step = find_escaping_step(self.encoding, self._proof.invariant_parts)
         if step:
             return Confirmation(0, len(self.obligations), f"a random run, at {step}")
         return discharge(self.preamble, self.obligations, limits, threads or usable_cores())
@@ -79,7 +79,8 @@ def read_proof(text: str) -> StoredProof:
         arguments = {name: [_parse_argument(entry) for entry in given] for name, given in data["arguments"].items()}
         alphabets = {name: [int(m) for m in messages] for name, messages in data["alphabets"].items()}
         sizes = {name: int(size) for name, size in data["sizes"].items()}
-        proof = Proof(alphabets, _parse_diagram(data["invariant"]), arguments)
+        conjuncts = [_parse_diagram(part) for part in data.get("conjuncts", ())]
+        proof = Proof(alphabets, _parse_diagram(data["invariant"]), arguments, conjuncts)
         counter_limit = data["room"] and int(data["room"])
         return StoredProof(proof, counter_limit, sizes)
     except (StopIteration, ValueError, LookupError, TypeError, AttributeError):

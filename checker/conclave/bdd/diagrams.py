@@ -153,12 +153,17 @@ class Diagrams:
                     levels += [bit, bit + 1]
             self.manager.set_var_order(levels)
 
+    @property
+    def node_count(self) -> int:
+        """The number of nodes in the manager, garbage included."""
+        return self.manager.approx_num_inner_nodes()
+
     def collect_garbage(self) -> None:
         """Check the deadline, and free unused nodes if there may be many."""
         check_deadlines()
-        if self.manager.approx_num_inner_nodes() > self._collect_at:
+        if self.node_count > self._collect_at:
             self.manager.gc()
-            self._collect_at = self.manager.approx_num_inner_nodes() + self._spare
+            self._collect_at = self.node_count + self._spare
 
     # Expressions.
 

@@ -7,6 +7,7 @@ infinitely often decreases some rank and increases no earlier one.
 
 from collections import defaultdict
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+from functools import reduce
 from typing import Any
 
 import z3
@@ -61,7 +62,8 @@ class Obligations:
         self._definitions: list[str] = []
         self._names: dict[object, str] = {}
         self._sets: dict[int, tuple[str, list[EncodedVariable]]] = {}
-        self._invariant = proof.invariant
+        self._parts = proof.invariant_parts
+        self._invariant = self._conjunction([self._member(part) for part in self._parts])
 
         # An argument about runs is sound only if no bound cuts a run off.
         has_no_horizon = needs_no_horizon or any(prop.runs for prop in props)
@@ -87,7 +89,7 @@ class Obligations:
 
     def _invariant_obligations(self, has_no_horizon: bool) -> Iterator[Obligation]:
         encoding = self._encoding
-        invariant = self._member(self._invariant)
+        invariant = self._invariant
         yield Obligation("initiation", (*self._all(encoding.initial()), _not(invariant)))
 
         for step in encoding.steps:
@@ -97,7 +99,7 @@ class Obligations:
             if error is not self._terms.false:
                 yield self._excluded(f"{step.name} is no model error", [step.precondition, error])
             if step.updates:
-                leaves = (self._truth(taken), _not(self._inline_member(self._invariant, step)))
+                leaves = (self._truth(taken), _not(self._keeps_invariant(step)))
                 yield Obligation(f"{CONSECUTION_PREFIX} {step.name}", (invariant, *leaves))
 
         if has_no_horizon:
@@ -105,14 +107,26 @@ class Obligations:
                 yield self._excluded(f"{step.name} stays before the horizon", [step.precondition, step.guard])
 
     def _excluded(self, name: str, parts: Iterable[Expr]) -> Obligation:
-        return Obligation(name, (self._member(self._invariant), *self._all(parts)))
+        return Obligation(name, (self._invariant, *self._all(parts)))
+
+    def _keeps_invariant(self, step: EncodedStep) -> str:
+        """State that the parts of the invariant which read what ``step`` writes are true after it."""
+        parts = [part for part in self._parts if not _is_constant(part)]
+        changed = [part for part in parts if not step.updates.keys().isdisjoint(self._set(part)[1])]
+        return reduce(_and, (self._inline_member(part, step) for part in changed), "true")
+
+    def _conjunction(self, parts: Sequence[str]) -> str:
+        if len(parts) == 1:
+            return parts[0]
+        text = f"(and {' '.join(parts)})"
+        return self._define(text, "Bool", lambda: text)
 
     # Runs.
 
     def _run_obligations(self, name: str, shape: BadRuns, argument: Argument) -> Iterator[Obligation]:
         encoding = self._encoding
         region = argument.region
-        inv = self._member(self._invariant)
+        inv = self._invariant
         within = self._all(map(encoding.condition, shape.within))
         inside = [] if region is None else [self._member(region)]
 
@@ -217,14 +231,18 @@ class Obligations:
         if _is_constant(states):
             return "true" if states.root else "false"
 
+        name, read = self._set(states)
+        return f"({name} {' '.join(self._value(var, after) for var in read)})"
+
+    def _set(self, states: Diagram) -> tuple[str, list[EncodedVariable]]:
+        """Return the name of the function for a set, which is defined on first use, and the variables that it reads."""
         if id(states) not in self._sets:
             read = [self._named[name] for name in dict.fromkeys(node[0] for node in states.nodes)]
             name = symbol(f"set{len(self._sets)}")
             self._sets[id(states)] = name, read
             parameters = " ".join(f"({_name(var)} {_sort(var)})" for var in read)
             self._definitions.append(f"(define-fun {name} ({parameters}) Bool\n{self._formula(states)})")
-        name, read = self._sets[id(states)]
-        return f"({name} {' '.join(self._value(var, after) for var in read)})"
+        return self._sets[id(states)]
 
     def _formula(self, states: Diagram) -> str:
         """Print a diagram as nested ``let`` bindings, one per height."""

@@ -63,8 +63,14 @@ class Proof:
 
     ``alphabets``: the packed messages of each abstracted link, by name.
     ``arguments``: for each property, one argument per shape of bad run.
+    ``conjuncts``: further parts of the invariant.
     """
 
     alphabets: Mapping[str, Sequence[int]]
     invariant: Diagram
     arguments: Mapping[str, Sequence[Argument]]
+    conjuncts: Sequence[Diagram] = ()
+
+    @property
+    def invariant_parts(self) -> tuple[Diagram, ...]:
+        return self.invariant, *self.conjuncts

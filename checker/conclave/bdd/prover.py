@@ -1,14 +1,17 @@
-"""Interleaves three proof attempts: links as sets, links as lossy sets, and the exact encoding.
+"""Interleaves four proof attempts: views, links as lossy sets, links as sets, and the exact encoding.
 
 None is best for all models. Sets suit algorithms that tolerate reordering and duplication. Losses make BDDs smaller,
-but few algorithms tolerate them. The exact encoding proves the most, and is the only one that can refute. An attempt is
-dropped as soon as its states rule out a proof of every open property.
+but few algorithms tolerate them. Views forget, too, which messages are in transit together.
+
+The exact encoding proves the most, and is the only one that can refute. An attempt is dropped as soon as its states
+rule out a proof of every open property.
 """
 
 from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Sequence
 from dataclasses import dataclass, field
+from enum import IntEnum, auto
 from functools import reduce
 from operator import or_
 from typing import Any
@@ -25,6 +28,7 @@ from conclave.bdd.ranking import Ranking
 from conclave.bdd.reachable import ReachabilitySearch
 from conclave.bdd.subject import ProofSubject
 from conclave.bdd.variables import Role, Unsupported
+from conclave.bdd.views import ViewSearch
 from conclave.language.model import State
 from conclave.language.properties import NO_MODEL_ERROR
 from conclave.language.steps import Step
@@ -45,6 +49,10 @@ PROBE_SECONDS = 8.0
 """Limits for the exact encoding when it only probes whether a link can be full."""
 EXACT_SHARE = 4
 """The set abstractions get this many times the work of the exact encoding."""
+VIEWS_SHARE = 8
+"""Views get this many times the work of another attempt. They are cheap, and most fail early."""
+VIEWS_MEMORY_SHARE = 16
+"""Views get the reciprocal of this as their share of the memory."""
 FIRST_CHECK_WORK = 20_000
 """Work after which an attempt is first checked for obstacles. The check repeats whenever the work doubles."""
 COMPACTNESS_CHECK_RATE = 8
@@ -60,14 +68,35 @@ class NotProved(Exception):
     """The attempt cannot prove a property. The message gives the obstacle."""
 
 
+class Abstraction(IntEnum):
+    """What an attempt knows of the links. Each has all states of the earlier ones, and so proves no more."""
+
+    EXACT = auto()
+    SETS = auto()
+    LOSSY_SETS = auto()
+    VIEWS = auto()
+
+
+_TITLES = {
+    Abstraction.EXACT: "the exact encoding",
+    Abstraction.SETS: "links as sets",
+    Abstraction.LOSSY_SETS: "lossy sets",
+    Abstraction.VIEWS: "views",
+}
+
+
 class Attempt:
     """A proof attempt with at most ``max_nodes`` BDD nodes. It calls ``on_progress`` regularly."""
 
-    def __init__(self, encoding: Encoding, is_lossy: bool, max_nodes: int, on_progress: Callable[[], None]) -> None:
+    def __init__(self, encoding: Encoding, kind: Abstraction, max_nodes: int, on_progress: Callable[[], None]) -> None:
         self.encoding = encoding
-        self.is_lossy = is_lossy
+        self.is_lossy = kind >= Abstraction.LOSSY_SETS
         self._on_progress = on_progress
-        self.search = ReachabilitySearch(encoding, is_lossy, max_nodes)
+        self.search: ReachabilitySearch
+        if kind is Abstraction.VIEWS:
+            self.search = ViewSearch(encoding, max_nodes)
+        else:
+            self.search = ReachabilitySearch(encoding, self.is_lossy, max_nodes)
         self._general_ranks: dict[frozenset[EncodedStep], tuple[Rank, ...] | None] = {}
 
     def has_state(self, parts: Sequence[Expr], among: Bdd | None = None) -> bool:
@@ -100,7 +129,8 @@ class Attempt:
     def proof(self, arguments: dict[str, list[Argument]]) -> Proof:
         cells = self.encoding.system.cells
         alphabets = {cells[link].name: messages for link, messages in self.encoding.alphabets.items()}
-        return Proof(alphabets, self.search.diagrams.export_diagram(self.search.states), arguments)
+        first, *others = map(self.search.diagrams.export_diagram, self.search.conjuncts())
+        return Proof(alphabets, first, arguments, others)
 
     def refute_runs(self, shape: BadRuns) -> Argument:
         """Prove that no such run exists. The search must be complete. Raises ``NotProved``."""
@@ -186,8 +216,8 @@ class _ScheduledAttempt:
     """An attempt and its scheduling state. The attempt is created in its first time slice."""
 
     subject: ProofSubject
-    is_lossy: bool
-    delay: int
+    kind: Abstraction
+    delay: int = 0
     attempt: Attempt | None = None
     search: Iterator[None] | None = None
     next_check: int = FIRST_CHECK_WORK
@@ -200,12 +230,12 @@ class _ScheduledAttempt:
         return self.subject.has_sets
 
     @property
+    def is_lossy(self) -> bool:
+        return self.kind >= Abstraction.LOSSY_SETS
+
+    @property
     def title(self) -> str:
-        if self.is_lossy:
-            return "lossy sets"
-        if self.has_sets:
-            return "links as sets"
-        return "the exact encoding"
+        return _TITLES[self.kind]
 
     @property
     def work(self) -> int:
@@ -216,7 +246,7 @@ class BddProver:
     """Proves or refutes the ``open`` properties. The caller removes those it accepts; ``reasons`` explains the rest.
 
     ``memory``: the limit in bytes.
-    ``notify``: receives whether sets are still tried, whether the current BDD is compact, and the total node count.
+    ``notify``: receives whether sets are still tried, whether some BDD is compact, and the total node count.
     """
 
     def __init__(
@@ -234,18 +264,22 @@ class BddProver:
         exact_delay = HEAD_START if sets else 0
         self._tasks: list[_ScheduledAttempt] = []
         for subject in sets:
-            self._tasks.append(_ScheduledAttempt(subject, is_lossy=False, delay=0))
-            self._tasks.append(_ScheduledAttempt(subject, is_lossy=True, delay=0))
+            kinds = [Abstraction.SETS, Abstraction.LOSSY_SETS]
+            if subject.counter_limit is None:  # what a counter means depends on those in other messages
+                kinds.insert(0, Abstraction.VIEWS)
+            self._tasks += [_ScheduledAttempt(subject, kind) for kind in kinds]
         for subject in exact:
-            self._tasks.append(_ScheduledAttempt(subject, is_lossy=False, delay=exact_delay))
+            self._tasks.append(_ScheduledAttempt(subject, Abstraction.EXACT, exact_delay))
 
         for task in self._tasks:
             for name, reason in task.subject.refused.items():
                 self._rule_out(task, [name], reason)
 
         memory = fit_address_space(memory)  # OxiDD reserves all nodes at once, and aborts if that fails
-        nodes_per_task = memory // BYTES_PER_NODE // len(self._tasks)
-        self._max_nodes = min(max(nodes_per_task, MIN_NODES), MAX_NODES)
+        nodes = memory // BYTES_PER_NODE
+        views = sum(task.kind is Abstraction.VIEWS for task in self._tasks)
+        self._view_nodes = nodes // VIEWS_MEMORY_SHARE
+        self._other_nodes = (nodes - views * self._view_nodes) // (len(self._tasks) - views)
 
     def findings(self) -> Iterator[Proved | Refuted]:
         while tasks := [task for task in self._tasks if self._undecided(task)]:
@@ -269,7 +303,7 @@ class BddProver:
     def nodes(self) -> int:
         """The number of BDD nodes in all attempts."""
         attempts = [task.attempt for task in self._tasks if task.attempt is not None]
-        return sum(attempt.search.diagrams.manager.approx_num_inner_nodes() for attempt in attempts)
+        return sum(attempt.search.diagrams.node_count for attempt in attempts)
 
     def given_up(self) -> list[str]:
         """Return the open properties that no attempt works on, or that lack only the check for full links."""
@@ -295,7 +329,12 @@ class BddProver:
         proves_less = task.is_lossy and any(len(self._undecided(peer)) > len(self._undecided(task)) for peer in sets)
         penalty = 1 if task.is_compact else NON_COMPACT_PENALTY
         delay = LOSSY_DELAY if proves_less else 0
-        return task.work * penalty + delay
+        share = VIEWS_SHARE if task.kind is Abstraction.VIEWS else 1
+        return task.work * penalty // share + delay
+
+    def _max_nodes(self, task: _ScheduledAttempt) -> int:
+        nodes = self._view_nodes if task.kind is Abstraction.VIEWS else self._other_nodes
+        return min(max(nodes, MIN_NODES), PROBE_NODES if self._is_probe(task) else MAX_NODES)
 
     def _rule_out(self, task: _ScheduledAttempt, names: Sequence[str], reason: str) -> None:
         task.ruled_out.update(names)
@@ -321,12 +360,13 @@ class BddProver:
 
     def _run_slice(self, task: _ScheduledAttempt) -> Iterator[Proved | Refuted]:
         def report() -> None:
-            has_sets = any(peer.has_sets for peer in self._tasks if peer.attempt is not None)
-            self._on_progress(has_sets, task.is_compact, self.nodes)
+            started = [peer for peer in self._tasks if peer.attempt is not None]
+            has_sets = any(peer.has_sets for peer in started)
+            self._on_progress(has_sets, any(peer.is_compact for peer in started), self.nodes)
 
         if task.attempt is None or task.search is None:
-            nodes = min(self._max_nodes, PROBE_NODES) if self._is_probe(task) else self._max_nodes
-            task.attempt = Attempt(Encoding(task.subject.system, task.has_sets), task.is_lossy, nodes, report)
+            encoding = Encoding(task.subject.system, task.has_sets)
+            task.attempt = Attempt(encoding, task.kind, self._max_nodes(task), report)
             task.search = task.attempt.search.search()
         is_complete = next(task.search, True)
 
@@ -386,8 +426,8 @@ class BddProver:
             vacuous = (name for name in arguments if not attempt.has_state(props[name].in_scope(attempt.encoding)))
             yield Proved(task.subject, attempt.proof(arguments), attempt.meets_horizon(), frozenset(vacuous))
 
-        for peer in self._tasks:  # lossy sets include all states of plain sets, so they prove no more
-            if peer is task or (peer.is_lossy and task.has_sets):
+        for peer in self._tasks:
+            if peer.subject is task.subject and peer.kind >= task.kind:
                 peer.ruled_out.update(self.open)
 
 

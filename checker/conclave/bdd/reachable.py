@@ -72,22 +72,36 @@ class ReachabilitySearch:
             has_grown = False
             for step in self.encoding.steps:
                 if step.updates:
-                    count = self.diagrams.manager.approx_num_inner_nodes()
-                    states = self.states | self.relation(step, self._is_lossy).image(self.states)
+                    nodes = self.diagrams.node_count
+                    states = self.states | self._successors(step)
                     if states != self.states:
                         has_grown = True
-                        self.states = states
-                        self.size = states.node_count()
+                        self._set_states(states)
 
-                    new_nodes = max(self.diagrams.manager.approx_num_inner_nodes() - count, 0)
-                    self.work += self.size + NEW_NODE_COST * new_nodes
+                    self._count_work(nodes)
                     if self._choose_at < self.size and self._choose_at < LAST_REORDER_NODES:
                         self._choose_order()
-                    self.diagrams.collect_garbage()
                     yield
             # A new message may enable more steps, even if this round has added no state.
             if not self._discover() and not has_grown:
                 return
+
+    def conjuncts(self) -> list[Bdd]:
+        """Return sets whose intersection is ``states``. The search must be complete."""
+        return [self.states]
+
+    def _successors(self, step: EncodedStep) -> Bdd:
+        return self.relation(step, self._is_lossy).image(self.states)
+
+    def _set_states(self, states: Bdd) -> None:
+        self.states = states
+        self.size = states.node_count()
+
+    def _count_work(self, nodes: int) -> None:
+        """Count an operation on the states, which began when the manager had so many nodes."""
+        new_nodes = max(self.diagrams.node_count - nodes, 0)
+        self.work += self.size + NEW_NODE_COST * new_nodes
+        self.diagrams.collect_garbage()
 
     def _discover(self) -> bool:
         """Add the messages sent from the states found so far to the alphabets. Return whether any was new."""

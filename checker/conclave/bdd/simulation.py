@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import random
 from collections import defaultdict
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from typing import Any
 
 import z3
@@ -267,8 +267,8 @@ class Simulation(dict[int, Any]):
         return equalities
 
 
-def find_escaping_step(encoding: Encoding, invariant: Diagram) -> str:
-    """Name a step by which a random run of the interpreter leaves ``invariant``. The name is empty if none does."""
+def find_escaping_step(encoding: Encoding, invariant: Sequence[Diagram]) -> str:
+    """Name a step by which a random run of the interpreter leaves a part of the invariant, or return an empty text."""
     system = encoding.system
     rng = random.Random(0)
     interpreter = Interpreter(system.model)
@@ -299,12 +299,15 @@ def find_escaping_step(encoding: Encoding, invariant: Diagram) -> str:
     return ""
 
 
-def _contains(encoding: Encoding, states: Diagram, cells: tuple[Any, ...]) -> bool:
+def _contains(encoding: Encoding, parts: Sequence[Diagram], cells: tuple[Any, ...]) -> bool:
     if any(not set(cells[link]) <= set(alphabet) for link, alphabet in encoding.alphabets.items()):
         return False
     assignments = (encoding.values(cell, cells[cell]).items() for cell in encoding.system.variable_cells)
     values = {var.name: value - var.expr.low for pairs in assignments for var, value in pairs}
+    return all(_accepts(part, values) for part in parts)
 
+
+def _accepts(states: Diagram, values: dict[str, int]) -> bool:
     # The numbers 0 and 1 are the leaves false and true; the inner nodes follow.
     node = states.root
     while node > 1:

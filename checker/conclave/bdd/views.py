@@ -1,0 +1,120 @@
+"""An invariant that relates each message to the variables of the nodes, but never to another message.
+
+A *view* is a state with at most one message in transit (Abdulla, Haziza and Holík, *All for the Price of Few*, VMCAI
+2013). A message can arrive wherever it has a view, also in the view of another one. The invariant has the states whose
+messages all have a view there. It is a conjunction of small diagrams, which Z3 confirms far sooner than a large one.
+
+The views are a guess, since a step may also look at messages that it does not receive. So the search ends by checking
+that no step leaves the invariant.
+"""
+
+from collections.abc import Iterator
+
+from oxidd.bcdd import BCDDFunction as Bdd
+
+from conclave.bdd.diagrams import AND
+from conclave.bdd.encoding import EncodedStep, Encoding
+from conclave.bdd.reachable import COMPACT_NODES, ReachabilitySearch
+from conclave.bdd.variables import EncodedVariable, Role, Unsupported
+
+FAILS_EARLY_WORK = 300_000
+"""If views are too coarse, a bad state mostly turns up within this much work."""
+
+
+class ViewSearch(ReachabilitySearch):
+    """``states`` has the views found so far, and in the end the invariant."""
+
+    def __init__(self, encoding: Encoding, max_nodes: int) -> None:
+        super().__init__(encoding, is_lossy=True, max_nodes=max_nodes)
+        self._conjuncts: list[Bdd] = []
+        self._masks: dict[tuple[object, int], tuple[Bdd, Bdd]] = {}
+        self.states = self._initial_views()
+
+    def conjuncts(self) -> list[Bdd]:
+        return self._conjuncts
+
+    def is_compact(self) -> bool:
+        """Views stand for far more states than they are, so the size of the diagram alone counts."""
+        return self.size < COMPACT_NODES and self.work > FAILS_EARLY_WORK
+
+    def search(self) -> Iterator[None]:
+        yield from super().search()
+        self._conjuncts = self._invariant()
+
+        invariant = self.diagrams.true
+        for conjunct in self._conjuncts:
+            nodes = self.diagrams.node_count
+            invariant &= conjunct
+            self._count_work(nodes)
+            yield
+        self._set_states(invariant)
+
+        for step in self.encoding.steps:
+            nodes = self.diagrams.node_count
+            if (self.relation(step).image(self.states) & ~self.states).satisfiable():
+                raise Unsupported(f"{step.name} depends on several messages")
+            self._count_work(nodes)
+            yield
+
+        if (self.initial() & ~self.states).satisfiable() or self._discover():
+            raise Unsupported("a state depends on several messages")
+
+    def _successors(self, step: EncodedStep) -> Bdd:
+        all_messages, at_most_one = self._message_masks()
+        views = self.states
+        if step.link is not None and step.head is not None:
+            has = self._bit(self.encoding.variables.intern(Role.HAS, step.link, step.head))
+            views = views.exists(has) & views.apply_exists(AND, has, all_messages) & has
+        return self.relation(step, is_lossy=True).image(views) & at_most_one
+
+    def _initial_views(self) -> Bdd:
+        initial = self.initial()
+        all_messages, at_most_one = self._message_masks()
+
+        views = initial.exists(all_messages) & at_most_one
+        for has in map(self._bit, self._messages()):
+            views &= has.imp(initial.apply_exists(AND, has, all_messages))
+        return views
+
+    def _invariant(self) -> list[Bdd]:
+        """Return the values that the variables can have, and for each message those with which it is in transit."""
+        diagrams = self.diagrams
+        all_messages, _ = self._message_masks()
+        possible = self.states.exists(all_messages)
+        scalars = [diagrams.cube(diagrams.bits[var]) for var in self.encoding.state if var.role is not Role.HAS]
+
+        conjuncts = [possible]
+        for message in self._messages():
+            diagrams.collect_garbage()
+            has = self._bit(message)
+            views = self.states.apply_exists(AND, has, all_messages)
+
+            # What the first conjunct says need not be repeated, so a variable goes if that changes nothing.
+            condition = views
+            for scalar in scalars:
+                weaker = condition.exists(scalar)
+                if weaker & possible == views:
+                    condition = weaker
+            conjuncts.append(has.imp(condition))
+        return conjuncts
+
+    def _messages(self) -> list[EncodedVariable]:
+        return [var for link in self.encoding.alphabets for var in self.encoding.variables_of(link)]
+
+    def _bit(self, message: EncodedVariable) -> Bdd:
+        return self.diagrams.manager.var(self.diagrams.bits[message][0])
+
+    def _message_masks(self) -> tuple[Bdd, Bdd]:
+        """Return the cube of all messages, and the states with at most one of them."""
+        diagrams = self.diagrams
+        key = diagrams, sum(map(len, self.encoding.alphabets.values()))
+        if key not in self._masks:
+            bits = [diagrams.bits[var][0] for var in self._messages()]
+            none = diagrams.true
+            at_most_one = diagrams.true
+            for bit in sorted(bits, key=diagrams.manager.var_to_level, reverse=True):
+                has = diagrams.manager.var(bit)
+                at_most_one = has.ite(none, at_most_one)
+                none &= ~has
+            self._masks = {key: (diagrams.cube(bits), at_most_one)}
+        return self._masks[key]

@@ -1,0 +1,84 @@
+"""An invariant made of views has every reachable state, and Z3 checks each of its parts."""
+
+from __future__ import annotations
+
+import json
+from collections import Counter
+from dataclasses import replace
+
+import pytest
+
+from conclave.bdd.confirm import ConfirmationScript
+from conclave.bdd.encoding import Encoding
+from conclave.bdd.proof import Diagram, Proof
+from conclave.bdd.prover import Abstraction, Attempt
+from conclave.bdd.simulation import _contains
+from conclave.bdd.subject import proof_subject
+from conclave.bdd.variables import Unsupported
+from conclave.checking.run_engine import run_engine
+from conclave.checking.verify_certificate import check_certificate
+from conclave.models.ring import Ring
+from conclave.runs.request import Request
+from conclave.smt.limits import Limits
+from tests.bdd.protocols import protocol
+from tests.random_cases import large
+from tests.smt.breadth_first import explore
+
+
+def views_of(model) -> tuple[Attempt, Proof, object]:
+    subject = proof_subject(model, [], {}, True, None)
+    attempt = Attempt(Encoding(subject.system, True), Abstraction.VIEWS, 1 << 20, lambda: None)
+    list(attempt.search.search())
+    return attempt, attempt.proof({}), subject
+
+
+def refuted(subject, proof: Proof) -> str:
+    return ConfirmationScript(subject, proof).confirm(Limits(), 1).refuted
+
+
+def compare(seed: int) -> str:
+    made = protocol(seed)
+    try:
+        attempt, proof, subject = views_of(made.model())
+    except Unsupported as reason:
+        return "several messages" if "several messages" in str(reason) else "no sets"
+
+    reached = explore(subject.system, 2000)
+    if reached is None or attempt.has_model_error():
+        return "no reference"
+    for state in reached.distance:
+        assert _contains(attempt.encoding, proof.invariant_parts, state), f"seed {seed}\n{made}"
+    assert refuted(subject, proof) == "", f"seed {seed}\n{made}"
+    return "invariant"
+
+
+@pytest.mark.parametrize("first", [0, *map(large, range(12, 240, 12))])
+def test_random_protocols(first: int) -> None:
+    assert Counter(map(compare, range(first, first + 12)))["invariant"]
+
+
+def test_z3_checks_each_part(monkeypatch) -> None:
+    monkeypatch.setattr("conclave.bdd.confirm.find_escaping_step", lambda *_: "")
+    _, proof, subject = views_of(Ring(n=2, crashes=1))
+    assert refuted(subject, proof) == ""
+
+    # A part that is false whenever its first bit is set forbids a state that a step reaches.
+    for k in (0, len(proof.conjuncts) // 2, len(proof.conjuncts) - 1):
+        parts = list(proof.conjuncts)
+        message = next(node for node in parts[k].nodes if ".has[" in node[0])
+        parts[k] = Diagram(((*message[:2], 1, 0),), 2)
+        assert refuted(subject, replace(proof, conjuncts=parts))
+
+
+def test_a_certificate_keeps_all_parts(tmp_path) -> None:
+    file = tmp_path / "proof.smt2"
+    run_engine(Request(Ring(n=2, crashes=1), "ring", ["uniqueness"], options={"certificate": file}), "bdd")
+    text = file.read_text()
+    line = next(line for line in text.splitlines() if line.startswith("; proof: "))
+    data = json.loads(line.removeprefix("; proof: "))
+    assert data["conjuncts"] and check_certificate(file)[1].accepted
+
+    data["conjuncts"][-1] = [0, []]  # the empty set
+    file.write_text(text.replace(line, f"; proof: {json.dumps(data)}"))
+    check = check_certificate(file)[1]
+    assert not check.accepted and "at the start" in check.reason
