@@ -378,4 +378,4 @@ class _Monitor:
 
         if exploration.system.reduction and self._reduction_pays_off is None and not search.is_resizing:
             self._reduction_pays_off = reduction_pays_off(exploration.native, search.all_in_memory)
-        return replace(progress, is_promising=bool(self._reduction_pays_off))
+        return replace(progress, is_promising=bool(self._reduction_pays_off) and progress.will_fit)

@@ -63,6 +63,21 @@ def test_a_prover_makes_the_explorer_wait_for_a_while_and_the_others_take_turns(
     assert TICK * len(waiting) == pytest.approx(ALL_ROLES["every-n"].max_promising_seconds, abs=1)
 
 
+def test_provers_without_promise_leave_the_cores_to_diagrams_that_show_progress() -> None:
+    ticks = play(steady(1e6, will_fit=False), 20, lambda name, _: name == "bdd", proves_after=10, roles=ALL_ROLES)
+    assert TICK * sum(bool(tick & {"induction", "every-n"}) for tick in ticks) < 1
+
+
+def test_a_prover_without_promise_takes_its_turn_after_the_others() -> None:
+    ticks = play(steady(1e6, will_fit=False), 20, lambda name, _: name == "every-n", roles=ALL_ROLES)
+    assert TICK * sum("induction" in tick for tick in ticks[:300]) < 1
+
+
+def test_a_prover_that_uses_up_the_budget_leaves_diagrams_their_trial() -> None:
+    ticks = play(lambda worked: steady(16 + 2 * worked)(worked), 20, lambda name, _: name == "every-n", roles=ALL_ROLES)
+    assert TICK * sum("bdd" in tick for tick in ticks) >= ALL_ROLES["bdd"].trial_seconds - 1
+
+
 def test_a_proof_for_every_n_leaves_the_cores_to_diagrams_that_show_progress() -> None:
     promising = ("every-n", "bdd")
     ticks = play(steady(1e6, will_fit=False), 20, lambda name, _: name in promising, proves_after=10, roles=ALL_ROLES)

@@ -54,7 +54,8 @@ def play(report, work_seconds, promising=lambda name, worked: False, proves_afte
         for name, status in statuses.items():
             worked[name] += TICK * (name in last.running)
             status = advanced(status, name in last.running, TICK)
-            statuses[name] = replace(status, is_promising=worked[name] > 0 and promising(name, worked[name]))
+            is_promising = worked[name] > 0 and promising(name, worked[name])
+            statuses[name] = replace(status, is_promising=is_promising, has_reported=worked[name] > 0)
     return ticks
 
 
@@ -91,8 +92,8 @@ def test_a_promise_that_is_never_kept_does_not_hold_up_the_explorer_for_long():
 
 def test_an_engine_without_progress_pauses_after_its_trial_and_gets_a_tenth_later():
     ticks = play(steady(1000), 100)
-    assert "bdd" in ticks[40] and "bdd" not in ticks[105]
-    assert TICK * sum("bdd" in tick for tick in ticks) == pytest.approx(6 + 0.1 * TICK * len(ticks), abs=1.5)
+    assert "bdd" in ticks[40] and "bdd" not in ticks[150]
+    assert TICK * sum("bdd" in tick for tick in ticks) == pytest.approx(10 + 0.1 * TICK * len(ticks), abs=1.5)
 
 
 def test_all_work_if_the_states_will_not_fit():

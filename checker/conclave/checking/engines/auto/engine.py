@@ -194,8 +194,9 @@ class Portfolio:
     def _advance_statuses(self, seconds: float) -> None:
         for name, worker in self._workers.items():
             status = advanced(self._statuses[name], name in self._schedule.running, seconds)
-            is_promising = worker.progress is not None and worker.progress.is_promising
-            self._statuses[name] = replace(status, is_finished=worker.is_finished, is_promising=is_promising)
+            if worker.progress is not None:
+                status = replace(status, has_reported=True, is_promising=worker.progress.is_promising)
+            self._statuses[name] = replace(status, is_finished=worker.is_finished)
 
     def _apply(self, new: Schedule) -> None:
         old = self._schedule

@@ -5,6 +5,7 @@ The explorer decides everything if it gets to the end, so all other work is spec
 that reports a proof as likely. If the states will not fit into memory, the others are the only hope and have no budget.
 """
 
+import math
 from collections.abc import Mapping
 from dataclasses import dataclass, replace
 
@@ -16,8 +17,6 @@ MIN_REMAINING_SECONDS = 6.0
 """No engine starts or resumes if the explorer is expected to end sooner than this."""
 MIN_SLICE_SECONDS = 1.0
 """No engine starts or resumes for less than this."""
-PROVER_START_SECONDS = 5.0
-"""Within so much work, a prover has loaded the model, and has said whether its lemmas are promising."""
 LATER_SHARE = 0.1
 """After its trial, an engine without progress works for this share of the elapsed time."""
 
@@ -36,6 +35,12 @@ class EngineStatus:
     idle_seconds: float = 0.0
     can_finish: bool = True
     work_seconds: float = 0.0
+    has_reported: bool = False
+
+    @property
+    def is_starting(self) -> bool:
+        """Whether it is a prover that has yet to say if its lemmas are promising. That is the first thing it does."""
+        return not self.role.pauses_others and not self.has_reported
 
     @property
     def is_trusted(self) -> bool:
@@ -69,16 +74,20 @@ def schedule(
     crowded = {name for name, status in live.items() if _is_in_the_way(explorer, status.role)}
     promising = frozenset(name for name, status in live.items() if status.is_trusted)
     stopped = last.stopped | (crowded - promising)
-    trying = {name for name, status in live.items() if _may_try(explorer, status, credit)}
+    explorer_waits = bool(promising) and (credit > 0 or bool(promising & crowded))
+
+    # While the explorer waits anyway, one more engine costs it nothing.
+    spare_credit = math.inf if explorer_waits else credit
+    trying = {name for name, status in live.items() if _may_try(explorer, status, spare_credit)}
 
     if any(live[name].role.pauses_others for name in promising):
         yielding = {name for name, status in live.items() if status.role.yields}
         promising -= yielding
         trying -= yielding
 
-    if promising and (credit > 0 or promising & crowded):
+    if explorer_waits:
         on_trial = {name for name in trying if live[name].idle_seconds < live[name].role.trial_seconds}
-        kept = {name for name in on_trial if live[name].role.keeps_trial}
+        kept = {name for name in on_trial if live[name].role.keeps_trial or live[name].is_starting}
         if not any(live[name].role.pauses_others for name in promising):
             # Each proof gets a core. The others take turns on the rest, or share one if none is left.
             waiting = sorted(trying - promising - stopped, key=lambda name: (_turn(live[name]), name))
@@ -102,7 +111,7 @@ def advanced(status: EngineStatus, is_running: bool, interval: float) -> EngineS
 def _turn(status: EngineStatus) -> tuple[int, float]:
     """Order the engines that wait. With equal turns, each would show its promise late."""
     role = status.role
-    if not role.pauses_others and status.work_seconds < PROVER_START_SECONDS:
+    if status.is_starting:
         return 0, status.work_seconds
     if status.idle_seconds < role.trial_seconds:
         return 1, role.trial_seconds

@@ -13,7 +13,7 @@ from conclave.base.shared_work import sharing_work
 from conclave.checking.engine import Engine, PortfolioRole, timed_run
 from conclave.checking.engines.every_n.small_instances import small_counterexamples, small_violations
 from conclave.checking.engines.every_n.termination import TerminationVerdicts
-from conclave.checking.engines.symbolic.engine import CERTIFICATE, cores_for_proofs
+from conclave.checking.engines.symbolic.engine import CERTIFICATE, cores_for_proofs, has_fitting_lemmas
 from conclave.checking.verdicts.certificates import parameters_except_n, write_every_n_certificate
 from conclave.checking.verdicts.unknown import stopped_by
 from conclave.language.classes.marks import MEASURE, marked_names
@@ -47,7 +47,6 @@ class EveryNEngine(Engine):
         memory_share=0.25,
         max_idle_seconds=120,
         outlasts_search=True,
-        keeps_trial=True,
         pauses_others=False,
         max_promising_seconds=60,
         yields=True,  # it uses all cores, and seldom decides liveness
@@ -57,11 +56,14 @@ class EveryNEngine(Engine):
         return formula is None
 
     def can_finish(self, request: Request) -> bool:
-        """Return whether the model states lemmas, and the explorer need not go on to look for model errors."""
-        return bool(request.model.lemma_names) and not request.selection.errors
+        """Return whether the model states lemmas and arguments for liveness, and model errors are not asked about."""
+        model = request.model
+        chosen = request.selection
+        is_argued = all(_has_argument(model, prop.name, is_temporal=True) for prop, _ in chosen.temporal)
+        return bool(model.lemma_names) and is_argued and not chosen.errors
 
     def check(self, request: Request) -> Run:
-        with sharing_work(cores_for_proofs(request)):
+        with sharing_work(cores_for_proofs(request, _is_promising)):
             if request.is_beside_explorer:
                 return self._prove_in_turn(request)
             return self._check(request)
@@ -78,7 +80,7 @@ class EveryNEngine(Engine):
         liveness = [prop.name for prop, _ in chosen.temporal] + [p.name for p in states if p.name not in invariants]
 
         verdicts = []
-        is_promising = True
+        is_promising = _is_promising(request)
         for name in [*invariants, *liveness]:
             state = next((prop for prop in states if prop.name == name), None)
             if name in liveness and not _has_argument(model, name, is_temporal=state is None):
@@ -87,7 +89,7 @@ class EveryNEngine(Engine):
                 continue  # the other engines say so
 
             # A proof that fails takes long, and most false properties fail with few nodes.
-            request.report_activity(f"a test of {name} with few nodes", is_promising and bool(model.lemma_names))
+            request.report_activity(f"a test of {name} with few nodes", is_promising)
             if small_violations(model, [name]):
                 is_promising = False
                 continue
@@ -182,6 +184,13 @@ def translation_error(model: Model) -> str | None:
 def proof_extent(model: Model) -> Extent:
     files = " in which no client has a second file" if FILES in open_sizes(model) else ""
     return Extent(Method.EVERY_N, details=(f"runs without a model error{files}",), excludes_errors=True)
+
+
+def _is_promising(request: Request) -> bool:
+    """Return whether the model has lemmas, unless ``induction`` proves more from them: its temporal properties, too."""
+    if request.selection.temporal and has_fitting_lemmas(request):
+        return False
+    return bool(request.model.lemma_names)
 
 
 def _has_argument(model: Model, name: str, is_temporal: bool) -> bool:

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import time
-from collections.abc import Collection, Iterator, Mapping, Sequence
+from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 from contextlib import ExitStack, suppress
 from dataclasses import dataclass, replace
 from functools import lru_cache, partial
@@ -429,7 +429,6 @@ class InductionEngine(SymbolicEngine):
         trial_seconds=30,
         memory_share=0.25,
         outlasts_search=True,
-        keeps_trial=True,
         pauses_others=False,
         max_promising_seconds=90,
     )
@@ -442,7 +441,7 @@ class InductionEngine(SymbolicEngine):
     def check(self, request: Request) -> Run:
         from conclave.checking.engines.symbolic.lemma_verdicts import provable_formulas
 
-        with sharing_work(cores_for_proofs(request)):
+        with sharing_work(cores_for_proofs(request, has_fitting_lemmas)):
             if request.is_beside_explorer:
                 return self._prove_from_lemmas(request)
             if request.option(NO_LEMMAS) or not provable_formulas(request.selection):
@@ -454,7 +453,7 @@ class InductionEngine(SymbolicEngine):
         from conclave.checking.engines.symbolic.lemma_verdicts import LemmaCheck
         from conclave.smt.lemmas.prover import OpenErrors
 
-        request.report_activity("a proof from lemmas", is_promising=_has_fitting_lemmas(request))
+        request.report_activity("a proof from lemmas", is_promising=has_fitting_lemmas(request))
         verdicts = []
         for verdict in LemmaCheck(request).verdicts(request.deadline.remaining, OpenErrors.FULL_LINK):
             verdicts.append(verdict)
@@ -512,9 +511,9 @@ class InductionEngine(SymbolicEngine):
         return timed_run(request, model, merged.values(), notes, interrupted=interrupted, left_out=left_out)
 
 
-def cores_for_proofs(request: Request) -> int:
-    """Return how many cores a proof may use. The explorer gives up its own only if the model has lemmas."""
-    if request.has_company or (request.is_beside_explorer and not request.model.lemma_names):
+def cores_for_proofs(request: Request, is_promising: Callable[[Request], bool]) -> int:
+    """Return how many cores a proof may use. The explorer gives up its own only for a promising one."""
+    if request.has_company or (request.is_beside_explorer and not is_promising(request)):
         return 1
     return request.threads or usable_cores()
 
@@ -524,7 +523,7 @@ def _has_usable_lemmas(model: Model) -> bool:
     return bool(model.lemma_names) and not any(needs_history(model, name) for name in model.lemma_names)
 
 
-def _has_fitting_lemmas(request: Request) -> bool:
+def has_fitting_lemmas(request: Request) -> bool:
     """Lemmas for safety rarely settle liveness, and those that come with measures are meant for ``every-n``."""
     model = request.model
     temporal = [prop.name for prop, _ in request.selection.temporal]
