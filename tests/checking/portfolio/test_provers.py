@@ -10,6 +10,7 @@ import pytest
 from conclave.base.deadline import Deadline
 from conclave.checking.engine import engines
 from conclave.checking.engines.auto.engine import Portfolio
+from conclave.checking.engines.auto.scheduler import EngineStatus, Schedule, schedule
 from conclave.checking.loading.find_model import find_model
 from conclave.checking.run_engine import run_engine
 from conclave.command.show import show_run
@@ -74,8 +75,10 @@ def test_a_prover_without_promise_takes_its_turn_after_the_others() -> None:
 
 
 def test_a_prover_that_uses_up_the_budget_leaves_diagrams_their_trial() -> None:
-    ticks = play(lambda worked: steady(16 + 2 * worked)(worked), 20, lambda name, _: name == "every-n", roles=ALL_ROLES)
-    assert TICK * sum("bdd" in tick for tick in ticks) >= ALL_ROLES["bdd"].trial_seconds - 1
+    explorer = replace(steady(40)(0), seconds=10)
+    prover = EngineStatus(ALL_ROLES["every-n"], is_promising=True, has_reported=True)
+    statuses = {"every-n": prover, "bdd": EngineStatus(ALL_ROLES["bdd"])}
+    assert schedule(explorer, statuses, Schedule(delay=9.9), TICK).running == {"every-n", "bdd"}
 
 
 def test_a_proof_for_every_n_leaves_the_cores_to_diagrams_that_show_progress() -> None:
