@@ -1,9 +1,11 @@
 """Recognizes queue membership tests, so that they can be evaluated on all elements at once.
 
 A test for a message in transit compiles to one disjunct per index k: *element k exists, and one of its fields equals
-(or differs from) a value*. Together these disjuncts need only a few word operations.
+(or differs from) a value*, or passes one of several such tests. Together these disjuncts need only a few
+word operations.
 """
 
+from collections import Counter
 from dataclasses import dataclass
 
 from conclave.transitions.expr import Expr, Op, Sort, Terms
@@ -29,46 +31,48 @@ def split_membership_queries(disjunction: Expr) -> tuple[dict[MembershipQuery, l
 
     A query on a single index gains nothing and stays a plain disjunct.
     """
-    matches: dict[MembershipQuery, list[tuple[int, Expr]]] = {}
+    matches = {disjunct: _match(disjunct) for disjunct in disjunction.args}
+    uses = Counter(query for found in matches.values() for query, _ in found)
+
+    queries: dict[MembershipQuery, list[int]] = {}
     rest = []
-    for disjunct in disjunction.args:
-        match = _match(disjunct)
-        if match is None:
+    for disjunct, found in matches.items():
+        if found and all(uses[query] > 1 for query, _ in found):
+            for query, index in found:
+                queries.setdefault(query, []).append(index)
+        else:
             rest.append(disjunct)
-        else:
-            query, index = match
-            matches.setdefault(query, []).append((index, disjunct))
-
-    queries = {}
-    for query, members in matches.items():
-        if len(members) > 1:
-            queries[query] = [index for index, _ in members]
-        else:
-            rest.append(members[0][1])
-    return queries, rest
+    return {query: sorted(set(indices)) for query, indices in queries.items()}, rest
 
 
-def _match(disjunct: Expr) -> tuple[MembershipQuery, int] | None:
-    """Return the query and the index that a disjunct tests, if it has that form."""
+def _match(disjunct: Expr) -> list[tuple[MembershipQuery, int]]:
+    """Return the queries that a disjunct consists of, each with its index, or none if it has another form."""
     if disjunct.op is not Op.AND or len(disjunct.args) != 2:
-        return None
+        return []
 
     # The operands of a conjunction and of an equation may be in either order.
     for exists, test in (disjunct.args, disjunct.args[::-1]):
-        if not (exists.op is Op.LT and exists.args[0].is_const and exists.args[1].op is Op.LENGTH):
-            continue
-        queue = exists.args[1].args[0]
-        index = exists.args[0].data
+        if exists.op is Op.LT and exists.args[0].is_const and exists.args[1].op is Op.LENGTH:
+            index = exists.args[0].data
+            alternatives = test.args if test.op is Op.OR else (test,)
+            queries = [_query_in(alternative, exists.args[1].args[0], index) for alternative in alternatives]
+            found = [(query, index) for query in queries if query is not None]
+            if len(found) == len(alternatives):
+                return found
+    return []
 
-        equal = test.op is not Op.NOT
-        comparison = test if equal else test.args[0]
-        if comparison.op is not Op.EQ or comparison.args[0].kind is not Sort.INT:
-            continue
 
-        for field, value in (comparison.args, comparison.args[::-1]):
-            query = _query_for(field, value, equal=equal, queue=queue, position=index)
-            if query is not None:
-                return query, index
+def _query_in(test: Expr, queue: Expr, position: int) -> MembershipQuery | None:
+    """Return the query if ``test`` compares a field of the element at ``position``."""
+    equal = test.op is not Op.NOT
+    comparison = test if equal else test.args[0]
+    if comparison.op is not Op.EQ or comparison.args[0].kind is not Sort.INT:
+        return None
+
+    for field, value in (comparison.args, comparison.args[::-1]):
+        query = _query_for(field, value, equal=equal, queue=queue, position=position)
+        if query is not None:
+            return query
     return None
 
 
