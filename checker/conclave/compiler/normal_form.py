@@ -64,13 +64,14 @@ def build_normalizer(model: Model, cells: Cells) -> Normalizer:
     kinds = counter_types(model)
 
     queued = [name for name, links in model.networks.items() if isinstance(links.link, types.FifoType)]
+    counting_links = [variable.name for variable in model.counting if variable.name in queued]
     unqueued = [variable for variable in model.counting if variable.name not in queued]
     counters = list(_occurrences(evaluator, unqueued, dead))
 
     # A state is normal if each kind has a live counter that is 0, and all dead counters are 0.
     zeros: dict[CounterType, list[Expr]] = {kind: [] for kind in kinds}
     dead_are_zero = []
-    for counter, is_dead, present, number in counters:
+    for counter, is_dead, present, number in (*counters, *_counters_at_heads(evaluator, counting_links)):
         is_zero = terms.eq(number, terms.int(0))
         zeros[counter].append(terms.and_(terms.not_(is_dead), present, is_zero))
         dead_are_zero.append(terms.or_(terms.not_(is_dead), terms.not_(present), is_zero))
@@ -79,11 +80,28 @@ def build_normalizer(model: Model, cells: Cells) -> Normalizer:
     # The shifts are placeholders, since the minima also depend on the messages in the queues.
     shifts = {kind: _fresh_int(terms, k + 1, kind.spread.bit_length()) for k, kind in enumerate(kinds)}
     advances = _shift_variables(evaluator, unqueued, dead, shifts)
-    names = [variable.name for variable in model.counting if variable.name in queued]
-    links = tuple(_link_normalizer(evaluator, name, shifts) for name in names)
+    links = tuple(_link_normalizer(evaluator, name, shifts) for name in counting_links)
 
     minima = _minima_by_kind(terms, kinds, counters)
     return Normalizer(is_normal, minima, tuple(shifts.values()), evaluator.context.updates(), advances, links)
+
+
+def _counters_at_heads(evaluator: Evaluator, networks: Sequence[str]) -> Iterator[_Occurrence]:
+    """Yield the counters in the oldest message of each link. Counters grow, so the lowest is usually among them."""
+    terms = evaluator.terms
+    cells = evaluator.context.cells
+    for network in networks:
+        for queue in _queues(evaluator, network):
+            has_head = terms.lt(terms.int(0), terms.length(queue))
+            head = unpack(terms, evaluator.model.networks[network].carries, terms.item(queue, terms.int(0)))
+            for kind, present, number in _counters_of(cells, head):
+                yield _Occurrence(kind, terms.false, terms.and_(has_head, present), number)
+
+
+def _queues(evaluator: Evaluator, network: str) -> tuple[Expr, ...]:
+    cells = evaluator.context.cells
+    variable_cells = (cell for cell in cells.places[network].rows[0] if cell not in cells.constants)
+    return tuple(map(evaluator.context.current, variable_cells))
 
 
 def _fresh_int(terms: Terms, index: int, bits: int) -> Expr:
@@ -105,9 +123,8 @@ def _link_normalizer(evaluator: Evaluator, network: str, shifts: Mapping[Counter
     counters = [_Occurrence(kind, terms.false, has, number) for kind, has, number in _counters_of(cells, message)]
     shifted = pack(terms, Value(carries, _map_counters(cells, message, partial(_shift, terms, shifts))))
 
-    variable_cells = (cell for cell in cells.places[network].rows[0] if cell not in cells.constants)
-    queues = tuple(map(evaluator.context.current, variable_cells))
-    return LinkNormalizer(queues, packed, _minima_by_kind(terms, list(shifts), counters), shifted)
+    minima = _minima_by_kind(terms, list(shifts), counters)
+    return LinkNormalizer(_queues(evaluator, network), packed, minima, shifted)
 
 
 def _occurrences(

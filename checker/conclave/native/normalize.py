@@ -12,7 +12,6 @@ from conclave.native.expressions import NativeTranslator
 from conclave.native.layout import StateLayout
 from conclave.native.queue_code import QueueEmitter
 from conclave.native.queues import QueueShape
-from conclave.native.short_circuit import emit_branch
 from conclave.transitions.expr import Expr, Terms
 from conclave.transitions.system import LinkNormalizer, Normalizer
 
@@ -21,7 +20,9 @@ def add_normalize(module: ModuleBuilder, normalization: Normalizer, layout: Stat
     """Add the function to the module. It returns ``normalization.raises``."""
     function = FunctionBuilder(module, "internal fastcc i64 @normalize(ptr %state) noinline nounwind")
     translator = NativeTranslator(function, layout)
-    emit_branch(translator, normalization.is_normal, "stays", "falls")
+    mark = translator.cache.mark()
+    function.branch(translator.scalar(normalization.is_normal), "stays", "falls")
+    translator.cache.rollback(mark)  # to keep these values for the rare case would cost more than it saves
     function.start_block("stays")
     function.emit_void("ret i64 0")
     function.start_block("falls")
