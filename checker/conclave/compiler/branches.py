@@ -6,7 +6,7 @@ The trees are built from execution logs (``execution_log.py``). ``native/probes.
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Iterable, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass, field
 from functools import cache
 from typing import NamedTuple
@@ -51,6 +51,26 @@ class DecisionTree:
                 return
             tree = tree.subtrees.get(literal) or tree.subtrees.setdefault(literal, DecisionTree())
         tree.bits |= bits
+
+    def conditions(self) -> Iterator[Expr]:
+        """Yield the condition of each literal in the tree."""
+        stack = [self]
+        while stack:
+            for (condition, _), subtree in stack.pop().subtrees.items():
+                yield condition
+                stack.append(subtree)
+
+    def cut(self, path: Sequence[Literal]) -> tuple[DecisionTree, DecisionTree | None]:
+        """Return the tree without the subtree at a path, and that subtree if there is one. Changes nothing."""
+        if path[0] not in self.subtrees:
+            return self, None
+
+        subtrees = dict(self.subtrees)
+        if len(path) == 1:
+            found: DecisionTree | None = subtrees.pop(path[0])
+        else:
+            subtrees[path[0]], found = subtrees[path[0]].cut(path[1:])
+        return DecisionTree(self.bits, subtrees), found
 
 
 class BranchGroup(NamedTuple):
@@ -106,7 +126,7 @@ class BranchFinder:
     def for_predicate(self, predicate: Predicate, with_value: bool) -> list[BranchGroup]:
         """Return the branches of a predicate. With ``with_value``, its two results also count as branches."""
         paths = [(_simplify(path, {}), branches) for (_, path), branches in self.paths_in(predicate.log).items()]
-        condition, is_positive = _literal(predicate.value)
+        condition, is_positive = literal_of(predicate.value)
         paths += [(((condition, is_positive is value),), [(None, value)]) for value in (True, False) if with_value]
         return _build_groups([(0, path, branches) for path, branches in paths if path is not None])
 
@@ -131,7 +151,7 @@ class BranchFinder:
             elif entry.value.is_const:
                 paths[entry.enabled, prefix].append((entry.node, bool(entry.value.data)))
             else:
-                condition, is_positive = _literal(entry.value)
+                condition, is_positive = literal_of(entry.value)
                 paths[entry.enabled, prefix + self._literals(entry.value)].append((entry.node, True))
                 paths[entry.enabled, (*prefix, (condition, not is_positive))].append((entry.node, False))
         return paths
@@ -140,7 +160,7 @@ class BranchFinder:
 _is_environment = cache(is_environment_file)
 
 
-def _literal(condition: Expr) -> Literal:
+def literal_of(condition: Expr) -> Literal:
     """Return a condition as a literal. A condition and its negation share the expression."""
     opposite = condition.opposite
     if opposite is not None and opposite.number < condition.number:
@@ -152,7 +172,7 @@ def _literals(condition: Expr) -> Path:
     if condition.is_const and condition.data:
         return ()
     is_split = condition.op is Op.AND and len(condition.args) <= _MAX_LITERALS
-    return tuple(map(_literal, condition.args if is_split else (condition,)))
+    return tuple(map(literal_of, condition.args if is_split else (condition,)))
 
 
 def _simplify(path: Path, assumed: dict[Expr, bool]) -> Path | None:

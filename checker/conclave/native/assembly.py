@@ -2,6 +2,9 @@
 
 from __future__ import annotations
 
+_RARE = ', !prof !{!"branch_weights", i32 1, i32 1000000}'
+"""Branch weights that keep a block and its register spills off the hot path."""
+
 
 def const_i64(value: int) -> str:
     """Format a signed or unsigned number as an ``i64`` constant."""
@@ -55,6 +58,7 @@ class FunctionBuilder:
     def __init__(self, module: ModuleBuilder, header: str) -> None:
         self.module = module
         self._header = header
+        self._variables: list[str] = []
         self._lines: list[str] = []
         self._next_id = 0
         self.block = "entry"
@@ -69,6 +73,22 @@ class FunctionBuilder:
     def emit_void(self, instruction: str) -> None:
         self._lines.append(f"  {instruction}\n")
 
+    def variable(self, initial: str) -> str:
+        """Return the address of a word on the stack, which is set on entry to a constant or an argument."""
+        name = f"%variable{len(self._variables)}"
+        self._variables.append(f"  {name} = alloca i64\n  store i64 {initial}, ptr {name}\n")
+        return name
+
+    def load(self, variable: str) -> str:
+        return self.emit(f"load i64, ptr {variable}")
+
+    def update(self, variable: str, opcode: str, operand: str) -> str:
+        """Apply a binary instruction to a variable, and return its old value."""
+        old = self.load(variable)
+        new = self.emit(f"{opcode} i64 {old}, {operand}")
+        self.emit_void(f"store i64 {new}, ptr {variable}")
+        return old
+
     def new_block(self, stem: str) -> str:
         self._next_id += 1
         return f"{stem}{self._next_id}"
@@ -77,10 +97,10 @@ class FunctionBuilder:
         self.block = block
         self._lines.append(f"{block}:\n")
 
-    def continue_if(self, condition: str, otherwise: str) -> None:
+    def continue_if(self, condition: str, otherwise: str, is_rare: bool = False) -> None:
         """Go on in a new block if the condition holds, and jump to ``otherwise`` if not."""
         block = self.new_block("on")
-        self.branch(condition, block, otherwise)
+        self.emit_void(f"br i1 {condition}, label %{block}, label %{otherwise}{_RARE if is_rare else ''}")
         self.start_block(block)
 
     def branch(self, condition: str, if_true: str, if_false: str) -> None:
@@ -90,4 +110,4 @@ class FunctionBuilder:
         self.emit_void(f"br label %{block}")
 
     def text(self) -> str:
-        return f"define {self._header} {{\nentry:\n{''.join(self._lines)}}}\n"
+        return f"define {self._header} {{\nentry:\n{''.join(self._variables)}{''.join(self._lines)}}}\n"

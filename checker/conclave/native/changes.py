@@ -1,6 +1,7 @@
 """Emits the code that writes updated cells into the words of a packed state."""
 
-from collections.abc import Mapping
+from collections import defaultdict
+from collections.abc import Callable, Mapping
 
 from conclave.native.assembly import FunctionBuilder, const_i64
 from conclave.native.expressions import NativeTranslator
@@ -9,25 +10,39 @@ from conclave.native.queues import WORD
 from conclave.transitions.expr import Expr, Sort
 
 
-def changed_words(translator: NativeTranslator, updates: Mapping[int, Expr]) -> dict[int, str]:
-    """Return the new value of each word that holds an updated cell, by word index."""
+def changed_words(
+    translator: NativeTranslator, updates: Mapping[int, Expr], load_word: Callable[[int], str] | None = None
+) -> dict[int, str]:
+    """Return the new value of each word that holds an updated cell, by word index.
+
+    load_word: returns the word from which the other cells are kept; by default, that of the state.
+    """
+    load_word = load_word or translator.load_word
     function = translator.function
     layout = translator.layout
     parts: dict[int, list[str]] = {}
+    constants: defaultdict[int, int] = defaultdict(int)
     keep_masks = dict.fromkeys(range(layout.words), (1 << WORD) - 1)
 
     for number, update in updates.items():
         place = layout.places[number]
         for field, value in zip(place.fields, _encode_update(translator, update, place.low), strict=True):
-            if field.width:
-                parts.setdefault(field.word, []).append(_shifted(function, field, value))
-                keep_masks[field.word] &= ~field.shifted_mask
+            if field.width == 0:
+                continue
+            keep_masks[field.word] &= ~field.shifted_mask
+            values = parts.setdefault(field.word, [])
+            if value.isdigit():
+                constants[field.word] |= int(value) << field.shift
+            else:
+                values.append(_shifted(function, field, value))
 
     new_words = {}
     for number, values in parts.items():
         # If every bit in use is rewritten, the old word need not be loaded.
         if keep_masks[number] & layout.used[number]:
-            values.append(function.emit(f"and i64 {translator.load_word(number)}, {const_i64(keep_masks[number])}"))
+            values.append(function.emit(f"and i64 {load_word(number)}, {const_i64(keep_masks[number])}"))
+        if constants[number] or not values:
+            values.append(const_i64(constants[number]))
         value = values[0]
         for part in values[1:]:
             value = function.emit(f"or i64 {value}, {part}")
@@ -39,6 +54,8 @@ def _encode_update(translator: NativeTranslator, update: Expr, low: int) -> tupl
     if update.kind is Sort.INT:
         return (translator.minus(update, low),)
     values = translator.translate(update)
+    if values[0] in ("false", "true"):
+        return (str(int(values[0] == "true")),)
     if update.kind is Sort.BOOL:
         return (translator.function.emit(f"zext i1 {values[0]} to i64"),)
     return values

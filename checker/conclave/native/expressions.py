@@ -4,7 +4,8 @@ Evaluation is eager, so every instruction must be safe for any operand: division
 word size. After a failed check an expression may leave its bounds, but its value is then unused.
 """
 
-from collections.abc import Callable, Iterable, Sequence
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+from contextlib import contextmanager
 
 from conclave.native.arithmetic import emit_division, emit_mux, emit_select, emit_table_lookup
 from conclave.native.assembly import FunctionBuilder, const_i64
@@ -72,6 +73,22 @@ class NativeTranslator:
     def any_of(self, conditions: Iterable[Expr]) -> str:
         return self._chain("or", "false", [self.scalar(condition) for condition in conditions])
 
+    def any_has_length(self, lengths: Mapping[Expr, int]) -> str:
+        """Return whether one of the queues has at least the given length."""
+        tests = [self._queue_emitter(queue).has_at_least(self.translate(queue), n) for queue, n in lengths.items()]
+        return self._chain("or", "false", tests)
+
+    @contextmanager
+    def only_if(self, condition: str, is_rare: bool = False) -> Iterator[None]:
+        """Emit code that runs only if the condition holds. The code after it cannot use its values."""
+        end = self.function.new_block("end")
+        mark = self.cache.mark()
+        self.function.continue_if(condition, end, is_rare)
+        yield
+        self.function.jump(end)
+        self.function.start_block(end)
+        self.cache.rollback(mark)
+
     def load_word(self, number: int) -> str:
         value: str | None = self.cache.get(number)
         if value is None:
@@ -89,6 +106,19 @@ class NativeTranslator:
             if condition.op is Op.LT and condition.args[1].op is Op.LENGTH and condition.args[0].low >= 0:
                 # The queue is not empty, which saves ``_pop`` a test.
                 self.cache.put(("filled", condition.args[1].args[0]), True)
+
+    def decide(self, condition: Expr, value: bool) -> None:
+        """Record the value that a condition has in all the code that follows."""
+        self.cache.put(condition, ("true" if value else "false",))
+        if condition.opposite is not None:
+            self.cache.put(condition.opposite, ("false" if value else "true",))
+        if condition.op is (Op.AND if value else Op.OR):
+            for part in condition.args:
+                self.decide(part, value)
+
+    def known(self, condition: Expr) -> bool | None:
+        """Return the value of a condition if it is known at this point, as after ``assume``."""
+        return _TRUTH.get(self.cache.get(condition))
 
     def _raw(self, root: Expr) -> tuple[str, int]:
         """Return (value, bias) such that ``root`` is their sum. Cells are stored relative to their lower bound."""
@@ -166,7 +196,8 @@ class NativeTranslator:
         return tuple(self._load_field(field) for field in self.layout.places[expr.data[0]].fields)
 
     def _not(self, expr: Expr) -> Value:
-        return (self._emit(f"xor i1 {self.scalar(expr.args[0])}, true"),)
+        value = self.scalar(expr.args[0])
+        return (_NEGATED.get(value) or self._emit(f"xor i1 {value}, true"),)
 
     def _and(self, expr: Expr) -> Value:
         return (self._chain("and", "true", [self.scalar(part) for part in expr.args]),)
@@ -177,6 +208,10 @@ class NativeTranslator:
         return (self._chain("or", "false", [*map(self.scalar, rest), *results]),)
 
     def _chain(self, opcode: str, neutral: str, parts: Sequence[str]) -> str:
+        absorbing = _NEGATED[neutral]
+        if absorbing in parts:
+            return absorbing
+
         result = neutral
         for part in parts:
             if result == neutral:
@@ -300,9 +335,15 @@ class NativeTranslator:
 
     def _concat(self, expr: Expr) -> Value:
         result = ""
+        constant = 0
         offset = 0
 
         for arg, width in zip(expr.args, expr.data, strict=True):
+            if arg.is_const and 0 <= arg.data < 1 << width:
+                constant |= arg.data << offset
+                offset += width
+                continue
+
             value = self.scalar(arg)
             if not (arg.low >= 0 and arg.high < 1 << width):
                 value = self._emit(f"and i64 {value}, {const_i64((1 << width) - 1)}")
@@ -310,7 +351,10 @@ class NativeTranslator:
                 value = self._emit(f"shl i64 {value}, {offset}")
             result = self._emit(f"or i64 {result}, {value}") if result else value
             offset += width
-        return (result,)
+
+        if not result:
+            return (const_i64(constant),)
+        return (self._emit(f"or i64 {result}, {const_i64(constant)}") if constant else result,)
 
     def _entry(self, expr: Expr) -> Value:
         return (emit_table_entry(self.function, expr.data, self.scalar(expr.args[0])),)
@@ -377,6 +421,9 @@ def _is_leaf(root: Expr) -> bool:
 
 _MAX_MAGNITUDE = 1 << 62
 """A strict bound on the magnitude of all integers, so subtracting a smaller bias cannot overflow."""
+
+_NEGATED = {"false": "true", "true": "false"}
+_TRUTH: dict[Value | None, bool] = {("false",): False, ("true",): True}
 
 _LLVM_TYPES = {Sort.BOOL: "i1", Sort.INT: "i64", Sort.FIFO: "i64"}
 

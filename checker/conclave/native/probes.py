@@ -11,7 +11,6 @@ import ctypes
 from collections import defaultdict
 from collections.abc import Iterator, Sequence
 from contextlib import contextmanager
-from functools import reduce
 from itertools import groupby
 from typing import TYPE_CHECKING, NamedTuple
 
@@ -20,6 +19,7 @@ from conclave.native.assembly import FunctionBuilder, ModuleBuilder, const_i64
 from conclave.native.expressions import NativeTranslator
 from conclave.native.layout import StateLayout
 from conclave.transitions.execution_log import RuleExecution
+from conclave.transitions.expr import Expr, Op, Sort, subterms
 from conclave.transitions.system import Instance, Predicate, TransitionSystem
 
 if TYPE_CHECKING:
@@ -58,9 +58,6 @@ done:
 }}
 """
 
-_RARE = '!{!"branch_weights", i32 1000000, i32 1}'
-"""Branch weights that keep the call of ``record`` and its register spills off the hot path."""
-
 _HEADER_WORDS = 2
 """A record has the number of its probe and the mask of the branches, and then the state."""
 
@@ -77,6 +74,18 @@ class Sample(NamedTuple):
     state: NDArray[np.uint64]
     subjects: Sequence[Subject]
     branches: Sequence[Branch]
+
+
+class Probe:
+    """A variable of a function, which collects the branches of a group that have been taken."""
+
+    def __init__(self, function: FunctionBuilder, group: int) -> None:
+        self.group = group
+        self.variable = function.variable("0")
+
+    def add_tree(self, translator: NativeTranslator, tree: DecisionTree) -> None:
+        """Emit code that adds the mask of a tree."""
+        translator.function.update(self.variable, "or", _mask(translator, tree, 0))
 
 
 class Probes:
@@ -107,29 +116,42 @@ class Probes:
         function.emit_void("ret void")
         self._module.add(function)
 
-    def branch_masks(self, translator: NativeTranslator, index: int, rule: int) -> Iterator[tuple[int, str]]:
-        """Emit and yield, per group, the mask of branches that an instance takes. Its guard must hold at this point."""
+    def trees_of(self, index: int, rule: int) -> Iterator[tuple[int, DecisionTree]]:
+        """Yield the decision trees of an instance with their groups. They assume that its guard holds."""
         for number in self._groups_of_rule[rule]:
             tree = self._groups[number].trees.get(index)
             if tree is not None:
-                yield number, _mask(translator, tree, 0)
+                yield number, tree
+
+    def follow_from_step(self, index: int, instance: Instance) -> bool:
+        """Return whether the branches of an instance depend only on what its guard and its updates read.
+
+        Its probes may then be skipped with its successor: a step is skipped only if it was enabled in a shallower state
+        in which it reads the same values. See ``search/memory/sleep_sets.py``.
+        """
+        conditions = (condition for _, tree in self.trees_of(index, instance.rule) for condition in tree.conditions())
+        # To append to a queue is not to read it, so it is not enough that a queue occurs in the step.
+        probed = {expr for expr in subterms(conditions) if _is_read(expr)}
+        probed.difference_update(subterms([instance.guard]))
+
+        # Sleep sets may go by the updates before normalization, or after it.
+        variants = (updates for updates in (instance.raw_updates, instance.updates) if updates is not None)
+        return not probed or all(probed.issubset(subterms(updates.values())) for updates in variants)
 
     def add_predicate(self, translator: NativeTranslator, predicate: Predicate, with_value: bool = False) -> None:
         """Emit the probes of a predicate. ``with_value`` also probes its truth value."""
         for group in self._branches.for_predicate(predicate, with_value):
             self._while_pending(translator, group, [predicate])
 
-    def add_probe(self, function: FunctionBuilder, group: int, mask: str, subjects: Sequence[Subject]) -> None:
-        """Emit a probe that records the state if ``mask`` contains a pending branch of the group."""
+    def add_probe(self, function: FunctionBuilder, probe: Probe, subjects: Sequence[Subject]) -> None:
+        """Emit code that records the state if the probe has collected a pending branch."""
+        group = probe.group
+        mask = function.load(probe.variable)
         pending = function.emit(f"load i64, ptr {_pending(group)}, align 8")
         new = function.emit(f"and i64 {pending}, {mask}")
 
-        record = function.new_block("record")
         done = function.new_block("done")
-        is_known = function.emit(f"icmp eq i64 {new}, 0")
-        function.emit_void(f"br i1 {is_known}, label %{done}, label %{record}, !prof {_RARE}")
-
-        function.start_block(record)
+        function.continue_if(function.emit(f"icmp ne i64 {new}, 0"), done, is_rare=True)
         function.emit_void(f"call void @record(i64 {group}, i64 {len(self._probes)}, i64 {new}, ptr %state)")
         function.jump(done)
         function.start_block(done)
@@ -179,23 +201,14 @@ class Probes:
         number = self._add_group(group)
         indexes = list(group.trees)
 
-        probes = function.new_block("probes")
-        done = function.new_block("done")
-        mark = translator.cache.mark()
         pending = function.emit(f"load i64, ptr {_pending(number)}, align 8")
-        function.branch(function.emit(f"icmp eq i64 {pending}, 0"), done, probes)
-        function.start_block(probes)
-
-        for start in range(0, len(indexes), _MAX_SUBJECTS):
-            batch = indexes[start : start + _MAX_SUBJECTS]
-            masks = (_mask(translator, group.trees[index], 0) for index in batch)
-            mask = reduce(lambda left, right: function.emit(f"or i64 {left}, {right}"), masks)
-            self.add_probe(function, number, mask, [subjects[index] for index in batch])
-
-        function.jump(done)
-        function.start_block(done)
-        # The probes may be skipped, so the code after them cannot use the values that they computed.
-        translator.cache.rollback(mark)
+        with translator.only_if(function.emit(f"icmp ne i64 {pending}, 0")):
+            for start in range(0, len(indexes), _MAX_SUBJECTS):
+                batch = indexes[start : start + _MAX_SUBJECTS]
+                probe = Probe(function, number)
+                for index in batch:
+                    probe.add_tree(translator, group.trees[index])
+                self.add_probe(function, probe, [subjects[index] for index in batch])
 
 
 def read_records(recorded: int) -> bytes:
@@ -208,6 +221,11 @@ def _pending(group: int) -> str:
     return f"getelementptr (i64, ptr @pending, i64 {group})"
 
 
+def _is_read(expr: Expr) -> bool:
+    """Return whether an expression reads a scalar from a cell or from a queue."""
+    return expr.op is Op.CELL or (expr.kind is not Sort.FIFO and any(arg.kind is Sort.FIFO for arg in expr.args))
+
+
 def _mask(translator: NativeTranslator, tree: DecisionTree, inherited: int) -> str:
     """Emit the value of a tree, ORed with ``inherited``. Constants sink to the leaves, so each decision is one
     select.
@@ -218,7 +236,12 @@ def _mask(translator: NativeTranslator, tree: DecisionTree, inherited: int) -> s
     mask = None
     for condition in dict.fromkeys(condition for condition, _ in tree.subtrees):
         sides = [tree.subtrees.get((condition, value)) for value in (True, False)]
-        then, otherwise = (const_i64(bits) if side is None else _mask(translator, side, bits) for side in sides)
+        known = translator.known(condition)
+        if known is not None:
+            sides = [tree.subtrees.get((condition, known))]
+        masks = [const_i64(bits) if side is None else _mask(translator, side, bits) for side in sides]
+        then = masks[0]
+        otherwise = masks[-1]
         chosen = then
         if then != otherwise:
             chosen = function.emit(f"select i1 {translator.scalar(condition)}, i64 {then}, i64 {otherwise}")

@@ -177,7 +177,7 @@ class QueueEmitter:
         else:
             pattern = self._emit(f"mul i64 {value}, {const_i64(ones << shift)}")
 
-        diff = self._emit(f"xor i64 {part}, {pattern}")
+        diff = part if pattern == "0" else self._emit(f"xor i64 {part}, {pattern}")
         diff = self._emit(f"and i64 {diff}, {const_i64((((1 << width) - 1) << shift) * ones)}")
 
         # Adding all ones to the lower bits carries into the top bit if any of them is set.

@@ -7,19 +7,21 @@ With unbounded counters, all successors share one normalization function. It may
 detects at once that the state is already in normal form.
 """
 
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from itertools import groupby, pairwise
 
 from conclave.base.deadline import check_deadlines
+from conclave.compiler.branches import DecisionTree
 from conclave.native.assembly import FunctionBuilder, ModuleBuilder, const_i32, const_i64
-from conclave.native.changes import changed_words
 from conclave.native.eager import add_reduced_step
+from conclave.native.effects import Effects, emit_effects
+from conclave.native.errors import plan_error
 from conclave.native.expressions import NativeTranslator
 from conclave.native.guards import HorizonFlags, Stage, cheap_first, is_within
 from conclave.native.kernels.structs import GROUP_BITS, MARK_BIT
 from conclave.native.layout import StateLayout
 from conclave.native.normalize import add_normalize
-from conclave.native.probes import Probes
+from conclave.native.probes import Probe, Probes
 from conclave.native.short_circuit import emit_short_circuit
 from conclave.transitions.expr import Expr, Op
 from conclave.transitions.system import SHARED, Instance, TransitionSystem
@@ -37,6 +39,8 @@ _FIRST_FLAG = 1 << 32
 
 MAX_UNSKIPPED_NODES = 40
 """Updates up to this size are computed even if the successor is skipped."""
+MAX_UNFILTERED_NODES = 30
+"""Tests for overflow up to this size are evaluated even if no queue is nearly full."""
 MAX_EAGER_DISJUNCTION = 300
 """Disjunctions with more nodes are short-circuited."""
 
@@ -152,11 +156,13 @@ class _ChunkEmitter:
             "ptr noalias %labels, i64 %skip, ptr noalias readonly %kinds, i64 %steps, i64 %skipped) noinline nounwind",
         )
         self.translator = NativeTranslator(self.function, layout)
-        self.step_count = "%steps"
-        self.skip_count = "%skipped"
         self.can_fail = False
-        self.branches: dict[int, str] = {}
-        """For each group, the mask of the branches that the current rule's instances have taken so far."""
+
+        # The counts are on the stack. As values, they would be copied at each false guard in unoptimized code.
+        self.step_count = self.function.variable("%steps")
+        self.skip_count = self.function.variable("%skipped")
+        self.branches: dict[int, Probe] = {}
+        """For each group, the probe that collects the branches that the current rule's instances take."""
 
     def write(self, instances: Sequence[Instance], first_index: int) -> None:
         function = self.function
@@ -166,10 +172,11 @@ class _ChunkEmitter:
                 check_deadlines()
                 self._emit_instance(index, instance)
             while self.probes is not None and self.branches:
-                self.probes.add_probe(function, *self.branches.popitem(), list(rule_instances.values()))
+                _, probe = self.branches.popitem()
+                self.probes.add_probe(function, probe, list(rule_instances.values()))
 
-        counts = function.emit(f"insertvalue {_COUNTS} poison, i64 {self.step_count}, 0")
-        counts = function.emit(f"insertvalue {_COUNTS} {counts}, i64 {self.skip_count}, 1")
+        counts = function.emit(f"insertvalue {_COUNTS} poison, i64 {function.load(self.step_count)}, 0")
+        counts = function.emit(f"insertvalue {_COUNTS} {counts}, i64 {function.load(self.skip_count)}, 1")
         function.emit_void(f"ret {_COUNTS} {counts}")
         if self.can_fail:
             function.start_block("error")
@@ -180,7 +187,6 @@ class _ChunkEmitter:
         function = self.function
         cache = self.translator.cache
         done = function.new_block("done")
-        exits: dict[str, str] = {}  # the blocks in which the guard fails, with their value of ``skip_count``
         mark = None
 
         for stage in self.horizon.stages(index, instance):
@@ -190,7 +196,6 @@ class _ChunkEmitter:
                 value = self._conjunction(conditions)
                 if mark is None:
                     mark = cache.mark()  # Values computed so far dominate the later instances, too.
-                exits[function.block] = self.skip_count
                 self.function.continue_if(value, done)
                 self.translator.assume(conditions)
             if stage.cases:
@@ -198,44 +203,38 @@ class _ChunkEmitter:
         if mark is None:
             mark = cache.mark()
 
-        # The probes see skipped steps, too.
-        masks: dict[int, str] = {}
-        if self.probes is not None:
-            masks = dict(self.probes.branch_masks(self.translator, index, instance.rule))
-        for group in masks.keys() & self.branches.keys():
-            masks[group] = function.emit(f"or i64 {self.branches[group]}, {masks[group]}")
-
-        skip_bit = self._skip_bit(instance)
-        self._emit_step(instance, skip_bit)
-        step_count = function.emit(f"add i64 {self.step_count}, 1")
-        skip_count = function.emit(f"add i64 {self.skip_count}, {skip_bit}")
-
-        last_block = function.block
+        self._emit_step(index, instance)
         function.jump(done)
         function.start_block(done)
         cache.rollback(mark)
-
-        # Wherever the guard has failed, the counts and the masks keep their values.
-        step_inputs = "".join(f"[ {self.step_count}, %{block} ], " for block in exits)
-        skip_inputs = "".join(f"[ {value}, %{block} ], " for block, value in exits.items())
-        self.step_count = function.emit(f"phi i64 {step_inputs}[ {step_count}, %{last_block} ]")
-        self.skip_count = function.emit(f"phi i64 {skip_inputs}[ {skip_count}, %{last_block} ]")
-        for group, mask in masks.items():
-            unchanged = "".join(f"[ {self.branches.get(group, 0)}, %{block} ], " for block in exits)
-            self.branches[group] = function.emit(f"phi i64 {unchanged}[ {mask}, %{last_block} ]")
 
     def _emit_cases(self, stage: Stage) -> None:
         """Return an error or set the flag of a stage, if one of its cases holds."""
         function = self.function
         if stage.flag is None:
-            self.can_fail = True
-            block = function.new_block("on")
-            function.branch(self._conjunction(stage.cases), "error", block)
-            function.start_block(block)
+            self._emit_error(*stage.cases)
         else:
             holds = self.translator.any_of(stage.cases)
             flag = function.emit(f"select i1 {holds}, i64 {_FIRST_FLAG << stage.flag}, i64 0")
-            self.skip_count = function.emit(f"or i64 {self.skip_count}, {flag}")
+            function.update(self.skip_count, "or", flag)
+
+    def _emit_error(self, error: Expr) -> None:
+        translator = self.translator
+        plan = plan_error(error)
+        if plan.common:
+            self._fail_if(translator.any_of(plan.common))
+
+        if not is_within(plan.rare, MAX_UNFILTERED_NODES, translator.cache):
+            with translator.only_if(translator.any_has_length(plan.lengths), is_rare=True):
+                self._fail_if(translator.any_of(plan.rare))
+        elif plan.rare:
+            self._fail_if(translator.any_of(plan.rare))
+
+    def _fail_if(self, condition: str) -> None:
+        self.can_fail = True
+        block = self.function.new_block("on")
+        self.function.branch(condition, "error", block)
+        self.function.start_block(block)
 
     def _read_flags(self, conjuncts: Sequence[Expr]) -> None:
         """Give a value to those of the conjuncts, or of their negations, that the earlier instances have evaluated."""
@@ -243,7 +242,7 @@ class _ChunkEmitter:
         for disjunction, (flag, rest) in self.horizon.disjunctions.items():
             is_used = disjunction in conjuncts or disjunction.opposite in conjuncts
             if is_used and disjunction not in self.translator.cache:
-                bit = function.emit(f"and i64 {self.skip_count}, {_FIRST_FLAG << flag}")
+                bit = function.emit(f"and i64 {function.load(self.skip_count)}, {_FIRST_FLAG << flag}")
                 is_set = function.emit(f"icmp ne i64 {bit}, 0")
                 value = function.emit(f"or i1 {is_set}, {self.translator.any_of(rest)}")
                 self.translator.cache.put(disjunction, (value,))
@@ -269,7 +268,7 @@ class _ChunkEmitter:
         group = function.emit(f"zext i32 {function.emit(f'and i32 {kind}, {(1 << GROUP_BITS) - 1}')} to i64")
         return function.emit(f"and i64 {function.emit(f'lshr i64 %skip, {group}')}, 1")
 
-    def _emit_step(self, instance: Instance, skip_bit: str) -> None:
+    def _emit_step(self, index: int, instance: Instance) -> None:
         """Write the successor and the label of an enabled step."""
         function = self.function
         cache = self.translator.cache
@@ -279,48 +278,56 @@ class _ChunkEmitter:
             label = function.emit(f"add i32 {code}, {label}")
         if self.has_counters:
             label = function.emit(f"select i1 {self._wants_advances()}, i32 0, i32 {label}")
-        pointer = function.emit(f"getelementptr i32, ptr %labels, i64 {self.step_count}")
+        steps = function.update(self.step_count, "add", "1")
+        pointer = function.emit(f"getelementptr i32, ptr %labels, i64 {steps}")
         function.emit_void(f"store i32 {label}, ptr {pointer}, align 4")
+
+        skip_bit = self._skip_bit(instance)
+        skipped = function.update(self.skip_count, "add", skip_bit)
+        trees = self._trees(index, instance)
 
         # Writing a successor that is skipped is cheaper than an unpredictable branch, unless it takes much code.
         can_advance = self.has_counters and instance.advances is not None and instance.advances.high > 0
         if not can_advance and is_within(instance.updates.values(), MAX_UNSKIPPED_NODES, cache):
-            self._emit_successor(instance)
+            self._emit_successor(instance, trees, steps, skipped)
             return
 
-        skipped = function.new_block("skipped")
-        mark = cache.mark()
-        self.function.continue_if(function.emit(f"icmp eq i64 {skip_bit}, 0"), skipped)
-        advances = self._emit_successor(instance)
-        if can_advance:
-            self._report_advances(advances, label, pointer)
-        function.jump(skipped)
-        function.start_block(skipped)
-        cache.rollback(mark)
+        if self.probes is not None and not self.probes.follow_from_step(index, instance):
+            for probe, tree in trees.items():
+                probe.add_tree(self.translator, tree)
+            trees = {}
+        with self.translator.only_if(function.emit(f"icmp eq i64 {skip_bit}, 0")):
+            advances = self._emit_successor(instance, trees, steps, skipped)
+            if can_advance:
+                self._report_advances(advances, label, pointer)
 
-    def _emit_successor(self, instance: Instance) -> str:
-        """Write the successor of an enabled step, and return its advances."""
+    def _trees(self, index: int, instance: Instance) -> dict[Probe, DecisionTree]:
+        if self.probes is None:
+            return {}
+
+        trees = {}
+        for group, tree in self.probes.trees_of(index, instance.rule):
+            if group not in self.branches:
+                self.branches[group] = Probe(self.function, group)
+            trees[self.branches[group]] = tree
+        return trees
+
+    def _emit_successor(self, instance: Instance, trees: Mapping[Probe, DecisionTree], steps: str, skipped: str) -> str:
+        """Write the successor of an enabled step, given the counts before it, and return its advances."""
         function = self.function
         words = self.layout.words
-        unnormalized = instance.raw_updates if is_normalized_separately(instance, self.layout) else None
-        changed = changed_words(self.translator, instance.updates if unnormalized is None else unnormalized)
 
         # A skipped successor does not count, so the next one overwrites it.
-        written = function.emit(f"sub i64 {self.step_count}, {self.skip_count}")
+        written = function.emit(f"sub i64 {steps}, {skipped}")
         if self.horizon.disjunctions:
             written = function.emit(f"and i64 {written}, {_FIRST_FLAG - 1}")
         offset = function.emit(f"mul i64 {written}, {words}") if words > 1 else written
         target = function.emit(f"getelementptr i64, ptr %out, i64 {offset}")
 
-        if len(changed) < words:
-            function.module.declare("void @llvm.memcpy.p0.p0.i64(ptr, ptr, i64, i1)")
-            function.emit_void(
-                f"call void @llvm.memcpy.p0.p0.i64(ptr align 8 {target}, ptr align 8 %state, i64 {8 * words}, i1 false)"
-            )
-        for number, value in changed.items():
-            pointer = function.emit(f"getelementptr i64, ptr {target}, i64 {number}") if number else target
-            function.emit_void(f"store i64 {value}, ptr {pointer}, align 8")
-
+        unnormalized = instance.raw_updates if is_normalized_separately(instance, self.layout) else None
+        emit_effects(
+            self.translator, Effects(instance.updates if unnormalized is None else unnormalized, trees), target
+        )
         if unnormalized is not None:
             return function.emit(f"call fastcc i64 @normalize(ptr {target})")
         return "0" if instance.advances is None else self.translator.scalar(instance.advances)

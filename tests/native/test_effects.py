@@ -1,0 +1,217 @@
+"""Generated message handlers with nested branches: their jumps, filtered errors and probes change no result."""
+
+from __future__ import annotations
+
+import importlib.util
+from collections import deque
+from pathlib import Path
+from random import Random
+
+import numpy as np
+import pytest
+
+from conclave.compiler.branches import Branch, BranchFinder, DecisionTree
+from conclave.compiler.compile import compile_model
+from conclave.language.model import Model
+from conclave.native import effects, step
+from conclave.native.compiled import NativeSystem, compile_native
+from conclave.search.memory import memory_search
+from conclave.search.memory.search_problem import SearchProblem
+from conclave.search.memory.sleep_sets import footprints_of
+from conclave.search.search import SearchStatus
+from conclave.transitions.evaluate_expr import evaluate
+from conclave.transitions.system import CellState, Instance, TransitionSystem
+from tests.horizon import UpToHorizon
+from tests.native.calling import native_steps
+from tests.random_cases import cases
+
+HEAD = """
+from conclave import *
+
+class Handlers(Model):
+    Node = Range(2)
+    Term = {term}
+    Note = Record(kind=Range(4), term=Term)
+    term = Map(Node, Term)
+    role = Map(Node, Range(3))
+    flag = Map(Node, Bool)
+    heard = Map(Node, Optional(Note))
+    fuel = Map(Node, Range(3), initial=2)
+    net = Network(Node, carries=Note, capacity={capacity})
+
+    def tell(self, i, j, kind):
+        {make_room}
+        self.net.send(i, j, self.Note(kind=kind, term=self.term[i]))
+
+    @rule(i=Node)
+    def start(self, i):
+        when(self.fuel[i] > 0)
+        self.fuel[i] -= 1
+        self.term[i] {advance}
+        self.tell(i, 1 - i, self.role[i])
+        if {unused}:
+            pass
+        else:
+            self.flag[i] = self.flag[i]
+
+    @receive(net)
+    def on_note(self, i, sender, note):
+"""
+
+CONDITIONS = [
+    "note.kind == {k}",
+    "note.kind != {k} and self.flag[i]",
+    "note.term > self.term[i]",
+    "note.term == self.term[i] or self.role[i] == {r}",
+    "not self.flag[i]",
+    "self.role[i] < 2",
+    "self.heard[i] is not None and self.heard[i].kind == {k}",
+    "self.net.count(i, sender) > {r}",
+    "any(m.kind == {k} or m.kind == {r} for m in self.net.between(i, sender))",
+    "any(m.kind != {k} or m.term == note.term for m in self.net.between(sender, i))",
+]
+STATEMENTS = [
+    "self.role[i] = {r}",
+    "self.role[i] = note.kind % 3",
+    "self.flag[i] = not self.flag[i]",
+    "self.flag[i] = {k} > 1",
+    "self.term[i] = max(self.term[i], note.term)",
+    "self.heard[i] = note",
+    "self.heard[i] = None",
+    "self.tell(i, sender, {k})",
+    "self.tell(i, sender, {k})",
+    "self.tell(i, self.role[i] % 2, note.kind)",
+    "self.net.drop(i, sender)",
+    "return",
+]
+ROOM = [
+    "pass",
+    "when(self.net.count(i, j) < {capacity})",
+    "if self.net.count(i, j) == {capacity}: self.net.drop(i, j)",
+    "if self.net.count(i, j) == {capacity} - 1: self.net.drop(i, j)",
+    "if self.net.count(i, j) == {capacity} + self.role[i]: self.net.drop(i, j)",
+]
+UNUSED = ["self.flag[1 - i]", "self.net.count(i, 1 - i) == 1", "self.role[1 - i] == 1 and self.fuel[1 - i] == 0"]
+"""Conditions that no update depends on. Only a probe reads them, so sleep sets know nothing of them."""
+
+
+def block(random: Random, depth: int) -> list[str]:
+    lines = []
+    for _ in range(random.randint(1, 2)):
+        numbers = {"k": random.randrange(4), "r": random.randrange(3)}
+        if random.randrange(4) >= depth:
+            lines.append(random.choice(STATEMENTS).format(**numbers))
+            continue
+        lines.append(f"if {random.choice(CONDITIONS).format(**numbers)}:")
+        lines += [f"    {line}" for line in block(random, depth - 1)]
+        if random.random() < 0.6:
+            lines += ["else:", *(f"    {line}" for line in block(random, depth - 1))]
+    return lines
+
+
+def handlers(seed: int, folder: Path) -> Model:
+    random = Random(seed)
+    capacity = random.randint(2, 3)
+    term, advance = random.choice([("Counter(2)", "+= 1"), ("Range(2)", "= 1")])
+    make_room = random.choice(ROOM).format(capacity=capacity)
+    head = HEAD.format(term=term, advance=advance, capacity=capacity, make_room=make_room, unused=random.choice(UNUSED))
+    path = folder / f"handlers{seed}.py"
+    path.write_text(head + "".join(f"        {line}\n" for line in block(random, 4)))
+
+    spec = importlib.util.spec_from_file_location(path.stem, path)
+    module = importlib.util.module_from_spec(spec)
+    spec.loader.exec_module(module)
+    return module.Handlers()
+
+
+@pytest.fixture(autouse=True)
+def low_limits(monkeypatch: pytest.MonkeyPatch, seed: int) -> None:
+    """Small rules get the code of large ones."""
+    random = Random(seed)
+    monkeypatch.setattr(effects, "MIN_SAVING", random.choice([0, 0, 15, 40]))
+    monkeypatch.setattr(step, "MAX_UNFILTERED_NODES", 0)
+    monkeypatch.setattr(step, "MAX_UNSKIPPED_NODES", 0)
+    monkeypatch.setattr(memory_search, "SLEEP_SETS_AFTER", 0)
+
+
+@pytest.mark.parametrize("seed", range(cases(100)))
+def test_steps_and_errors_are_those_of_the_interpreter(seed: int, tmp_path: Path) -> None:
+    system = compile_model(handlers(seed, tmp_path), [])
+    native = compile_native(system, optimized=seed % 8 == 0, is_probed=seed % 2 == 0)
+    interpreter = UpToHorizon.of(system)
+
+    # Depth first and shuffled, since links fill only late.
+    random = Random(seed)
+    waiting = deque(interpreter.initial_states())
+    seen = set(waiting)
+    for _ in range(120):
+        if not waiting:
+            break
+        state = waiting.pop()
+        cells = system.encode(state)
+        outcomes = interpreter.outcomes(state)
+        found = native_steps(native, cells)
+        if any(outcome.fault for outcome in outcomes):
+            assert found is None
+        else:
+            assert found is not None
+            named = [(str(system.step(label, cells)), system.decode(after)) for label, after in found]
+            assert named == [(str(outcome.step), outcome.state) for outcome in outcomes]
+
+        fresh = [outcome.state for outcome in outcomes if outcome.state is not None and outcome.state not in seen]
+        random.shuffle(fresh)
+        seen.update(fresh)
+        waiting += fresh
+
+
+def first_levels(native: NativeSystem) -> list[list[CellState]]:
+    """The completely expanded levels of a short search with sleep sets."""
+    system = native.system
+    rule_start = np.array(system.rule_start, np.uint32)
+    situations = np.zeros(len(system.rules), np.uint8)
+    code = native.step, native.check, native.words, native.fanout
+    problem = SearchProblem(*code, native.initial, rule_start, situations, 0, 0, 0)
+    search = problem.search(1 << 28, threads=1, footprints=lambda: footprints_of(system, may_be_raw=True))
+    while search.transitions < 5000 and search.advance(0.001) is SearchStatus.RUNNING:
+        pass
+
+    levels: list[list[CellState]] = [[] for _ in range(min(search.depth, 7))]
+    for number in range(int(search.numbering().starts[len(levels)].sum())):
+        levels[search.level(number)].append(native.layout.unpack(search.state(number)))
+    return levels
+
+
+def bits_of(tree: DecisionTree, state: CellState) -> int:
+    bits = tree.bits
+    for (condition, value), subtree in tree.subtrees.items():
+        if bool(evaluate([condition], state)[0]) is value:
+            bits |= bits_of(subtree, state)
+    return bits
+
+
+def branches_in(system: TransitionSystem, states: list[CellState]) -> list[set[tuple[int, Branch]]]:
+    """For each state, the rules and branches of its steps, by plain evaluation of the decision trees."""
+    finder = BranchFinder()
+    taken: list[set[tuple[int, Branch]]] = [set() for _ in states]
+    for index, instance in enumerate(system.instances):
+        groups = finder.for_transitions([(index, instance)])
+        for state, branches in zip(states, taken, strict=True):
+            if evaluate([instance.guard], state)[0]:
+                for group in groups:
+                    bits = bits_of(group.trees[index], state)
+                    reached = (branch for bit, same in enumerate(group.branches) if bits >> bit & 1 for branch in same)
+                    branches.update((instance.rule, branch) for branch in reached)
+    return taken
+
+
+@pytest.mark.parametrize("seed", range(cases(60)))
+def test_probes_record_exactly_the_branches_taken(seed: int, tmp_path: Path) -> None:
+    system = compile_model(handlers(seed, tmp_path), [])
+    native = compile_native(system, optimized=False, is_probed=True)
+    states = [state for level in first_levels(native) for state in level]
+
+    samples = [sample for sample in native.samples() if isinstance(sample.subjects[0], Instance)]
+    claims = [{(sample.subjects[0].rule, branch) for branch in sample.branches} for sample in samples]
+    in_samples = branches_in(system, [native.layout.unpack(sample.state) for sample in samples])
+    assert all(claimed <= taken for claimed, taken in zip(claims, in_samples, strict=True))
+    assert set().union(*branches_in(system, states)) <= set().union(*claims)
