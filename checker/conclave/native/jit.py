@@ -111,6 +111,7 @@ def load_object(code: bytes) -> Any:
 def write_object() -> None:
     """Compile IR from standard input to an object file on standard output, for ``SubprocessJitModule``."""
     machine = host_processor().target_machine(OPTIMIZED)
+    binding.set_option("conclave", "-enable-misched=false")  # Scheduling takes a fifth of the time, and gains nothing.
     sys.stdout.buffer.write(machine.emit_object(parse_module(sys.stdin.read(), machine)))
 
 
