@@ -375,6 +375,7 @@ class _Monitor:
         progress = Progress(request.title, *counts, speed, request.deadline.elapsed, search.is_resizing, refuted)
         progress = self._forecast.added_to(progress, self._search_seconds)
         request.budget.explorer = progress
+        search.expect(self._forecast.states)
 
         if exploration.system.reduction and self._reduction_pays_off is None and not search.is_resizing:
             self._reduction_pays_off = reduction_pays_off(exploration.native, search.all_in_memory)

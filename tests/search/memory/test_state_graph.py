@@ -10,6 +10,7 @@ from hypothesis import given, settings
 
 from conclave.models.lamport import Lamport
 from conclave.models.paxos import Paxos
+from conclave.runs.forecast import Forecast
 from conclave.runs.request import Request
 from conclave.search.exploration import explore
 from conclave.search.memory import memory_search, shard
@@ -97,6 +98,20 @@ def test_searches_of_models_with_counters_log_their_transitions(model: Any) -> N
     search = exploration.search.all_in_memory
     assert search.log is not None
     demand_same_graph(search)
+
+
+def test_sleep_sets_replace_a_log_that_will_overflow(monkeypatch: pytest.MonkeyPatch) -> None:
+    logged = explore(Request(Paxos(n=3)), for_graph=True)
+    monkeypatch.setattr(Forecast, "states", 1e12)
+    monkeypatch.setattr(memory_search, "_MAX_EXTRAPOLATION", 10**9)
+    monkeypatch.setattr("conclave.search.exploration._SLICE", 1e-4)
+    skipping = explore(Request(Paxos(n=3)), for_graph=True)
+
+    search = skipping.search.all_in_memory
+    assert search.log is None
+    assert search.skip_bytes > 0
+    assert (search.transitions, search.level_sizes) == (logged.search.transitions, logged.search.level_sizes)
+    assert build_graph(search).targets.size == search.transitions
 
 
 def test_chang_roberts() -> None:

@@ -69,6 +69,9 @@ WASTE = 2
 SLEEP_SETS_AFTER = 2_000
 """Transitions after which it pays to compute sleep sets."""
 
+_MAX_EXTRAPOLATION = 64
+"""A forecast that the log will overflow is believed once the search has filled one part in this many."""
+
 _STATUS_BY_REASON = {
     structs.FINISHED: SearchStatus.DONE,
     structs.FAILED: SearchStatus.MODEL_ERROR,
@@ -153,6 +156,13 @@ class MemorySearch(Search):
         self.log = None
         if log is not None:
             log.close()
+
+    def expect(self, states: float) -> None:
+        """Give up a log that will overflow, if sleep sets are waiting to take its place."""
+        if self.log is None or self._footprints is None or self.transitions <= self.log.capacity // _MAX_EXTRAPOLATION:
+            return
+        if states * self.transitions > self.log.capacity * (self.states - self.frontier):
+            self.drop_log()
 
     def advance(self, seconds: float) -> SearchStatus:
         """Explore for about ``seconds``, without holding the GIL, and return the status."""
