@@ -81,6 +81,11 @@ def test_a_prover_that_uses_up_the_budget_leaves_diagrams_their_trial() -> None:
     assert schedule(explorer, statuses, Schedule(delay=9.9), TICK).running == {"every-n", "bdd"}
 
 
+def test_a_quick_reduction_does_not_wait_for_the_other_engines() -> None:
+    ticks = play(steady(1e6, will_fit=False), 20, lambda name, _: name == "induction", roles=ALL_ROLES)
+    assert TICK * sum("por" in tick for tick in ticks[:70]) >= 3
+
+
 def test_a_proof_for_every_n_leaves_the_cores_to_diagrams_that_show_progress() -> None:
     promising = ("every-n", "bdd")
     ticks = play(steady(1e6, will_fit=False), 20, lambda name, _: name in promising, proves_after=10, roles=ALL_ROLES)

@@ -17,6 +17,8 @@ MIN_REMAINING_SECONDS = 6.0
 """No engine starts or resumes if the explorer is expected to end sooner than this."""
 MIN_SLICE_SECONDS = 1.0
 """No engine starts or resumes for less than this."""
+QUICK_ANSWER_SECONDS = 4.0
+"""An engine that cannot show progress early has often answered after this much work."""
 LATER_SHARE = 0.1
 """After its trial, an engine without progress works for this share of the elapsed time."""
 
@@ -113,9 +115,11 @@ def _turn(status: EngineStatus) -> tuple[int, float]:
     role = status.role
     if status.is_starting:
         return 0, status.work_seconds
+    if role.keeps_trial and status.work_seconds < QUICK_ANSWER_SECONDS:
+        return 1, status.work_seconds
     if status.idle_seconds < role.trial_seconds:
-        return 1, role.trial_seconds
-    return 2, status.work_seconds
+        return 2, role.trial_seconds
+    return 3, status.work_seconds
 
 
 def _is_in_the_way(explorer: Progress, role: PortfolioRole) -> bool:
