@@ -10,9 +10,9 @@ from random import Random
 import numpy as np
 import pytest
 
+from conclave import Bool, Model, Var, rule, when
 from conclave.compiler.branches import Branch, BranchFinder, DecisionTree
 from conclave.compiler.compile import compile_model
-from conclave.language.model import Model
 from conclave.native import effects, step
 from conclave.native.compiled import NativeSystem, compile_native
 from conclave.search.memory import memory_search
@@ -90,6 +90,7 @@ ROOM = [
     "if self.net.count(i, j) == {capacity}: self.net.drop(i, j)",
     "if self.net.count(i, j) == {capacity} - 1: self.net.drop(i, j)",
     "if self.net.count(i, j) == {capacity} + self.role[i]: self.net.drop(i, j)",
+    "if self.net.count(i, j) == {capacity} + self.flag[j] + self.fuel[j] % 2: self.net.drop(i, j)",
 ]
 UNUSED = ["self.flag[1 - i]", "self.net.count(i, 1 - i) == 1", "self.role[1 - i] == 1 and self.fuel[1 - i] == 0"]
 """Conditions that no update depends on. Only a probe reads them, so sleep sets know nothing of them."""
@@ -204,9 +205,30 @@ def branches_in(system: TransitionSystem, states: list[CellState]) -> list[set[t
     return taken
 
 
+class Glances(Model):
+    """The steps commute, so one order is skipped. Yet each order has a branch of its own."""
+
+    left = Var(Bool)
+    right = Var(Bool)
+
+    @rule
+    def set_left(self) -> None:
+        when(not self.left)
+        if self.right:
+            self.left = True
+        self.left = True
+
+    @rule
+    def set_right(self) -> None:
+        when(not self.right)
+        if self.left:
+            self.right = True
+        self.right = True
+
+
 @pytest.mark.parametrize("seed", range(cases(60)))
 def test_probes_record_exactly_the_branches_taken(seed: int, tmp_path: Path) -> None:
-    system = compile_model(handlers(seed, tmp_path), [])
+    system = compile_model(handlers(seed, tmp_path) if seed else Glances(), [])
     native = compile_native(system, optimized=False, is_probed=True)
     states = [state for level in first_levels(native) for state in level]
 
