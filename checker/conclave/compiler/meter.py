@@ -1,11 +1,16 @@
 """Counts the work of the compiler, so that what is done about a slow compilation does not depend on the machine."""
 
 import math
-from collections.abc import Callable
-from dataclasses import dataclass
+import time
+from collections import Counter
+from collections.abc import Callable, Iterable
+from dataclasses import dataclass, field
 
 WORK_PER_SECOND = 40_000
 """Roughly, on one slow core."""
+
+_MIN_RULE_WORK = WORK_PER_SECOND // 8
+"""With less work on a rule, its first instances say too little about the others."""
 
 
 @dataclass
@@ -18,9 +23,45 @@ class Meter:
     limit: float = math.inf
     on_limit: Callable[[], object] = bool
     work: int = 0
+    waiting: Callable[[], Iterable[int]] = tuple
+    """Yields the rule of each instance that the compiler has yet to execute."""
+
+    _rule: int | None = None
+    _begun_at: int = 0
+    _rule_work: Counter[int | None] = field(default_factory=Counter)
+    _instances: Counter[int | None] = field(default_factory=Counter)
+    _foreign_seconds: float = 0.0
+
+    def __post_init__(self) -> None:
+        self._begun_at = self.work
 
     def add(self, work: int) -> None:
         self.work += work
         if self.work > self.limit:
             self.limit = math.inf
+            started = time.thread_time()
             self.on_limit()
+            self._foreign_seconds += time.thread_time() - started
+
+    def clock(self) -> float:
+        """Return the processor time of this thread, without that of ``on_limit``."""
+        return time.thread_time() - self._foreign_seconds
+
+    def begin(self, rule: int | None) -> None:
+        """Charge the following work to one more instance of a rule, or to no rule."""
+        self._rule_work[self._rule] += self.work - self._begun_at
+        self._instances[rule] += 1
+        self._rule = rule
+        self._begun_at = self.work
+        self.add(1)  # even an instance that is skipped takes time
+
+    def remaining(self) -> float:
+        """Return a low estimate of the work that is left. The current task is taken to be half done."""
+        current = self.work - self._begun_at
+        works = self._rule_work + Counter({self._rule: current})
+        means = {
+            rule: work / self._instances[rule]
+            for rule, work in works.items()
+            if rule is not None and work >= _MIN_RULE_WORK
+        }
+        return current + sum(means.get(rule, 0) for rule in self.waiting())

@@ -44,11 +44,14 @@ _ESTIMATES = (_Estimate(1, 0.4, 2.0), _Estimate(4, 2.0, 1.0))
 
 
 @contextmanager
-def compile_limits(model: Model, trial: Callable[[Model], object], deadline: Deadline) -> Iterator[None]:
+def compile_limits(
+    model: Model, trial: Callable[[Model], object], deadline: Deadline, clock: Callable[[], float] = time.thread_time
+) -> Iterator[None]:
     """Raise ``UsageError`` in the block as soon as it is clear that compiling would take too long.
 
     If ``deadline`` has a time limit, the user is willing to wait that long, and only the size limits apply.
     ``trial`` compiles a smaller model in the same way as the block does, for estimating the time.
+    ``clock`` returns the processor time that counts.
     """
     for rule in model.rules:
         steps = _count_instances(model, rule)
@@ -69,7 +72,7 @@ def compile_limits(model: Model, trial: Callable[[Model], object], deadline: Dea
 
     if sum(len(value_type.leaves) for value_type in model.variables.values()) > _MANY_CELLS:
         _check_estimate(model, trial, _ESTIMATES[0])
-    with interruptible(_CompileDeadline(model=model, trial=trial)):
+    with interruptible(_CompileDeadline(model=model, trial=trial, clock=clock, _started=clock())):
         yield
 
 
@@ -95,7 +98,8 @@ class _CompileDeadline(Deadline):
 
     model: Model = field(kw_only=True)
     trial: Callable[[Model], object] = field(kw_only=True)
-    _started: float = field(default_factory=time.thread_time)
+    clock: Callable[[], float] = field(kw_only=True)
+    _started: float = field(kw_only=True)
     _estimates: list[_Estimate] = field(default_factory=lambda: [*_ESTIMATES])
     _is_estimating: bool = False
     _next_check: float = _ESTIMATE_AFTER_SECONDS
@@ -107,7 +111,7 @@ class _CompileDeadline(Deadline):
             return
         self._next_check = self.elapsed + _ESTIMATE_AFTER_SECONDS / 4
 
-        cpu_seconds = time.thread_time() - self._started
+        cpu_seconds = self.clock() - self._started
         is_due = self._estimates and cpu_seconds > self._estimates[0].start * _ESTIMATE_AFTER_SECONDS
         if is_due and not self._is_estimating:
             self._is_estimating = True  # the trial compilations also call this method

@@ -2,6 +2,7 @@
 
 from collections.abc import Callable
 from pathlib import Path
+from random import Random
 from typing import Any
 
 import pytest
@@ -13,6 +14,7 @@ from conclave.checking.engines.explorer.engine import ExplorerEngine
 from conclave.checking.loading.find_model import find_model
 from conclave.checking.run_engine import run_engine
 from conclave.command.as_json import run_as_dict
+from conclave.compiler.meter import Meter
 from conclave.language.model import Model
 from conclave.runs.request import Request
 from tests.generation.counters import with_counters
@@ -93,6 +95,25 @@ def test_a_line_that_no_step_runs_is_named(tmp_path: Path, statement: str) -> No
 def test_random_models(seed: int) -> None:
     random = model_of(seed + 1, size=1)
     compare((random if seed % 2 else with_counters(random, seed + 1)).model)
+
+
+@pytest.mark.parametrize("seed", range(4))
+def test_the_estimate_of_even_work_is_exact(seed: int) -> None:
+    random = Random(seed)
+    each = random.randrange(6_000, 20_000)
+    waiting = [0] * random.randrange(5, 50)
+    total = each * len(waiting)
+    meter = Meter(waiting=lambda: waiting)
+    while waiting:
+        meter.begin(waiting.pop())
+        meter.add(each - 1)
+        assert meter.work + meter.remaining() == total + each  # the current instance counts as half done
+
+
+@pytest.mark.full
+def test_a_compilation_whose_end_is_near_is_not_interrupted(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(tiers, "_interpret", lambda *_: pytest.fail("the interpreter has had a turn"))
+    run_engine(Request(find_model("raft")(n=7), max_states=1), "explorer")
 
 
 SHIPPED = [

@@ -7,7 +7,6 @@ from __future__ import annotations
 
 from collections.abc import Callable
 from dataclasses import replace
-from functools import partial
 from typing import TYPE_CHECKING
 
 from conclave.base.deadline import deadline_scope, without_deadlines
@@ -21,13 +20,17 @@ from conclave.runs.verdict import Run, Verdict
 if TYPE_CHECKING:
     from conclave.search.tabled import TabledSystem
 
-PATIENCE = 5 * WORK_PER_SECOND // 2
-"""The work of the compiler, in all searches of one check, after which the interpreter gets its turn.
+PATIENCE = 9 * WORK_PER_SECOND // 2
+"""The interpreter gets its turn once the compiler is expected to do this much work, in all searches of one check.
 
-That turn costs a large model a second in vain. Raft with five nodes and ZooKeeper with four stay below this limit.
+That turn costs a large model two seconds in vain. Raft with seven nodes and ZooKeeper with five stay below this limit.
 """
+_GLANCE_SHARE = 0.2
 _GLANCE_STATES = 200
-"""After a quarter of that work, the interpreter looks whether a user's model has even fewer states than this."""
+"""At that share of the work, the interpreter looks whether a user's model has even fewer states than this."""
+_FIRST_REVIEW_SHARE = 0.14
+_REVIEW_SHARE = 0.03
+"""The expected work is first estimated after the former share of ``PATIENCE``, and again after each latter one."""
 
 
 class _Tabled(BaseException):
@@ -62,18 +65,21 @@ def check_in_tiers(request: Request, check: Callable[[Request, Meter | None, Tab
 
 
 def _meter_for(request: Request) -> Meter:
-    meter = Meter(PATIENCE, partial(_interpret, request, MAX_INTERPRETED_STATES), work=request.budget.compiled)
-    if not is_user_class(type(request.model)):
-        return meter
+    may_glance = is_user_class(type(request.model))
 
-    def glance() -> None:
-        _interpret(request, _GLANCE_STATES)
-        meter.limit = PATIENCE
-        meter.on_limit = full_turn
+    def review() -> None:
+        nonlocal may_glance
+        expected = meter.work + meter.remaining()
+        if expected >= PATIENCE:
+            _interpret(request, MAX_INTERPRETED_STATES)
+            return
 
-    full_turn = meter.on_limit
-    meter.limit = PATIENCE / 4
-    meter.on_limit = glance
+        if may_glance and expected >= _GLANCE_SHARE * PATIENCE:
+            may_glance = False
+            _interpret(request, _GLANCE_STATES)
+        meter.limit = meter.work + _REVIEW_SHARE * PATIENCE
+
+    meter = Meter(_FIRST_REVIEW_SHARE * PATIENCE, review, work=request.budget.compiled)
     return meter
 
 
