@@ -337,4 +337,5 @@ def test_a_small_check_imports_nothing_that_it_does_not_need(tmp_path: Path) -> 
     lines = subprocess.run([*command, "--json"], cwd=tmp_path, capture_output=True, text=True, check=True).stderr
     imported = {line.rpartition("|")[2].strip() for line in lines.splitlines()}
     slow = {"z3", "oxidd", "rich", "networkx", "tomllib", "html", "conclave.actors.process", "conclave.reports.text"}
+    slow |= {"multiprocessing", "xml"}
     assert "numpy" in imported and not imported & slow

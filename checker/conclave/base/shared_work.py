@@ -14,11 +14,13 @@ import warnings
 from collections.abc import Callable, Generator, Iterator, Sequence
 from contextlib import ExitStack, contextmanager, suppress
 from contextvars import ContextVar
-from multiprocessing.connection import Connection, wait
-from typing import Generic, NoReturn, TypeVar
+from typing import TYPE_CHECKING, Generic, NoReturn, TypeVar
 
 from conclave.base.deadline import check_deadlines, uninterrupted
 from conclave.base.parent import end_with_parent
+
+if TYPE_CHECKING:
+    from multiprocessing.connection import Connection
 
 T = TypeVar("T")
 R = TypeVar("R")
@@ -115,6 +117,8 @@ class _Team(Generic[T, R]):
             self._receive(0)
 
     def _receive(self, seconds: float) -> None:
+        from multiprocessing.connection import wait
+
         while ready := wait(self._helpers, seconds):
             seconds = 0
             for helper in [helper for helper in self._helpers if helper in ready]:
@@ -132,6 +136,8 @@ class _Team(Generic[T, R]):
                 return
 
     def _start_helper(self, cleanup: ExitStack) -> None:
+        from multiprocessing.connection import Connection  # slow to import, and every command loads this module
+
         reading, writing = os.pipe()
         replies = cleanup.enter_context(Connection(reading, writable=False))
         parent = os.getpid()

@@ -24,10 +24,8 @@ if TYPE_CHECKING:
     import numpy as np
     from numpy.typing import NDArray
 
-MAX_EAGER_LINES = 3600
-"""IR up to this size is optimized right away. That takes at most 0.07 s, mostly overlaps with imports, and pays off
-within half a second of search.
-"""
+MAX_EAGER_LINES = 1600
+"""IR up to this size is optimized right away. That takes at most 0.08 s, and so overlaps with the import of NumPy."""
 
 _SECONDS_PER_LINE = 5e-5
 """Optimized compile time per line of IR on a busy machine. Unoptimized compilation takes a sixth of that."""
@@ -38,7 +36,7 @@ _PROCESS_START_SECONDS = 0.1
 class NativeSystem:
     """The machine code of a transition system. Its addresses are valid while this object lives.
 
-    Large systems start with unoptimized code, which runs at about half speed; see ``compile_optimized``.
+    Large systems start with unoptimized code, which slows the search by 5 to 20 %; see ``compile_optimized``.
 
     layout: the positions of the cells in a packed state.
     words: the number of 64-bit words per state.

@@ -3,15 +3,22 @@
 Each configuration has one test case per property and one for its sizes and rules. An expected violation passes.
 """
 
+from __future__ import annotations
+
 from collections.abc import Sequence
-from xml.etree import ElementTree
+from typing import TYPE_CHECKING
 
 from conclave.reports.output import OutputFormat, SuiteRow, blame_position, group_by_model
 from conclave.runs.trace_text import printable
 from conclave.runs.verdict import Verdict
 
+if TYPE_CHECKING:
+    from xml.etree import ElementTree
+
 
 def junit_xml(rows: Sequence[SuiteRow]) -> str:
+    from xml.etree import ElementTree  # deferred, because every start loads this module
+
     root = ElementTree.Element("testsuites", name="conclave")
     for model, model_rows in group_by_model(rows):
         suite = ElementTree.SubElement(root, "testsuite", name=printable(model))
@@ -50,10 +57,14 @@ def _add_cases(suite: ElementTree.Element, row: SuiteRow) -> None:
 
 
 def _add_text(case: ElementTree.Element, tag: str, text: str, **attributes: str) -> None:
+    from xml.etree import ElementTree
+
     ElementTree.SubElement(case, tag, {key: printable(v) for key, v in attributes.items()}).text = printable(text)
 
 
 def _add_case(suite: ElementTree.Element, row: SuiteRow, name: str, seconds: float = 0.0) -> ElementTree.Element:
+    from xml.etree import ElementTree
+
     title = printable(f"{row.model}.{row.name}")
     return ElementTree.SubElement(suite, "testcase", classname=title, name=printable(name), time=f"{seconds:.3f}")
 
