@@ -58,6 +58,8 @@ class RandomWalk(Struct):
     labels: Halves  # of the successors
     path: Halves  # the labels of the steps so far
     length: int
+    visits: int  # address of the record: for each position, the state and then its situation
+    recorded: int  # number of positions that the record has room for
     random: Word
     plan: Halves
     planned: int  # length of the plan; -1 for a random run
@@ -80,6 +82,8 @@ def continue_walk(walk: RandomWalk, end: int) -> int:
             situation = min(situation, int(walk.situation_of[rule]))
         if situation != EVERY_STATE:
             check_state(walk.checks, situation, walk.state, walk.violations, walk.length)
+        if walk.length < walk.recorded:
+            record_visit(walk, situation)
 
         if count == 0:
             return _ENDED
@@ -97,6 +101,13 @@ def continue_walk(walk: RandomWalk, end: int) -> int:
         source = walk.successors + 8 * walk.words * chosen
         for k in range(walk.words):
             store(walk.state + 8 * k, load(source + 8 * k))
+
+
+def record_visit(walk: RandomWalk, situation: int) -> None:
+    row = walk.visits + 8 * (walk.words + 1) * walk.length
+    for k in range(walk.words):
+        store(row + 8 * k, load(walk.state + 8 * k))
+    store(row + 8 * walk.words, Word(situation))
 
 
 def choose_successor(walk: RandomWalk, count: int, total: int) -> int:
@@ -131,12 +142,15 @@ def _kernels() -> Kernels:
     from conclave.native.kernels.kernel_compiler import compile_kernels
     from conclave.native.kernels.load_kernels import Kernels, compile_object
 
-    helpers = [Kernel(function) for function in (check_state, choose_successor, planned_successor)]
+    helpers = [Kernel(function) for function in (check_state, record_visit, choose_successor, planned_successor)]
     return Kernels(compile_object(compile_kernels([*helpers, Kernel(continue_walk, is_exported=True)])))
 
 
 class Walker:
-    """Simulates runs of at most ``steps`` steps. ``pause`` is called before each run and periodically during it."""
+    """Simulates runs of at most ``steps`` steps. ``pause`` is called before each run and periodically during it.
+
+    recorded_steps: the states of a run are kept up to this step.
+    """
 
     def __init__(
         self,
@@ -144,6 +158,7 @@ class Walker:
         properties: Sequence[Property],
         steps: int,
         pause: Callable[[], None] = check_deadlines,
+        recorded_steps: int | None = None,
     ) -> None:
         import numpy as np
 
@@ -161,6 +176,7 @@ class Walker:
         self._checks = PropertyChecks(native.check, masks[Scope.ALWAYS], masks[Scope.QUIESCENT], masks[Scope.STUCK])
         self.violations = FirstViolations(self._checks.parts)
 
+        recorded = 0 if recorded_steps is None else recorded_steps + 1
         self._arrays: dict[str, NDArray[Any]] = {
             "violations": self.violations.rows,
             "kinds": LabelKinds(np.array(native.system.rule_start, np.uint32)).by_label,
@@ -171,10 +187,11 @@ class Walker:
             "successors": np.empty((native.fanout + 1) * native.words, np.uint64),
             "labels": np.empty(native.fanout + 1, np.uint32),
             "path": np.empty(steps, np.uint32),
+            "visits": np.empty((recorded, native.words + 1), np.uint64),
         }
 
         self._walk = RandomWalk.new(
-            step=native.address("step"), checks=self._checks.fields, words=native.words, planned=-1
+            step=native.address("step"), checks=self._checks.fields, words=native.words, planned=-1, recorded=recorded
         )
         self._walk.set(**self._arrays)
         self._weights: list[int] = self._arrays["weights"].tolist()
@@ -187,6 +204,16 @@ class Walker:
     def path(self, length: int) -> Labels:
         """Return the first ``length`` labels of the last run."""
         return self._arrays["path"][:length].copy()
+
+    @property
+    def visited(self) -> Words:
+        """The recorded states of the last run, until the next one. The run must have no model error."""
+        return self._arrays["visits"][: self.length + 1, :-1]
+
+    def quiescent_positions(self) -> list[int]:
+        """Return the recorded positions of the last run at which only faults and optional deliveries are enabled."""
+        situations = self._arrays["visits"][: self.length + 1, -1]
+        return list(map(int, (situations != EVERY_STATE).nonzero()[0]))
 
     @property
     def taken(self) -> list[int]:

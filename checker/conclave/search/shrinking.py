@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
 from typing import TYPE_CHECKING
 
 from conclave.base.deadline import GaveUp
@@ -25,11 +25,27 @@ _SHRINK_FACTOR = 100
 
 
 def shrink(native: NativeSystem, properties: Sequence[Property], prop: Property, start: Words, path: Labels) -> Labels:
-    """Shrink a run that violates ``prop`` by deleting chunks of steps of decreasing size, as in delta debugging."""
+    """Shrink a run that violates ``prop``."""
+    walker = Walker(native, properties, len(path))
+
+    def violating_length(has_failed: bool) -> int:
+        if prop is NO_MODEL_ERROR:
+            return walker.length if has_failed else -1
+        return int(walker.violations.first[properties.index(prop)])
+
+    return delete_steps(walker, start, path, violating_length, _SHRINK_STEPS + _SHRINK_FACTOR * len(path))
+
+
+def delete_steps(
+    walker: Walker, start: Words, path: Labels, violating_length: Callable[[bool], int], budget: int
+) -> Labels:
+    """Delete chunks of steps of decreasing size, as in delta debugging, until ``budget`` steps have been tried.
+
+    violating_length: gets whether the walker's last run had a model error. It returns the length of the prefix that is
+        a counterexample, or -1.
+    """
     import numpy as np
 
-    walker = Walker(native, properties, len(path))
-    budget = _SHRINK_STEPS + _SHRINK_FACTOR * len(path)
     size = len(path) // 2
 
     while size and budget > 0:
@@ -38,14 +54,10 @@ def shrink(native: NativeSystem, properties: Sequence[Property], prop: Property,
         while first < len(path) and budget > 0:
             budget -= len(path)
             try:
-                failed = walker.follow(start, np.delete(path, slice(first, first + size)))
+                end = violating_length(walker.follow(start, np.delete(path, slice(first, first + size))))
             except GaveUp:
                 return path
 
-            if prop is NO_MODEL_ERROR:
-                end = walker.length if failed else -1
-            else:
-                end = int(walker.violations.first[properties.index(prop)])
             # If the shorter run is still a counterexample, the next chunk has moved into this place.
             if end >= 0:
                 path = walker.path(end)

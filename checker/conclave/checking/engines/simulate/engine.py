@@ -1,7 +1,7 @@
 """The engine ``simulate``: random runs, for models too large for the other engines. It can only find violations.
 
 The walk is native code (``search/random_walk.py``). A violating run is cut at its first bad state, shrunk, and replayed
-by the reference interpreter before it is reported.
+by the reference interpreter before it is reported. ``lassos.py`` looks for the violations of LTL formulas.
 """
 
 from __future__ import annotations
@@ -18,8 +18,9 @@ from conclave.base.numerals import format_count, plural
 from conclave.checking.engine import Engine, PortfolioRole
 from conclave.checking.verdicts.states import inapplicable_properties
 from conclave.checking.verdicts.unknown import compilation_stopped
+from conclave.language.formulas.formula import is_ctl
 from conclave.language.parameter_text import shown_parameters
-from conclave.language.properties import NO_MODEL_ERROR, Property
+from conclave.language.properties import NO_MODEL_ERROR, Property, TemporalProperty
 from conclave.runs.engine_names import SIMULATE
 from conclave.runs.progress import Progress, RateMeter
 from conclave.runs.random_states import random_initial_state
@@ -32,12 +33,17 @@ from conclave.search.random_walk import Walker
 from conclave.search.shrinking import replay_labels, shrink
 
 if TYPE_CHECKING:
+    from conclave.checking.engines.simulate.lassos import LassoFinder
     from conclave.language.model import State
     from conclave.native.compiled import NativeSystem
     from conclave.search.random_walk import Labels
 
 _PROGRESS_SECONDS = 0.1
 _BYTES_PER_STEP = 16
+_MAX_LASSO_STEPS = 500
+"""Of a longer run, only the beginning is searched for a lasso."""
+_FIRST_LASSO_WORK = 500_000
+"""The search for lassos may take as long as this many steps, and then as long as the runs themselves."""
 
 
 class Simulation:
@@ -47,7 +53,7 @@ class Simulation:
         self.request = request
         self.native = native
         self.properties = request.selection.states
-        self.violations: dict[Property, Verdict] = {}
+        self.violations: dict[Property | TemporalProperty, Verdict] = {}
         self.left_out = inapplicable_properties(self.properties, native.system)
         self.runs = 0
         self.longest = 0
@@ -59,14 +65,17 @@ class Simulation:
         self._builder = VerdictBuilder(SimulateEngine.name, request.model, extent, finds_shortest=False)
 
         self._random = Random(seed)
-        self._walker = Walker(native, self.properties, steps, self._on_pause)
+        self._finders = _lasso_finders(request, native)
+        self._steps_taken = 0
+        recorded_steps = min(steps, _MAX_LASSO_STEPS) if self._finders else None
+        self._walker = Walker(native, self.properties, steps, self._on_pause, recorded_steps)
         self._pack = lru_cache(lambda state: native.layout.pack(native.system.encode(state)))
         self._reported_at = time.perf_counter()
         self._rate = RateMeter(self._reported_at)
 
     def simulate(self, runs: int | None) -> None:
         """Perform ``runs`` runs (None: no limit), or fewer if all requested properties are decided."""
-        requested = {prop for prop in self.properties if prop.name not in self.left_out}
+        requested = {prop for prop in (*self.properties, *self._finders) if prop.name not in self.left_out}
         # After an overflow of an open size, the runs start again with more capacity.
         while self.runs != runs and not self._has_overflowed():
             # Once the stated properties are violated, a model error is not worth all the time that is left.
@@ -82,7 +91,7 @@ class Simulation:
     def verdicts(self) -> Iterator[Verdict]:
         noun = "run" if self.runs == 1 else "runs"
         reason = f"no violation in {format_count(self.runs)} random {noun} of up to {plural(self._max_steps, 'step')}"
-        for prop in (NO_MODEL_ERROR, *self.properties):
+        for prop in (NO_MODEL_ERROR, *self.properties, *self._finders):
             if prop.name not in self.left_out:
                 yield self.violations.get(prop, self._builder.build(prop, Outcome.UNKNOWN, reason))
 
@@ -114,6 +123,23 @@ class Simulation:
             if end >= 0 and prop not in self.violations:
                 self._report_violation(prop, start, walker.path(end))
 
+        self._steps_taken += walker.length
+        if not failed:
+            self._search_lassos()
+
+    def _search_lassos(self) -> None:
+        from conclave.checking.verdicts import temporal
+
+        for prop, finder in self._finders.items():
+            allowance = (_FIRST_LASSO_WORK + self._steps_taken) // len(self._finders)
+            if prop in self.violations or finder.work > allowance:
+                continue
+
+            trace = finder.counterexample(self._walker)
+            if trace is not None:
+                verdict = self._builder.build(prop, Outcome.VIOLATED)
+                self._report(prop, temporal.confirm_violation(verdict, trace, prop, finder.formula))
+
     def _report_violation(self, prop: Property, start: State, path: Labels) -> None:
         path = shrink(self.native, self.properties, prop, start=self._pack(start), path=path)
         trace = replay_labels(self.native.system, start, path, prop is NO_MODEL_ERROR)
@@ -122,6 +148,9 @@ class Simulation:
             verdict = confirm_violation(self._builder, prop, trace)
         else:
             verdict = self._builder.model_error(prop, trace.fault, trace)
+        self._report(prop, verdict)
+
+    def _report(self, prop: Property | TemporalProperty, verdict: Verdict) -> None:
         self.violations[prop] = verdict
         if self.request.on_verdict is not None:
             self.request.on_verdict(verdict)
@@ -134,6 +163,7 @@ class Simulation:
             return
 
         self._reported_at = now
+        witnesses = {prop for prop in self.properties if prop.is_witness}
         steps = sum(self._walker.taken)
         request.on_progress(
             Progress(
@@ -146,9 +176,25 @@ class Simulation:
                 limit=request.memory,
                 rate=self._rate.update(now, steps),
                 seconds=request.deadline.elapsed,
-                violated=tuple(prop.name for prop in self.violations if not prop.is_witness),
+                violated=tuple(prop.name for prop in self.violations if prop not in witnesses),
             )
         )
+
+
+def _lasso_finders(request: Request, native: NativeSystem) -> dict[TemporalProperty, LassoFinder]:
+    formulas = [(prop, formula) for prop, formula in request.selection.temporal if not is_ctl(formula)]
+    if not formulas:
+        return {}
+
+    from conclave.checking.engines.simulate.lassos import LassoFinder
+    from conclave.checking.verdicts.temporal import formula_errors
+    from conclave.liveness.resolve import resolve_atoms
+
+    finders = {}
+    for prop, formula in formulas:
+        with formula_errors(prop):
+            finders[prop] = LassoFinder(native, resolve_atoms(native.system.model, formula))
+    return finders
 
 
 class SimulateEngine(Engine):
@@ -158,7 +204,7 @@ class SimulateEngine(Engine):
     summary = "random runs of large models: finds violations, proves nothing"
     options = (RUNS, STEPS, SEED)
     role = PortfolioRole(
-        trial_seconds=0, memory_share=0.125, start_seconds=10, max_idle_seconds=20, options={RUNS.name: 10**12}
+        trial_seconds=6, memory_share=0.125, start_seconds=10, max_idle_seconds=20, options={RUNS.name: 10**12}
     )
 
     def check(self, request: Request) -> Run:

@@ -1,0 +1,56 @@
+"""Random runs refute a temporal property only if the explorer does, and mostly then."""
+
+from __future__ import annotations
+
+from collections import Counter
+from dataclasses import replace
+
+import pytest
+
+from conclave.checking.loading.find_model import find_model, shipped_models
+from conclave.checking.run_engine import run_engine
+from conclave.language.formulas.formula import is_ctl
+from conclave.runs.request import Request
+from conclave.runs.verdict import Outcome
+from tests.bdd.protocols import protocol
+from tests.checking.engines.test_simulate import MEMORY, simulated
+from tests.random_cases import large
+from tests.smt.far_lamports import Restless, Unheard
+
+
+def compare(seed: int) -> Counter[str]:
+    made, said = protocol(seed), Counter[str]()
+    request = Request(made.model(), memory=MEMORY, threads=1, options={"exhaustive": True}, max_states=20_000)
+    truth = run_engine(request)
+    if any(one.outcome in (Outcome.MODEL_ERROR, Outcome.UNKNOWN) for one in truth.verdicts):
+        return said
+
+    run = run_engine(replace(request, options={"runs": 200, "steps": 40}), "simulate")
+    for prop, formula in request.selection.temporal:
+        real, found = truth.verdict(prop.name).outcome, run.verdict(prop.name).outcome
+        assert found is Outcome.UNKNOWN or found is real is Outcome.VIOLATED, f"seed {seed}: {prop.name}\n{made}"
+        if not is_ctl(formula):
+            said[f"{real.value}: {found.value}"] += 1
+    return said
+
+
+@pytest.mark.parametrize("first", [0, *map(large, range(10, 200, 10))])
+def test_random_protocols(first: int) -> None:
+    said = sum(map(compare, range(first, first + 10)), Counter())
+    assert said["holds: unknown"] and said["violated: violated"] > 2 * said["violated: unknown"], said
+
+
+@pytest.mark.parametrize(("variant", "loops"), [large(Unheard, False), (Restless, True)])
+def test_a_variant_of_lamports_that_needs_five_nodes(variant, loops: bool) -> None:
+    trace = simulated(variant(n=5, crashes=1), "recovery", runs=5000).verdict("recovery").trace
+    assert trace is not None and (trace.loop_start < len(trace)) is loops
+    assert len(trace) < 40
+
+
+@pytest.mark.parametrize("name", ["raft", *(large(name) for name in shipped_models() if name != "raft")])
+def test_shipped_models_with_their_counters_and_horizons(name: str) -> None:
+    kind = find_model(name)
+    model = kind(crashes=1) if "crashes" in kind().declared_parameters else kind()
+    truth = run_engine(Request(model, max_states=300_000))
+    for violated in simulated(model, runs=300).violated:
+        assert truth.verdict(violated).outcome is not Outcome.HOLDS
