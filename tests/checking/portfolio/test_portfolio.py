@@ -181,7 +181,7 @@ def test_random_runs_do_not_spend_their_time_on_sizes_that_are_too_small() -> No
         ("explorer", {"memory": 1}, "memory", "none"),
         ("bmc", {}, None, "symbolic"),
         ("simulate", {"options": {"runs": 2}}, "inconclusive", "random runs"),
-        ("simulate", {"properties": ["termination"]}, "unsupported", "none"),
+        ("simulate", {"properties": ["no dead end"]}, "unsupported", "none"),
     ],
 )
 def test_json_has_the_cause_and_the_extent(engine, changes, cause, method) -> None:

@@ -66,6 +66,7 @@ class Simulation:
 
         self._random = Random(seed)
         self._finders = _lasso_finders(request, native)
+        self._checked: list[Property | TemporalProperty] = [*self.properties, *self._finders]
         self._steps_taken = 0
         recorded_steps = min(steps, _MAX_LASSO_STEPS) if self._finders else None
         self._walker = Walker(native, self.properties, steps, self._on_pause, recorded_steps)
@@ -75,7 +76,7 @@ class Simulation:
 
     def simulate(self, runs: int | None) -> None:
         """Perform ``runs`` runs (None: no limit), or fewer if all requested properties are decided."""
-        requested = {prop for prop in (*self.properties, *self._finders) if prop.name not in self.left_out}
+        requested = {prop for prop in self._checked if prop.name not in self.left_out}
         # After an overflow of an open size, the runs start again with more capacity.
         while self.runs != runs and not self._has_overflowed():
             # Once the stated properties are violated, a model error is not worth all the time that is left.
@@ -91,7 +92,7 @@ class Simulation:
     def verdicts(self) -> Iterator[Verdict]:
         noun = "run" if self.runs == 1 else "runs"
         reason = f"no violation in {format_count(self.runs)} random {noun} of up to {plural(self._max_steps, 'step')}"
-        for prop in (NO_MODEL_ERROR, *self.properties, *self._finders):
+        for prop in (NO_MODEL_ERROR, *self._checked):
             if prop.name not in self.left_out:
                 yield self.violations.get(prop, self._builder.build(prop, Outcome.UNKNOWN, reason))
 
