@@ -47,13 +47,15 @@ TABLES = {
         for engine in ("explorer --seconds 60", "por --reduced-only")
     ],
     "por-alone": [
-        f"{configuration} --engine por --reduced-only --seconds 60"
+        f"{configuration} {options}"
         for configuration in (
             "benchmarks/drafts/kraft.py n=4 crashes=1",
             "lamport n=4 crashes=1",
             "benchmarks/drafts/vr.py n=5 crashes=1 wrong_suspicions=1",
         )
+        for options in ("--engine por --reduced-only --seconds 60", "--seconds 60")
     ],
+    "cluster": [f"bully n=4 {UNIQUENESS} --cluster local --threads {parts}" for parts in (1, 2)],
     "bmc": [
         f"paxos-promise-not-on-disk n=5 crashes=1 restarts=1 --property one_value {BMC}",
         f"paxos-any-vote-taken-over n=5 --property one_value {BMC}",
