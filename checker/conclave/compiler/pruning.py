@@ -8,6 +8,8 @@ from collections import Counter, defaultdict
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass
 from functools import cache
+from itertools import chain
+from operator import attrgetter
 
 from conclave.language.data.types import ScalarLeaf
 from conclave.language.model import Rule
@@ -58,15 +60,19 @@ class Pruner:
             return
 
         splits = [cache(parameter.type.split) for parameter in rule.parameters]
-        leaves = {
-            index: tuple(leaf for split, arg in zip(splits, arguments, strict=True) for leaf in split(arg.value))
-            for index, arguments in instances.items()
-        }
+        columns = (
+            map(split, map(attrgetter("value"), column))
+            for split, column in zip(splits, zip(*instances.values(), strict=True), strict=True)
+        )
+        rows = map(tuple, map(chain.from_iterable, zip(*columns, strict=True)))
+        leaves = dict(zip(instances, rows, strict=True))
 
         for length in range(1, len(next(iter(leaves.values())))):
             members: defaultdict[tuple[int, ...], list[int]] = defaultdict(list)
             for index, row in leaves.items():
                 members[row[:length]].append(index)
+            if all(len(indices) < MIN_GROUP for indices in members.values()):
+                break
             for prefix, indices in members.items():
                 if len(indices) < MIN_GROUP:
                     continue

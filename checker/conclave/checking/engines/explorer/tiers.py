@@ -28,6 +28,7 @@ That turn costs a large model two seconds in vain. Raft with seven nodes and Zoo
 _GLANCE_SHARE = 0.2
 _GLANCE_STATES = 200
 """At that share of the work, the interpreter looks whether a user's model has even fewer states than this."""
+_NEAR_SHARE = 0.7
 _FIRST_REVIEW_SHARE = 0.14
 _REVIEW_SHARE = 0.03
 """The expected work is first estimated after the former share of ``PATIENCE``, and again after each latter one."""
@@ -70,7 +71,8 @@ def _meter_for(request: Request) -> Meter:
     def review() -> None:
         nonlocal may_glance
         expected = meter.work + meter.remaining()
-        if expected >= PATIENCE:
+        # Early estimates are low. If one is near the limit, a glance would only be repeated by the turn.
+        if expected >= (_NEAR_SHARE if may_glance else 1) * PATIENCE:
             _interpret(request, MAX_INTERPRETED_STATES)
             return
 
