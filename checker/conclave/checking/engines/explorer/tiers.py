@@ -25,13 +25,13 @@ PATIENCE = 9 * WORK_PER_SECOND // 2
 
 That turn costs a large model two seconds in vain. Raft with seven nodes and ZooKeeper with five stay below this limit.
 """
-_GLANCE_SHARE = 0.2
-_GLANCE_STATES = 200
-"""At that share of the work, the interpreter looks whether a user's model has even fewer states than this."""
-_NEAR_SHARE = 0.7
 _FIRST_REVIEW_SHARE = 0.14
 _REVIEW_SHARE = 0.03
 """The expected work is first estimated after the former share of ``PATIENCE``, and again after each latter one."""
+_GLANCE_STATES = 200
+"""At the first estimate, the interpreter looks whether a user's model has even fewer states than this."""
+_NEAR_SHARE = 0.7
+"""If that estimate, which tends to be low, reaches this share, the turn comes at once: it would repeat the glance."""
 
 
 class _Tabled(BaseException):
@@ -71,12 +71,11 @@ def _meter_for(request: Request) -> Meter:
     def review() -> None:
         nonlocal may_glance
         expected = meter.work + meter.remaining()
-        # Early estimates are low. If one is near the limit, a glance would only be repeated by the turn.
         if expected >= (_NEAR_SHARE if may_glance else 1) * PATIENCE:
             _interpret(request, MAX_INTERPRETED_STATES)
             return
 
-        if may_glance and expected >= _GLANCE_SHARE * PATIENCE:
+        if may_glance:
             may_glance = False
             _interpret(request, _GLANCE_STATES)
         meter.limit = meter.work + _REVIEW_SHARE * PATIENCE
