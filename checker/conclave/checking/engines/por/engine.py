@@ -138,9 +138,10 @@ def _answer_if_small(request: Request, system: TransitionSystem | None) -> None:
         if _FORECAST_SLOPE * math.log(progress.states / expanded) ** 2 > math.log(_FEW_STATES / progress.states):
             raise _ManyStates
 
+    # Detecting symmetry takes longer than so short a search. If that fails, the reduced one reports the violations.
+    attempt = replace(request, options={NO_SYMMETRY.name: True}, on_progress=watch, on_verdict=None)
     try:
-        # If the attempt fails, the reduced search reports the same violations.
-        result = ExplorerEngine().check_compiled(replace(request, on_progress=watch, on_verdict=None), system)
+        result = ExplorerEngine().check_compiled(attempt, system)
     except _ManyStates:
         return
 
