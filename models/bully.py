@@ -238,5 +238,5 @@ class Bully(Election):
     def is_rightful(self, i: int) -> bool:
         return not any(self.is_above(j, i) and self.is_alive(j) for j in self.Node)
 
-    # Termination without faults, for every n: specs/proofs/bully.py
+    # Termination and recovery for every n: specs/proofs/bully.py
     __proof__ = ProofIn("bully", globals())

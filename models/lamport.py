@@ -297,5 +297,5 @@ class Lamport(LamportLiteral):
         """Become a candidate after a restart, so that the others learn that this node no longer leads."""
         self.stand_for_election(i)
 
-    # Uniqueness for every n: specs/proofs/lamport.py
+    # Uniqueness, termination and recovery for every n: specs/proofs/lamport.py
     __proof__ = ProofIn("lamport", globals())

@@ -135,6 +135,11 @@ def recovery(m: Election) -> Formula | LeftOut:
     return provided_faults_stop(m, reduce(or_, settled))
 
 
+def recovery_if_runs_end(m: Election) -> Formula | LeftOut:
+    """``recovery`` without naming a node. In a run that ends, the leader of the last state leads permanently."""
+    return provided_faults_stop(m, eventually_always(atom(agreed) | ~CAN_ELECT))
+
+
 @temporal(
     otherwise="agreement on a live leader is no longer reachable",
     told_by=lambda m: who_follows_whom(m),

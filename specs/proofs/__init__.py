@@ -18,6 +18,9 @@ from conclave.base.annotations import copy_annotations
 ENDS = ("termination", "agreement", "no stuck state")
 """The properties that follow from the termination argument of an election."""
 
+ENDS_AFTER_CRASHES = (*ENDS, "no dead leader", "recovery")
+"""The same if the argument covers crashes."""
+
 
 @dataclass(frozen=True)
 class ProofIn:

@@ -20,7 +20,7 @@ from conclave.compiler.symbolic_values import (
 )
 from conclave.compiler.typed_values import truth
 from conclave.frontend import core
-from conclave.language.classes.marks import INITIAL, INVARIANT, LEMMA, REACHABLE, STEP_PROPERTY
+from conclave.language.classes.marks import END_LEMMA, INITIAL, INVARIANT, LEMMA, REACHABLE, STEP_PROPERTY
 from conclave.language.data import types
 from conclave.language.data.ever_sent import SentSetType
 
@@ -29,7 +29,7 @@ FORGOT_ALL = "did you forget all(...) or any(...)? To test for elements, write l
 NO_RESULT = Static(None)
 """The result of a pure function that lacks a ``return``. It is distinguished from ``NONE`` by identity."""
 
-_PREDICATE_MARKS = frozenset({INITIAL, INVARIANT, LEMMA, REACHABLE, STEP_PROPERTY})
+_PREDICATE_MARKS = frozenset({INITIAL, INVARIANT, LEMMA, END_LEMMA, REACHABLE, STEP_PROPERTY})
 _PREDICATE_NAMES = frozenset({"is_leader", "is_rightful", "is_alive", "can_elect", "announces"})
 
 

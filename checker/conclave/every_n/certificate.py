@@ -18,6 +18,7 @@ import z3
 from conclave.base.deadline import interruptible
 from conclave.every_n.invariants.lemma_selection import find_unsat_core
 from conclave.every_n.invariants.lemmas import Lemma
+from conclave.every_n.invariants.node_induction import least_violation
 from conclave.every_n.invariants.proof import Proof
 from conclave.every_n.termination.conditions import VerificationCondition
 from conclave.every_n.translation.formulas import open_quantifier, subterms
@@ -35,7 +36,7 @@ FORM_2_TITLE = "; Conclave certificate, form 2: lemmas for every number of nodes
 TERMINATION_TITLE = "; Conclave certificate, form 4: why runs end, for every number of nodes"
 """Title of termination certificates. The measures come from the model, and no formula stands for the property."""
 
-TRANSLATION = "(set-info :source |Conclave, translation 3|)"
+TRANSLATION = "(set-info :source |Conclave, translation 4|)"
 """Version of the translation; it changes whenever the formulas do. Without it, only the lemmas are read."""
 
 PROPERTY = "property"
@@ -77,9 +78,13 @@ def certificate_text(
         names[goal] = PROPERTY
         formulas = {PROPERTY: rename_bound_variables(goal.closed, 0), **formulas}
 
-    cores = [*(lemmas for _, lemmas in results), *(lemmas for steps in proof.values() for lemmas in steps.values())]
+    cores = [lemmas for _, lemmas in results]
+    for steps in proof.values():
+        cores += steps.values() or [()]
     used = [[names[lemma] for lemma in lemmas] for lemmas in cores]
-    return _build_script(rules, formulas, used, [condition for condition, _ in results]).text(header(title, origin))
+    by_nodes = [names[lemma] for lemma, steps in proof.items() if not steps]
+    script = _build_script(rules, formulas, used, [condition for condition, _ in results], by_nodes)
+    return script.text(header(title, origin))
 
 
 @certificate_check
@@ -104,15 +109,20 @@ def verify(
     names = {symbol(name): name for name in formulas}
     used = [[names[part] for part in obligation.parts if part in names] for obligation in stored.obligations]
 
+    titles = {obligation.name for obligation in stored.obligations}
+    by_nodes = [name for name in formulas if echoed(_in_any_state(name)) in titles]
+
     is_current = tokenize(TRANSLATION) in stored_tokens
     if not is_current:  # the obligations may differ, or be in another order
         assumed = defaultdict[str, dict[str, None]](dict)
         for obligation, lemma_names in zip(stored.obligations, used, strict=True):
             assumed[obligation.name] |= dict.fromkeys(lemma_names)
-        used = [[*(assumed[echoed(vc.name)] or formulas)] for vc in _all_conditions(rules, formulas, extra)]
+        for condition in extra:  # the model's measures may have changed, and need other lemmas
+            assumed[echoed(condition.name)].clear()
+        used = [[*(assumed[echoed(vc.name)] or formulas)] for vc in _all_conditions(rules, formulas, extra, by_nodes)]
 
     # Solvers check the regenerated script, never the stored one, so a file cannot make them prove something else.
-    expected = _build_script(rules, formulas, used, extra)
+    expected = _build_script(rules, formulas, used, extra, by_nodes)
     if is_current and _tokenize(expected.text()) != stored_tokens and not _is_reordered(text, expected):
         raise Refused("it says or asks other things than the model demands")
 
@@ -221,14 +231,16 @@ def _build_script(
     lemmas: Mapping[str, Term],
     used: Sequence[Sequence[str]],
     extra: Sequence[VerificationCondition],
+    by_nodes: Collection[str] = (),
 ) -> ProofScript:
     """Build the script for the property and its lemmas. Every obligation must be ``unsat``.
 
     ``used``: for each obligation, the names of the lemmas that are assumed (in the pre-state, if there is a step).
     ``extra``: further conditions. Their bound variables are named by position, because Z3 may swap the variable names
         of equal formulas.
+    ``by_nodes``: the lemmas that are proved by induction on the number of nodes.
     """
-    conditions = _all_conditions(rules, lemmas, extra)
+    conditions = _all_conditions(rules, lemmas, extra, by_nodes)
     if extra:
         conditions = [
             replace(vc, formulas=[rename_bound_variables(part, 0) for part in vc.formulas]) for vc in conditions
@@ -240,22 +252,29 @@ def _build_script(
     all_formulas = [formula for vc in conditions for formula in vc.formulas]
     declarations = _declarations([*rules.axioms, *lemmas.values(), *all_formulas])
     definitions = [f"(define-fun {symbol(name)} () Bool\n{lemma.sexpr()})" for name, lemma in lemmas.items()]
-    initiation = {f"{rules.initially.name} keeps: {name}" for name in lemmas}
+    unaided = {f"{rules.initially.name} keeps: {name}" for name in lemmas} | {*map(_in_any_state, by_nodes)}
 
     obligations = []
     for condition, premises in zip(conditions, chain(used, repeat(())), strict=False):
-        # Nothing may be assumed of the arbitrary state before the initialization.
-        assumed = () if condition.name in initiation else map(symbol, premises)
+        # Nothing may be assumed of the arbitrary state before the initialization, or in an induction on nodes.
+        assumed = () if condition.name in unaided else map(symbol, premises)
         formulas = (formula.sexpr() for formula in (*axioms, *condition.formulas))
         obligations.append(Obligation(condition.name, (*assumed, *formulas)))
     return ProofScript(["(set-logic ALL)", TRANSLATION, *declarations, *definitions], obligations)
 
 
 def _all_conditions(
-    rules: TranslatedRules, lemmas: Mapping[str, Term], extra: Sequence[VerificationCondition]
+    rules: TranslatedRules,
+    lemmas: Mapping[str, Term],
+    extra: Sequence[VerificationCondition],
+    by_nodes: Collection[str],
 ) -> list[VerificationCondition]:
     conditions = list(extra)
     for name, lemma in lemmas.items():
+        if name in by_nodes:
+            conditions.append(VerificationCondition(_in_any_state(name), "", least_violation(lemma)))
+            continue
+
         # The variables of a lemma become Skolem constants.
         body = open_quantifier(lemma)[1] if z3.is_quantifier(lemma) and lemma.is_forall() else lemma
         for step in (rules.initially, *rules.steps):
@@ -263,6 +282,10 @@ def _all_conditions(
             violation = [step.guard, *before, z3.Not(step.after(body))]
             conditions.append(VerificationCondition(f"{step.name} keeps: {name}", "", violation))
     return conditions
+
+
+def _in_any_state(lemma_name: str) -> str:
+    return f"any state satisfies: {lemma_name}"
 
 
 def _declarations(formulas: Sequence[Term]) -> list[str]:

@@ -7,7 +7,7 @@ from collections.abc import Callable, Collection, Iterable, Iterator, Sequence
 from typing import Any, TypeVar, overload
 
 from conclave.base.errors import ModelMistake
-from conclave.language.classes.marks import LEMMA, MEASURE, mark_value, put_mark
+from conclave.language.classes.marks import END_LEMMA, LEMMA, MEASURE, mark_value, marked_names, put_mark
 from conclave.language.classes.referenced_names import reachable_names
 from conclave.language.diagnostics.source_positions import mistake_here, position_of
 from conclave.language.model import Model
@@ -19,31 +19,36 @@ G = TypeVar("G", bound=Callable[..., int])
 @overload
 def lemma(function: F) -> F: ...
 @overload
-def lemma(*, proves: str | Sequence[str]) -> Callable[[F], F]: ...
-def lemma(function: Any = None, *more: Any, proves: str | Sequence[str] = ()) -> Any:
+def lemma(*, proves: str | Sequence[str], at_end: bool = False) -> Callable[[F], F]: ...
+def lemma(function: Any = None, *more: Any, proves: str | Sequence[str] = (), at_end: bool = False) -> Any:
     """Mark a Boolean method as an auxiliary invariant for proofs.
 
     A proof for every number of nodes (``--engine every-n``) can use the lemma after proving it. Otherwise it is checked
     only if it is requested by name; use ``@invariant`` for a property that is always checked.
 
     ``@lemma(proves="termination")`` restricts it to proofs of that property. Several names are allowed.
+
+    With ``at_end=True``, it need hold only in the states in which a run may end. Only proofs for every number of nodes
+    use such a lemma, and it may follow from those that are declared before it.
     """
-    if function is not None and (more or proves or not hasattr(function, "__code__")):
+    if function is not None and (more or proves or at_end or not hasattr(function, "__code__")):
         raise mistake_here("@lemma is put on a method", 'write @lemma, or @lemma(proves="termination")')
 
     names = (proves,) if isinstance(proves, str) else proves
     if not isinstance(names, tuple | list) or not all(isinstance(name, str) for name in names):
         raise mistake_here(f"proves={proves!r} names no property", 'write @lemma(proves="termination")')
+    if at_end and not names:
+        raise mistake_here("a lemma with at_end names no property", 'write @lemma(proves="termination", at_end=True)')
 
     def decorate(function: F) -> F:
-        return put_mark(function, LEMMA, tuple(names))
+        return put_mark(function, END_LEMMA if at_end else LEMMA, tuple(names))
 
     return decorate if function is None else decorate(function)
 
 
-def lemmas_for(model: Model, property_name: str) -> list[str]:
-    """Return the names of the lemmas that a proof of the property may use."""
-    return [name for name, proves in _lemma_targets(model) if not proves or property_name in proves]
+def lemmas_for(model: Model, property_name: str, kind: str = LEMMA) -> list[str]:
+    """Return the names of the lemmas that a proof of the property may use. ``kind`` may be ``END_LEMMA``."""
+    return [name for name, proves in _lemma_targets(model, kind) if not proves or property_name in proves]
 
 
 def needs_history(model: Model, lemma_name: str) -> bool:
@@ -52,11 +57,11 @@ def needs_history(model: Model, lemma_name: str) -> bool:
 
 
 def has_dedicated_lemma(model: Model, property_name: str) -> bool:
-    return any(property_name in proves for _, proves in _lemma_targets(model))
+    return any(property_name in proves for kind in (LEMMA, END_LEMMA) for _, proves in _lemma_targets(model, kind))
 
 
 def check_lemma_targets(model: Model, properties: Collection[str]) -> None:
-    for name, proves in _lemma_targets(model):
+    for name, proves in (*_lemma_targets(model, LEMMA), *_lemma_targets(model, END_LEMMA)):
         for property_name in proves:
             if property_name not in properties:
                 close = difflib.get_close_matches(property_name, properties, n=1)
@@ -65,8 +70,8 @@ def check_lemma_targets(model: Model, properties: Collection[str]) -> None:
                 raise ModelMistake(f"the lemma {name} proves {property_name!r}, which is no property", remedy, position)
 
 
-def _lemma_targets(model: Model) -> Iterator[tuple[str, Sequence[str]]]:
-    return ((name, mark_value(type(model), name)) for name in model.lemma_names)
+def _lemma_targets(model: Model, kind: str) -> Iterator[tuple[str, Sequence[str]]]:
+    return ((name, mark_value(type(model), name)) for name in marked_names(type(model), kind))
 
 
 @overload

@@ -35,12 +35,16 @@ def translate_goal(vocabulary: Vocabulary, function: Callable[[Any], bool]) -> L
 def translate_lemmas(vocabulary: Vocabulary, function: Callable[[Any], bool]) -> list[Lemma]:
     """Translate a stated lemma to one lemma for each conjunct, so that a query can use only those that it needs."""
     names = _variable_names(function)
-    description = (inspect.getdoc(function) or function.__name__).partition("\n")[0]
+    description = description_of(function)
 
     formula = translate_predicate(vocabulary, function).formula
     formula = split_equalities(expand_small_quantifiers(formula, vocabulary.kinds))
     lemmas = [_prenex_lemma(vocabulary, part, names) for part in _split_conjuncts(formula)]
     return [replace(lemma, description=description) for lemma in lemmas if not _is_trivial(vocabulary, lemma)]
+
+
+def description_of(function: Callable[[Any], bool]) -> str:
+    return (inspect.getdoc(function) or function.__name__).partition("\n")[0]
 
 
 def _is_trivial(vocabulary: Vocabulary, lemma: Lemma) -> bool:

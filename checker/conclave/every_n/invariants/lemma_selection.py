@@ -4,8 +4,9 @@ A solver either finds such a proof quickly or diverges, so many short attempts, 
 one long attempt. A small instance suggests which lemmas to try.
 """
 
-from collections.abc import Sequence
-from functools import cache, cached_property
+from collections.abc import Iterator, Sequence
+from contextlib import contextmanager, nullcontext
+from functools import cache, cached_property, lru_cache
 from itertools import product
 from typing import NamedTuple
 
@@ -13,15 +14,17 @@ import z3
 
 from conclave.base.deadline import check_deadlines
 from conclave.every_n.invariants.lemmas import Lemma
+from conclave.every_n.invariants.node_induction import claims_an_extreme, least_violation
 from conclave.every_n.invariants.small_instance import SmallInstance
 from conclave.every_n.translation.signature import Term
 from conclave.every_n.translation.transitions import TranslatedRules
-from conclave.smt.solvers import check, new_context
+from conclave.smt.connectives import and_
+from conclave.smt.solvers import check, new_context, session
 
 SEEDS = (0, 1, 2)
 
-UNSPLIT_RLIMIT = 200_000
-"""Z3's resource limit for a query that may be split into cases instead."""
+EASY_RLIMIT = 200_000
+"""Z3's resource limit for a query that is either easy or needs another strategy."""
 
 FIRST_RLIMIT = 1_000_000
 """Z3's resource limit for the first attempts."""
@@ -46,6 +49,7 @@ class _Attempt(NamedTuple):
     use_mbqi: bool
     rlimit: int
     seed: int = SEEDS[0]
+    is_lazy: bool = False
 
 
 class LemmaSelector:
@@ -67,7 +71,7 @@ class LemmaSelector:
         simple = [lemma for lemma in lemmas if lemma is target or lemma.is_simple]
         core = None
         if cases:
-            core = self._first_core(formulas, [_Attempt(simple, use_mbqi=False, rlimit=UNSPLIT_RLIMIT)])
+            core = self._first_core(formulas, [_Attempt(simple, use_mbqi=False, rlimit=EASY_RLIMIT)])
             if core is None:
                 core = self._by_cases(formulas, lemmas, cases)
         if core is not None:
@@ -76,6 +80,7 @@ class LemmaSelector:
         first = [
             _Attempt(simple, use_mbqi=False, rlimit=FIRST_RLIMIT),
             _Attempt(lemmas, use_mbqi=False, rlimit=FIRST_RLIMIT),
+            _Attempt(lemmas, use_mbqi=False, rlimit=FIRST_RLIMIT, is_lazy=True),
             _Attempt(lemmas, use_mbqi=True, rlimit=FIRST_RLIMIT),
         ]
         core = self._first_core(formulas, first)
@@ -97,10 +102,28 @@ class LemmaSelector:
             return self._first_core(formulas, [*short, *long])
         return self._first_core(formulas, [*long, *short])
 
+    def refute_lazily(self, formulas: Sequence[Term], lemmas: Sequence[Lemma]) -> LemmaCore:
+        """Like ``refute``, for formulas that name a further node for each node, which Z3 would follow too far."""
+        lazy = [_Attempt(lemmas, False, SHORT_RLIMIT, seed, is_lazy=True) for seed in SEEDS[:2]]
+        core = self._first_core(formulas, lazy)
+        return self.refute(formulas, lemmas) if core is None else core
+
+    def holds_in_any_state(self, lemma: Lemma) -> bool:
+        """Return whether induction on the number of nodes proves ``lemma``."""
+        if not claims_an_extreme(lemma.formula):
+            return False
+        attempts = [_Attempt((), use_mbqi, EASY_RLIMIT) for use_mbqi in (False, True)]
+        return self._first_core(least_violation(lemma.closed), attempts) is not None
+
     def _by_cases(self, formulas: Sequence[Term], lemmas: Sequence[Lemma], cases: Sequence[Term]) -> LemmaCore:
         used: set[Lemma] = set()
+        attempts = [
+            _Attempt(lemmas, use_mbqi=False, rlimit=FIRST_RLIMIT),
+            _Attempt(lemmas, use_mbqi=False, rlimit=FIRST_RLIMIT, seed=SEEDS[-1]),
+            _Attempt(lemmas, use_mbqi=False, rlimit=SHORT_RLIMIT, is_lazy=True),
+        ]
         for case in cases:
-            core = self._first_core([*formulas, case], [_Attempt(lemmas, use_mbqi=False, rlimit=SHORT_RLIMIT)])
+            core = self._first_core([*formulas, case], attempts)
             if core is None:
                 return None
             used.update(core)
@@ -111,46 +134,74 @@ class LemmaSelector:
         return SmallInstance(self._rules, max(NODES, self._rules.vocabulary.min_nodes))
 
     def _first_core(self, formulas: Sequence[Term], attempts: Sequence[_Attempt]) -> LemmaCore:
-        for lemmas, use_mbqi, rlimit, seed in attempts:
+        for lemmas, use_mbqi, rlimit, seed, is_lazy in attempts:
             flags = {f"lemma {k}": lemma for k, lemma in enumerate(lemmas)}
-            solver = z3.Solver()
-            solver.add(*self._rules.axioms, *formulas)
-            solver.add(*(z3.Implies(z3.Bool(name), lemma.closed) for name, lemma in flags.items()))
-            used = try_unsat_core(solver.to_smt2(), use_mbqi, rlimit, seed, [*flags])
+            premises = (_premise(name, lemma) for name, lemma in flags.items())
+            query = and_(*self._rules.axioms, *formulas, *premises)
+            used = try_unsat_core(query, use_mbqi, rlimit, seed, [*flags], is_lazy)
             if used is not None:
                 return [flags[name] for name in used]
         return None
 
 
+@lru_cache(maxsize=1024)
+def _premise(flag: str, lemma: Lemma) -> Term:
+    return z3.Implies(z3.Bool(flag), lemma.closed)
+
+
 def find_unsat_core(text: str, names: Sequence[str] = ()) -> Sequence[str] | None:
     """Return a subset of the flags ``names`` that contradicts the script ``text``, or None if Z3 finds none."""
-    short = [(use_mbqi, SHORT_RLIMIT, seed) for seed, use_mbqi in product(SEEDS, (False, True))]
-    for strategy in [*short[:2], (False, LONG_RLIMIT, SEEDS[0]), *short[2:]]:
-        if (core := try_unsat_core(text, *strategy, names)) is not None:
+    short = [(use_mbqi, SHORT_RLIMIT, seed, False) for seed, use_mbqi in product(SEEDS, (False, True))]
+    lazy = [(False, SHORT_RLIMIT, seed, True) for seed in SEEDS]
+    first = [(False, EASY_RLIMIT, SEEDS[0], False), lazy[0]]
+    long = (False, LONG_RLIMIT, SEEDS[0], False)
+    for use_mbqi, rlimit, seed, is_lazy in [*first, *short[:2], *lazy[1:], long, *short[2:]]:
+        if (core := try_unsat_core(text, use_mbqi, rlimit, seed, names, is_lazy)) is not None:
             return core
     return None
 
 
-def try_unsat_core(text: str, use_mbqi: bool, rlimit: int, seed: int, names: Sequence[str]) -> Sequence[str] | None:
+def try_unsat_core(
+    query: str | Term, use_mbqi: bool, rlimit: int, seed: int, names: Sequence[str], is_lazy: bool = False
+) -> Sequence[str] | None:
     """Make one attempt of ``find_unsat_core``, in a fresh context so that earlier attempts have no influence.
 
-    ``use_mbqi`` enables model-based quantifier instantiation besides pattern matching.
+    ``use_mbqi`` enables model-based quantifier instantiation besides pattern matching. With ``is_lazy``, a term that
+    an instantiation has made leads to further ones only when all else is consistent.
     """
     check_deadlines()
 
     _keep_freed_memory()
-    context = new_context()
-    solver = z3.SimpleSolver(ctx=context)
-    solver.set("smt.random_seed", seed)
-    solver.set("smt.mbqi", use_mbqi)
-    solver.set("smt.phase_selection", 0)  # a lemma counts as false until it is needed
-    solver.set("rlimit", rlimit)
-    solver.from_string(text)
+    with _eager_generations(1.0) if is_lazy else nullcontext():
+        context = new_context()
+        solver = z3.SimpleSolver(ctx=context)
+        solver.set("smt.random_seed", seed)
+        solver.set("smt.mbqi", use_mbqi)
+        solver.set("smt.phase_selection", 0)  # a lemma counts as false until it is needed
+        solver.set("rlimit", rlimit)
+        if isinstance(query, str):
+            solver.from_string(query)
+        else:  # not by way of text, whose form depends on what else refers to the terms
+            solver.add(query.translate(context))
+        result = check(solver, *(z3.Bool(name, context) for name in names))
 
-    if check(solver, *(z3.Bool(name, context) for name in names)) != z3.unsat:
+    if result != z3.unsat:
         return None
     core = {flag.decl().name() for flag in solver.unsat_core()}
     return [name for name in names if name in core]
+
+
+@contextmanager
+def _eager_generations(count: float) -> Iterator[None]:
+    """Set Z3's global option, since a solver ignores its own of that name."""
+    option = "smt.qi.eager_threshold"
+    with session():
+        previous = z3.get_param(option)
+        z3.set_param(option, count)
+        try:
+            yield
+        finally:
+            z3.set_param(option, previous)
 
 
 @cache

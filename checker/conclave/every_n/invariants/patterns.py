@@ -7,6 +7,7 @@ import z3
 from conclave.every_n.translation.formulas import conjuncts, has_quantifier, open_quantifier, subterms
 from conclave.every_n.translation.majorities import majority_body
 from conclave.every_n.translation.signature import ScalarKind, Term
+from conclave.every_n.translation.term_views import subviews
 from conclave.every_n.translation.writes import mentions
 
 MAX_EXPANDED_VALUES = 3
@@ -19,6 +20,8 @@ def with_patterns(formula: Term) -> Term:
     In "most nodes w have voted in b", b occurs only in votes. The pattern is then a vote in b, and the voter becomes an
     extra, unconstrained variable.
     """
+    if not has_quantifier(formula):
+        return formula
     if not z3.is_quantifier(formula):
         parts = formula.children()
         rewritten = [with_patterns(part) if z3.is_bool(part) else part for part in parts]
@@ -64,7 +67,7 @@ def _pattern_terms(formula: Term, inner_vars: tuple[Term, ...] = ()) -> Iterator
 def is_matchable(term: Term) -> bool:
     """Return whether ``term`` can be a pattern: it has only functions and constants, and no arithmetic."""
     kinds = (z3.Z3_OP_UNINTERPRETED, z3.Z3_OP_DT_CONSTRUCTOR, z3.Z3_OP_ANUM, z3.Z3_OP_TRUE, z3.Z3_OP_FALSE)
-    return all(z3.is_app(part) and part.decl().kind() in kinds for part in subterms(term))
+    return all(part.operator in kinds for part in subviews(term))
 
 
 def _cover(names: Sequence[Term], terms: Sequence[Term]) -> list[Term]:

@@ -37,7 +37,10 @@ class ProofGap:
 
 
 Proof = dict[Lemma, dict[GuardedTransition, Sequence[Lemma]]]
-"""The property and then the lemmas that it uses, each mapped to the premises under which each step preserves it."""
+"""The property and then the lemmas that it uses, each mapped to the premises under which each step preserves it.
+
+A lemma without any step is proved by induction on the number of nodes.
+"""
 
 
 def infer_invariant(rules: TranslatedRules, goal: Lemma, candidates: CandidateLemmas, nodes: int) -> Proof | ProofGap:
@@ -151,15 +154,24 @@ def prove_first(rules: TranslatedRules, lemmas: Sequence[Lemma]) -> Proof | Proo
 
 
 def prove_inductive(
-    rules: TranslatedRules, goals: Sequence[Lemma], lemmas: Sequence[Lemma], selector: LemmaSelector
+    rules: TranslatedRules,
+    goals: Sequence[Lemma],
+    lemmas: Sequence[Lemma],
+    selector: LemmaSelector,
+    earlier: Proof | None = None,
 ) -> Proof | ProofGap:
-    """Prove initiation and consecution of ``goals`` and of every lemma that these proofs use."""
+    """Prove initiation and consecution of ``goals`` and of every lemma that these proofs use.
+
+    ``earlier`` is a proof from the same ``lemmas``, whose parts are taken over.
+    """
 
     def premises(obligation: tuple[Lemma, GuardedTransition]) -> list[int] | None:
         """Return the positions of the lemmas that are used, since another process may be asked."""
         lemma, step = obligation
         used: Sequence[Lemma] | None = [lemma]
-        if step.is_first or step.changes(lemma.formula):
+        if earlier and lemma in earlier:
+            used = earlier[lemma][step]
+        elif step.is_first or step.changes(lemma.formula):
             violation = [step.guard, *lemma.violation_after(step)]
             used = selector.refute(violation, () if step.is_first else lemmas, target=lemma, cases=step.cases)
         return None if used is None else [known.index(other) for other in used]
@@ -168,11 +180,13 @@ def prove_inductive(
     known = [*goals, *lemmas]
     proof: Proof = {}
     worklist = [*goals]
-    while obligations := [*product((lemma for lemma in worklist if lemma not in proof), steps)]:
+    while unproved := [lemma for lemma in worklist if lemma not in proof]:
+        proof |= {lemma: {} for lemma in unproved}
+        obligations = [*product((lemma for lemma in unproved if not selector.holds_in_any_state(lemma)), steps)]
         with closing(shared_map(premises, obligations)) as results:
             for (lemma, step), positions in zip(obligations, results, strict=True):
                 if positions is None:
                     return ProofGap(step, lemma)
-                used = proof.setdefault(lemma, {})[step] = [known[k] for k in positions]
+                used = proof[lemma][step] = [known[k] for k in positions]
                 worklist += [other for other in used if other not in worklist]
     return proof

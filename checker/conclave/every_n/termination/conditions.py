@@ -15,12 +15,13 @@ from itertools import product
 import z3
 
 from conclave.every_n.invariants.goals import translate_predicate
+from conclave.every_n.invariants.node_induction import claims_an_extreme, least_violation
 from conclave.every_n.invariants.patterns import with_patterns
 from conclave.every_n.termination.measures import Measure, fresh_symbols
 from conclave.every_n.translation.evidence import PredicateFormula
-from conclave.every_n.translation.formulas import is_unsat
+from conclave.every_n.translation.formulas import is_unsat, subterms
 from conclave.every_n.translation.records import constants_of
-from conclave.every_n.translation.signature import FALSE, TRUE, Term
+from conclave.every_n.translation.signature import FALSE, INT_LIMIT, TRUE, Term
 from conclave.every_n.translation.transitions import GuardedTransition, TranslatedRules
 from conclave.every_n.translation.translator import RuleTranslator
 from conclave.every_n.validation.refinement import EndConditions
@@ -46,6 +47,19 @@ class VerificationCondition:
     formulas: Sequence[Term]
     easier: VerificationCondition | None = None
     """A variant with fewer formulas. Refuting it suffices."""
+    is_about_end: bool = False
+
+
+@dataclass(frozen=True, eq=False)
+class EndLemma:
+    """A step of the argument about the states in which a run may end, which is often too long for a solver.
+
+    Its closed ``formula`` needs no validation: a proof assumes just what it has proved.
+    """
+
+    name: str
+    description: str
+    formula: Term
 
 
 class TerminationConditions:
@@ -81,8 +95,7 @@ class TerminationConditions:
         is_network_fault = rule.is_bounded and rule.function is None
         return rule.kind is RuleKind.FAULT and (is_network_fault or name in self._assumed)
 
-    @property
-    def conditions(self) -> Iterator[VerificationCondition]:
+    def conditions(self, end_lemmas: Sequence[EndLemma] = ()) -> Iterator[VerificationCondition]:
         for measure in self.measures:
             if z3.is_int(measure.value):
                 problem = f'"{measure.description}" may be negative'
@@ -91,7 +104,25 @@ class TerminationConditions:
         for step in self._rules.steps:
             if not self.is_assumed_finite(step.name):
                 yield from self._decrease_conditions(step)
-        yield VerificationCondition("the end", self.problem, [z3.Not(self.holds_at_end), *self.ends.formulas])
+
+        yield from self._end_conditions(end_lemmas)
+
+    def _end_conditions(self, end_lemmas: Sequence[EndLemma]) -> Iterator[VerificationCondition]:
+        """Yield that each lemma, and then the property, follows from the disabled steps and the earlier lemmas."""
+        is_wrong = z3.Not(self.holds_at_end)
+        known = list(self.ends.formulas)
+        for lemma in end_lemmas:
+            problem = f'the lemma "{lemma.description}" may be false where a run may end'
+            violation = [z3.Not(lemma.formula)]
+            easier = None
+            if claims_an_extreme(lemma.formula):
+                violation = least_violation(lemma.formula)
+                easier = VerificationCondition(f"in any state: {lemma.name}", problem, violation, is_about_end=True)
+
+            name = f"at the end: {lemma.name}"
+            yield VerificationCondition(name, problem, [*violation, *known], easier, is_about_end=True)
+            known.append(lemma.formula)
+        yield VerificationCondition("the end", self.problem, [is_wrong, *known], is_about_end=True)
 
     @cached_property
     def ends(self) -> EndConditions:
@@ -169,9 +200,10 @@ class TerminationConditions:
         variable = self._rules.vocabulary.attribute(rule.network)
         target, source, message = step.arguments[:3]
         first, parts = RuleTranslator(self._rules.vocabulary).fresh_value("first", variable.kind)
-        is_refused = z3.Not(z3.substitute(step.guard, *zip(constants_of(message), parts, strict=True)))
+        guard = self._without_counter_limits(step.guard)
+        is_refused = z3.Not(z3.substitute(guard, *zip(constants_of(message), parts, strict=True)))
         is_in_transit = variable.leaves[0](source, target, *parts) > 0
-        return is_unsat(RLIMIT, variable.kind.contains(first), is_in_transit, step.guard, is_refused)
+        return is_unsat(RLIMIT, variable.kind.contains(first), is_in_transit, guard, is_refused)
 
     def _disabled(self, step: GuardedTransition) -> Term:
         """Return a formula stating that ``step`` is disabled for all values of its parameters.
@@ -183,10 +215,20 @@ class TerminationConditions:
             return z3.Not(some_timer_runs)
 
         constants = {str(term): term for term in fresh_symbols(step.narrow_guard)}
-        is_disabled = z3.Not(step.narrow_guard)
+        is_disabled = z3.Not(self._without_counter_limits(step.narrow_guard))
         if not constants:
             return is_disabled
         return with_patterns(z3.ForAll([*constants.values()], is_disabled))
+
+    def _without_counter_limits(self, guard: Term) -> Term:
+        """Drop the demands that a computed value is below the end of its counter, which stops no step of the model.
+
+        That end stands for a number above all that one run uses. The ranges of parameters stay.
+        """
+        ends = [kind.high for kind in self._rules.vocabulary.unbounded if not kind.high.eq(INT_LIMIT)]
+        comparisons = (term for term in subterms(guard, is_deep=False) if z3.is_lt(term))
+        limits = [term for term in comparisons if any(map(term.arg(1).eq, ends)) and not z3.is_const(term.arg(0))]
+        return z3.substitute(guard, *((limit, TRUE) for limit in limits))
 
     def _translate(self, formula: Nnf) -> Term:
         match formula:

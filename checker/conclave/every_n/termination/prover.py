@@ -6,18 +6,25 @@ from functools import cached_property, partial
 
 from conclave.base.errors import ModelMistake
 from conclave.every_n.certificate import certificate_text, verify
-from conclave.every_n.invariants.goals import history_lemma, translate_lemmas
+from conclave.every_n.invariants.goals import description_of, history_lemma, translate_lemmas, translate_predicate
 from conclave.every_n.invariants.lemma_selection import LemmaSelector
 from conclave.every_n.invariants.lemmas import Lemma
+from conclave.every_n.invariants.patterns import with_patterns
 from conclave.every_n.invariants.proof import Proof, ProofGap, prove_inductive
 from conclave.every_n.invariants.small_instance import describe_example
-from conclave.every_n.termination.conditions import QuiescenceConditions, TerminationConditions, VerificationCondition
+from conclave.every_n.termination.conditions import (
+    EndLemma,
+    QuiescenceConditions,
+    TerminationConditions,
+    VerificationCondition,
+)
 from conclave.every_n.termination.measures import measures_of
 from conclave.every_n.termination.ranking_decrease import check_ranking
 from conclave.every_n.translation.signature import Term
 from conclave.every_n.translation.transitions import translate_rules, with_histories
 from conclave.every_n.validation.validator import Validator
 from conclave.language.classes.binding import hiding_parameters
+from conclave.language.classes.marks import END_LEMMA
 from conclave.language.diagnostics.source_positions import position_of
 from conclave.language.formulas.formula import Formula
 from conclave.language.lemmas import lemmas_for
@@ -28,6 +35,7 @@ from conclave.liveness.resolve import resolve_atoms
 from conclave.smt.certificate import CertificateSubject
 from conclave.smt.limits import Limits
 from conclave.smt.script import CertificateCheck
+from conclave.specs.election import recovery, recovery_if_runs_end
 
 
 @dataclass(frozen=True)
@@ -37,6 +45,7 @@ class TerminationProof:
     conditions: TerminationConditions
     discharged: Sequence[tuple[VerificationCondition, Sequence[Lemma]]]
     lemmas: Proof
+    end_lemmas: Sequence[EndLemma]
 
 
 class NotProved(Exception):
@@ -56,6 +65,7 @@ class TerminationProver:
         self._rules = with_histories(rules) if histories else rules
         self._measures = measures_of(model, self._rules)
         self._selector = LemmaSelector(self._rules)
+        self._proved: dict[tuple[Lemma, ...], Proof] = {}  # properties often share their lemmas
 
     def conditions_for(self, prop: Property | TemporalProperty) -> TerminationConditions:
         """Return the conditions for a temporal property or a property of quiescent states.
@@ -70,24 +80,36 @@ class TerminationProver:
         """Prove the property called ``name``. Raises ``NotProved``."""
         lemmas = [part for method in lemmas_for(self._model, name) for part in self._stated[method]]
         lemmas += self._history_lemmas
-        discharged = [self._discharge(vc, lemmas) for vc in conditions.conditions]
+        end_lemmas = self._end_lemmas(name)
+        discharged = [self._discharge(vc, lemmas) for vc in conditions.conditions(end_lemmas)]
 
         used = list(dict.fromkeys(lemma for _, core in discharged for lemma in core))
-        result = prove_inductive(self._rules, used, lemmas, self._selector)
+        earlier = self._proved.setdefault(tuple(lemmas), {})
+        result = prove_inductive(self._rules, used, lemmas, self._selector, earlier)
         if isinstance(result, ProofGap):
             problem = f'step {result.step.name} may violate the lemma "{result.lemma.description}"'
             assumed = () if result.step.is_first else lemmas
             raise self._failure(problem, result.violation, assumed)
-        return TerminationProof(conditions, discharged, result)
+        earlier.update(result)
+        return TerminationProof(conditions, discharged, result, end_lemmas)
+
+    def _end_lemmas(self, name: str) -> list[EndLemma]:
+        lemmas = []
+        for method in lemmas_for(self._model, name, END_LEMMA):
+            function = getattr(type(self._model), method)
+            formula = translate_predicate(self._rules.vocabulary, function).formula
+            lemmas.append(EndLemma(method, description_of(function), with_patterns(formula)))
+        return lemmas
 
     def _discharge(
         self, vc: VerificationCondition, lemmas: Sequence[Lemma]
     ) -> tuple[VerificationCondition, Sequence[Lemma]]:
         """Return the variant of ``vc`` that was refuted, and the lemmas used. Raises ``NotProved``."""
+        refute = self._selector.refute_lazily if vc.is_about_end else self._selector.refute
         for variant in (vc.easier, vc):
             if variant is None:
                 continue
-            used = self._selector.refute(variant.formulas, lemmas)
+            used = refute(variant.formulas, lemmas)
             if used is not None:
                 return variant, used
         raise self._failure(vc.problem, vc.formulas, lemmas)
@@ -104,7 +126,8 @@ class TerminationProver:
     def describe(self, proof: TerminationProof) -> list[str]:
         """Describe the measures of a proof in order, and then its lemmas."""
         measures = [f"measure: {measure.description}" for measure in proof.conditions.measures]
-        return [*measures, *dict.fromkeys(f"lemma: {lemma.description}" for lemma in proof.lemmas)]
+        lemmas = dict.fromkeys(f"lemma: {lemma.description}" for lemma in proof.lemmas)
+        return [*measures, *lemmas, *(f"lemma about the end: {lemma.description}" for lemma in proof.end_lemmas)]
 
     def validate(self, proof: TerminationProof) -> str:
         """Run translation validation, and describe the checks that passed. Raises ``NotValidated``."""
@@ -126,7 +149,7 @@ class TerminationProver:
 
         # Each condition is checked in the variant that the certificate has proved.
         required = []
-        for vc in conditions.conditions:
+        for vc in conditions.conditions(self._end_lemmas(prop.name)):
             if vc.easier and f'(echo "{vc.easier.name}")' in text:
                 required.append(vc.easier)
             else:
@@ -143,9 +166,11 @@ class TerminationProver:
 def formula_for_every_n(model: Model, prop: TemporalProperty) -> Formula:
     """Build the formula of a property with n hidden. Raises ``ModelMistake`` if it depends on n."""
     hidden = {"n", *(name for name, param in model.declared_parameters.items() if isinstance(param, PerNodeParameter))}
+    # The two agree on all runs that end, and a proof of either shows that every run ends in which faults stop.
+    is_recovery = prop.function is recovery
     try:
         with hiding_parameters(model, hidden):
-            formula = prop.formula(model)
+            formula = recovery_if_runs_end(model) if is_recovery else prop.formula(model)
     except ModelMistake as mistake:
         problem = f"the formula of {prop.name} depends on the number of nodes: --engine every-n cannot check it"
         remedy = "speak of nodes in its predicates alone, or use --engine explorer"

@@ -3,7 +3,8 @@
 A majority is identified by an integer. Number 0 is the set of all nodes.
 """
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
+from functools import cache
 from itertools import combinations
 
 import z3
@@ -33,7 +34,8 @@ def majority_body(formula: Term) -> Term | None:
     return formula.body().arg(1).body().arg(1)
 
 
-def axioms() -> list[Term]:
+@cache
+def axioms() -> Sequence[Term]:
     """Return the axioms. Skolem functions name the common member of two majorities, and two members of each."""
     a, b, node = z3.Ints("a b node")
     shared = _COMMON(a, b)

@@ -34,6 +34,7 @@ from conclave.every_n.translation.signature import (
     is_term,
 )
 from conclave.every_n.translation.symbolic_values import REMEDY, SELF, ForEach, Untranslatable
+from conclave.every_n.translation.term_views import view_of
 from conclave.every_n.translation.translator import RuleTranslator
 from conclave.every_n.translation.vocabulary import StateVariable, Vocabulary
 from conclave.every_n.translation.writes import LoopVariable, Write, mentions, value_after
@@ -105,11 +106,13 @@ class GuardedTransition:
             quantifier = z3.ForAll if formula.is_forall() else z3.Exists
             return quantifier(names, self.after(body), patterns=patterns)
 
-        parts = [self.after(part) for part in formula.children()]
-        name = formula.decl().name()
-        if name in self.writes and name in self.leaves:
-            return value_after(self.leaves[name], self.writes[name], tuple(parts))
-        return formula.decl()(*parts) if parts else formula
+        view = view_of(formula)
+        parts = [self.after(part.term) for part in view.parts]
+        if view.name in self.writes and view.name in self.leaves:
+            return value_after(self.leaves[view.name], self.writes[view.name], tuple(parts))
+        if all(new.ast.value == old.term.ast.value for new, old in zip(parts, view.parts, strict=True)):
+            return formula
+        return formula.decl()(*parts)
 
 
 @dataclass(frozen=True, eq=False)

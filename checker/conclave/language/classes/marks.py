@@ -15,6 +15,7 @@ RULE_MARK = "__conclave_rule__"
 INVARIANT = "__conclave_invariant__"
 INITIAL = "__conclave_initial__"
 LEMMA = "__conclave_lemma__"
+END_LEMMA = "__conclave_end_lemma__"
 MEASURE = "__conclave_measure__"
 TEMPORAL = "__conclave_temporal__"
 REACHABLE = "__conclave_reachable__"
@@ -32,6 +33,7 @@ _DESCRIPTIONS = {
     INITIAL: "an initial condition",
     TEMPORAL: "a temporal property",
     LEMMA: "a lemma",
+    END_LEMMA: "a lemma",
     MEASURE: "a measure",
     REACHABLE: "a property of reachability",
     STEP_PROPERTY: "a property of steps",

@@ -25,7 +25,7 @@ from conclave.language.classes.bytecode import (
     returns_nothing,
     uses_in,
 )
-from conclave.language.classes.marks import LEMMA, MEASURE, RULE_MARK, WITHDRAWN, describe_mark
+from conclave.language.classes.marks import END_LEMMA, LEMMA, MEASURE, RULE_MARK, WITHDRAWN, describe_mark
 from conclave.language.classes.overriding import OVERRIDE_WARNING, is_explicit_override, member_position
 from conclave.language.classes.referenced_names import names_in, reachable_names
 from conclave.language.compatibility.shipped_additions import guard_uses, names_gained_by
@@ -34,6 +34,7 @@ from conclave.language.diagnostics.warnings import ModelWarning
 from conclave.language.params import Parameter
 
 _ADDITIONS = "__conclave_additions__"
+_PROOF_MARKS = (LEMMA, END_LEMMA, MEASURE)
 
 
 @dataclass(eq=False)
@@ -194,7 +195,7 @@ def _unusable_proofs(cls: type) -> Iterator[tuple[type, str]]:
 
     for base in shipped:
         for name, value in vars(base).items():
-            is_for_proofs = isinstance(value, FunctionType) and (hasattr(value, LEMMA) or hasattr(value, MEASURE))
+            is_for_proofs = isinstance(value, FunctionType) and not vars(value).keys().isdisjoint(_PROOF_MARKS)
             if is_for_proofs and changed & reachable_names(base, [name]):
                 yield base, name
 

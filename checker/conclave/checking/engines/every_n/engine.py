@@ -79,6 +79,7 @@ class EveryNEngine(Engine):
         invariants = [prop.name for prop in states if prop.scope is Scope.ALWAYS]
         liveness = [prop.name for prop, _ in chosen.temporal] + [p.name for p in states if p.name not in invariants]
 
+        termination = TerminationVerdicts(request, self._builder(model), BUG_NOTICE)
         verdicts = []
         is_promising = _is_promising(request)
         for name in [*invariants, *liveness]:
@@ -96,7 +97,7 @@ class EveryNEngine(Engine):
 
             request.report_activity(f"a proof of {name} for every n", is_promising)
             try:
-                verdict = self._check(replace(request, properties=(name,))).verdict(name)
+                verdict = self._check(replace(request, properties=(name,)), termination).verdict(name)
             except (ModelMistake, UsageError, KeyError):  # it cannot be translated, or is left out
                 is_promising = False
                 continue
@@ -107,7 +108,10 @@ class EveryNEngine(Engine):
                 request.on_verdict(verdict)
         return timed_run(request, model, verdicts, ())
 
-    def _check(self, request: Request) -> Run:
+    def _builder(self, model: Model) -> VerdictBuilder:
+        return VerdictBuilder(self.name, model, proof_extent(model))
+
+    def _check(self, request: Request, termination: TerminationVerdicts | None = None) -> Run:
         from conclave.every_n.prover import InvariantProver, with_all_obstacles
         from conclave.smt.solvers import session
 
@@ -122,7 +126,7 @@ class EveryNEngine(Engine):
         names += [prop.name for prop in temporal_properties(request.model)]
         check_lemma_targets(request.model, names)
 
-        builder = VerdictBuilder(self.name, request.model, proof_extent(request.model))
+        builder = self._builder(request.model)
         verdicts: list[Verdict] = []
         notes: list[str] = []
         interrupted = False
@@ -135,7 +139,7 @@ class EveryNEngine(Engine):
                         verdicts.append(verdict)
                         notes += proof_notes
 
-                termination = TerminationVerdicts(request, builder, BUG_NOTICE)
+                termination = termination or TerminationVerdicts(request, builder, BUG_NOTICE)
                 for prop in liveness:
                     verdict, proof_notes = termination.decide(prop)
                     verdicts.append(verdict)
