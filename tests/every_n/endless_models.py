@@ -81,6 +81,13 @@ class Modest(Bully):
         self.phase[i] = Phase.IDLE
 
 
+class Vain(Bully):
+    """Every node leads without asking or telling."""
+
+    def start(self, i: int) -> None:
+        self.leader[i] = i
+
+
 class Forgets(Bully):
     """A node forgets its leader when it has heard of it."""
 

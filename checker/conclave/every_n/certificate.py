@@ -21,7 +21,7 @@ from conclave.every_n.invariants.lemmas import Lemma
 from conclave.every_n.invariants.node_induction import least_violation
 from conclave.every_n.invariants.proof import Proof
 from conclave.every_n.termination.conditions import VerificationCondition
-from conclave.every_n.translation.formulas import open_quantifier, subterms
+from conclave.every_n.translation.formulas import has_quantifier, open_quantifier, subterms
 from conclave.every_n.translation.signature import Term
 from conclave.every_n.translation.transitions import TranslatedRules
 from conclave.every_n.validation.errors import NotValidated
@@ -213,9 +213,10 @@ def rename_bound_variables(formula: Term, number: int) -> Term:
     numbers = count(1)
 
     def rename(term: Term) -> Term:
+        if not has_quantifier(term):  # its shared parts would be visited again and again
+            return term
         if not z3.is_quantifier(term):
-            parts = [rename(part) for part in term.children()]
-            return term.decl()(*parts) if parts else term
+            return term.decl()(*map(rename, term.children()))
         names = [z3.Const(f"v{number}.{next(numbers)}", term.var_sort(k)) for k in range(term.num_vars())]
         triggers = map(term.pattern, range(term.num_patterns()))
         terms = [z3.substitute_vars(part, *reversed(names)) for part in (term.body(), *triggers)]

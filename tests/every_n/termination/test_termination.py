@@ -71,7 +71,7 @@ def test_all_follow_the_highest_where_elections_have_ended() -> None:
     found, endings = endings_of(Bully(), "agreement")
     found.validate(found.prove("agreement", endings))
     with pytest.raises(NotProved, match="In such a state"):
-        proof_of(endless.Modest(), "agreement")
+        proof_of(endless.Vain(), "agreement")
 
 
 class Optional(endless.Ends):
