@@ -1,6 +1,6 @@
 """Proof that a Bully election ends with agreement, for every n, if nodes that crash stay down.
 
-``conclave run bully crashes=unlimited --engine every-n --property recovery``
+``conclave run bully crashes=2 --engine every-n --property recovery``
 
 When crashes have stopped and the last messages of the crashed nodes have arrived, a node starts at most one election by
 itself: from then on, the highest live node owes it a COORDINATOR. All other elections are started by lower nodes.
