@@ -3,6 +3,7 @@
 from collections.abc import Sequence
 from dataclasses import dataclass
 from functools import cached_property, partial
+from typing import TYPE_CHECKING, cast
 
 from conclave.base.errors import ModelMistake
 from conclave.every_n.certificate import certificate_text, verify
@@ -36,6 +37,9 @@ from conclave.smt.certificate import CertificateSubject
 from conclave.smt.limits import Limits
 from conclave.smt.script import CertificateCheck
 from conclave.specs.election import recovery, recovery_if_runs_end
+
+if TYPE_CHECKING:
+    from conclave.language.election import Election
 
 
 @dataclass(frozen=True)
@@ -166,11 +170,13 @@ class TerminationProver:
 def formula_for_every_n(model: Model, prop: TemporalProperty) -> Formula:
     """Build the formula of a property with n hidden. Raises ``ModelMistake`` if it depends on n."""
     hidden = {"n", *(name for name, param in model.declared_parameters.items() if isinstance(param, PerNodeParameter))}
-    # The two agree on all runs that end, and a proof of either shows that every run ends in which faults stop.
-    is_recovery = prop.function is recovery
     try:
         with hiding_parameters(model, hidden):
-            formula = recovery_if_runs_end(model) if is_recovery else prop.formula(model)
+            if prop.function is recovery:
+                # The two agree on runs that end, and the proof shows that every run ends in which faults stop.
+                formula = recovery_if_runs_end(cast("Election", model))
+            else:
+                formula = prop.formula(model)
     except ModelMistake as mistake:
         problem = f"the formula of {prop.name} depends on the number of nodes: --engine every-n cannot check it"
         remedy = "speak of nodes in its predicates alone, or use --engine explorer"
