@@ -30,10 +30,9 @@ class PortfolioRole:
     start_seconds: the explorer's head start, from the start of its search. Most checks end within it.
     max_idle_seconds: it never works longer than this without showing progress.
     outlasts_search: whether it is still of use when the explorer has all states.
-    keeps_trial: whether its trial goes on while another engine shows progress.
-    pauses_others: whether other engines pause while it shows progress, or take turns. A proof from lemmas may still
-        fail in its last step, and then the others are needed to find the violation.
-    yields: whether it pauses, however promising it is, for an engine that pauses others.
+    keeps_trial: whether its trial goes on beside a promising engine that needs no lemmas.
+    uses_lemmas: whether its promise rests on the model's lemmas, so that it can tell at once.
+    yields: whether it pauses for a promising engine that needs no lemmas, as long as temporal properties are open.
     max_promising_seconds: after this much work, its reports of progress count for nothing.
     """
 
@@ -44,7 +43,7 @@ class PortfolioRole:
     outlasts_search: bool = False
     options: Mapping[str, Any] = field(default_factory=dict)
     keeps_trial: bool = False
-    pauses_others: bool = True
+    uses_lemmas: bool = False
     max_promising_seconds: float = math.inf
     yields: bool = False
 

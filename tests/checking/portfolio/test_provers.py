@@ -55,12 +55,12 @@ def test_a_violation_with_another_number_of_nodes_is_not_reported() -> None:
     assert run_engine(request, "every-n").violated
 
 
-def test_a_prover_makes_the_explorer_wait_for_a_while_and_the_others_take_turns() -> None:
+def test_a_prover_makes_the_explorer_wait_for_a_while_and_the_others_have_a_first_look() -> None:
     ticks = play(steady(1e6, will_fit=False), 20, lambda name, worked: name == "every-n", roles=ALL_ROLES)
     waiting = [tick for tick in ticks if "explorer" not in tick]
-    assert all("every-n" in tick and len(tick) == 2 for tick in waiting)
-    for name in ("bmc", "bdd", "por"):
-        assert TICK * sum(name in tick for tick in ticks) >= ALL_ROLES[name].trial_seconds - 1
+    assert all("every-n" in tick and len(tick) <= 2 for tick in waiting)
+    for name in ("bmc", "bdd", "por", "simulate"):
+        assert TICK * sum(name in tick for tick in waiting) == pytest.approx(7, abs=1.5)
     assert TICK * len(waiting) == pytest.approx(ALL_ROLES["every-n"].max_promising_seconds, abs=1)
 
 
@@ -84,6 +84,14 @@ def test_a_prover_that_uses_up_the_budget_leaves_diagrams_their_trial() -> None:
 def test_a_quick_reduction_does_not_wait_for_the_other_engines() -> None:
     ticks = play(steady(1e6, will_fit=False), 20, lambda name, _: name == "induction", roles=ALL_ROLES)
     assert TICK * sum("por" in tick for tick in ticks[:70]) >= 3
+
+
+@pytest.mark.parametrize(("cores", "has_proof", "count"), [(2, False, 2), (8, False, 4), (8, True, 1)])
+def test_free_cores_are_used_unless_a_proof_is_being_confirmed(cores: int, has_proof: bool, count: int) -> None:
+    explorer = replace(steady(1e6, will_fit=False)(0), seconds=20)
+    statuses = {name: EngineStatus(ALL_ROLES[name]) for name in ("bmc", "por", "simulate")}
+    statuses["bdd"] = EngineStatus(ALL_ROLES["bdd"], is_promising=True, has_proof=has_proof)
+    assert len(schedule(explorer, statuses, Schedule(), TICK, cores).running) == count
 
 
 def test_a_proof_for_every_n_leaves_the_cores_to_diagrams_that_show_progress() -> None:

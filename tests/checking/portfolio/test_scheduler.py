@@ -15,7 +15,7 @@ from conclave.runs.progress import Progress
 
 TICK, MEMORY = 0.1, 16 << 30
 ALL_ROLES = {name: engine.role for name, engine in engines().items() if engine.role}
-ROLES = {name: role for name, role in ALL_ROLES.items() if role.pauses_others}
+ROLES = {name: role for name, role in ALL_ROLES.items() if not role.uses_lemmas}
 """The proofs from lemmas are in ``test_provers.py``."""
 
 # Thousands of states and of frontier states, recorded from the explorer, which finds two million states a second.

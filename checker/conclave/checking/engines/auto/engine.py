@@ -194,8 +194,8 @@ class Portfolio:
     def _advance_statuses(self, seconds: float) -> None:
         for name, worker in self._workers.items():
             status = advanced(self._statuses[name], name in self._schedule.running, seconds)
-            if worker.progress is not None:
-                status = replace(status, has_reported=True, is_promising=worker.progress.is_promising)
+            if (last := worker.progress) is not None:
+                status = replace(status, has_reported=True, is_promising=last.is_promising, has_proof=last.has_proof)
             self._statuses[name] = replace(status, is_finished=worker.is_finished)
 
     def _apply(self, new: Schedule) -> None:
@@ -260,6 +260,9 @@ class Portfolio:
         todo = requested - {*progress.violated, *left_out, *(message.property for message in received)}
         if progress.has_all_states:  # then the explorer has decided the state properties
             todo &= temporal
+        if todo.isdisjoint(temporal):
+            for name, status in self._statuses.items():
+                self._statuses[name] = replace(status, role=replace(status.role, yields=False))
 
         needs_all_states = {NO_MODEL_ERROR.name}
         if self._deadline.elapsed > GIVE_UP_SECONDS and not self._schedule.explorer_waits:

@@ -6,7 +6,7 @@ that reports a proof as likely. If the states will not fit into memory, the othe
 """
 
 import math
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, replace
 
 from conclave.checking.engine import PortfolioRole
@@ -17,8 +17,8 @@ MIN_REMAINING_SECONDS = 6.0
 """No engine starts or resumes if the explorer is expected to end sooner than this."""
 MIN_SLICE_SECONDS = 1.0
 """No engine starts or resumes for less than this."""
-QUICK_ANSWER_SECONDS = 4.0
-"""An engine that cannot show progress early has often answered after this much work."""
+FIRST_LOOK_SECONDS = 7.0
+"""An engine that suits a model has mostly answered, or shown progress, after this much work."""
 LATER_SHARE = 0.1
 """After its trial, an engine without progress works for this share of the elapsed time."""
 
@@ -28,6 +28,7 @@ class EngineStatus:
     """What is known of an engine beside the explorer. ``idle_seconds`` counts its work since it last was promising.
 
     can_finish: whether its answer would end the check. If not, it works only if the explorer will not get to the end.
+    has_proof: whether it only has to confirm a proof. Then it works alone.
     """
 
     role: PortfolioRole
@@ -38,11 +39,17 @@ class EngineStatus:
     can_finish: bool = True
     work_seconds: float = 0.0
     has_reported: bool = False
+    has_proof: bool = False
 
     @property
     def is_starting(self) -> bool:
         """Whether it is a prover that has yet to say if its lemmas are promising. That is the first thing it does."""
-        return not self.role.pauses_others and not self.has_reported
+        return self.role.uses_lemmas and not self.has_reported
+
+    @property
+    def is_looking(self) -> bool:
+        """Whether it needs no lemmas, and has not had its first look at the model."""
+        return not self.role.uses_lemmas and self.work_seconds < FIRST_LOOK_SECONDS
 
     @property
     def is_trusted(self) -> bool:
@@ -82,20 +89,19 @@ def schedule(
     spare_credit = math.inf if explorer_waits else credit
     trying = {name for name, status in live.items() if _may_try(explorer, status, spare_credit)}
 
-    if any(live[name].role.pauses_others for name in promising):
+    if any(not live[name].role.uses_lemmas for name in promising):
         yielding = {name for name, status in live.items() if status.role.yields}
         promising -= yielding
         trying -= yielding
 
-    if explorer_waits:
-        on_trial = {name for name in trying if live[name].idle_seconds < live[name].role.trial_seconds}
-        kept = {name for name in on_trial if live[name].role.keeps_trial or live[name].is_starting}
-        if not any(live[name].role.pauses_others for name in promising):
-            # Each proof gets a core. The others take turns on the rest, or share one if none is left.
-            waiting = sorted(trying - promising - stopped, key=lambda name: (_turn(live[name]), name))
-            kept = set(waiting[: max(1, cores - len(promising))])
-        return Schedule(promising | (kept - stopped), stopped, explorer_waits=True, delay=delay)
-    return Schedule((promising | trying) - stopped, stopped, explorer_waits=False, delay=delay)
+    if not explorer_waits:
+        return Schedule((promising | trying) - stopped, stopped, explorer_waits=False, delay=delay)
+
+    running = frozenset(name for name in promising if live[name].has_proof)
+    if not running:
+        waiting = {name: live[name] for name in sorted(trying - promising - stopped)}
+        running = promising | _companions([live[name] for name in promising], waiting, cores)
+    return Schedule(running, stopped, explorer_waits=True, delay=delay)
 
 
 def advanced(status: EngineStatus, is_running: bool, interval: float) -> EngineStatus:
@@ -110,16 +116,30 @@ def advanced(status: EngineStatus, is_running: bool, interval: float) -> EngineS
     return replace(status, is_running=is_running, idle_seconds=idle_seconds, work_seconds=work_seconds)
 
 
-def _turn(status: EngineStatus) -> tuple[int, float]:
+def _companions(promising: Sequence[EngineStatus], waiting: Mapping[str, EngineStatus], cores: int) -> set[str]:
+    """Choose the engines that work beside the promising ones.
+
+    These keep a core more than they are, since proofs share out their queries, and two cores are often threads of one.
+    Only one engine at a time may intrude on that: for a first look, or to finish a trial that it keeps.
+    """
+    in_turn = sorted(waiting, key=lambda name: _turn(waiting[name]))
+    has_lemmas = any(status.role.uses_lemmas for status in promising)
+
+    def may_intrude(status: EngineStatus) -> bool:
+        keeps_trial = status.role.keeps_trial and not has_lemmas and status.work_seconds < status.role.trial_seconds
+        return status.is_starting or status.is_looking or keeps_trial
+
+    intruders = [name for name in in_turn if may_intrude(waiting[name])]
+    free_cores = max(0, cores - len(promising) - 1)
+    return {*intruders[:1], *in_turn[:free_cores]}
+
+
+def _turn(status: EngineStatus) -> tuple[bool, bool, bool, bool, float]:
     """Order the engines that wait. With equal turns, each would show its promise late."""
-    role = status.role
-    if status.is_starting:
-        return 0, status.work_seconds
-    if role.keeps_trial and status.work_seconds < QUICK_ANSWER_SECONDS:
-        return 1, status.work_seconds
-    if status.idle_seconds < role.trial_seconds:
-        return 2, role.trial_seconds
-    return 3, status.work_seconds
+    is_on_trial = status.idle_seconds < status.role.trial_seconds
+    rank = status.role.trial_seconds if is_on_trial else status.work_seconds
+    answers_early = status.is_looking and status.role.keeps_trial  # a reduction that is cheap to prove
+    return not status.is_starting, not answers_early, not status.is_looking, not is_on_trial, rank
 
 
 def _is_in_the_way(explorer: Progress, role: PortfolioRole) -> bool:

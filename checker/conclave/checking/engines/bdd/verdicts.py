@@ -155,9 +155,11 @@ class BddCheck:
 
     def _on_search(self, has_sets: bool, is_compact: bool, nodes: int) -> None:
         encoding = "links as sets" if has_sets else "exact"
-        self._report_progress(f"decision diagrams, {encoding}", is_compact, nodes)
+        # Counters multiply the states of a diagram, which then looks compact long before it is complete.
+        is_promising = is_compact and not self._request.model.counting
+        self._report_progress(f"decision diagrams, {encoding}", is_promising, nodes)
 
-    def _report_progress(self, phase: str, is_promising: bool, nodes: int) -> None:
+    def _report_progress(self, phase: str, is_promising: bool, nodes: int, has_proof: bool = False) -> None:
         request = self._request
         seconds = self._request.deadline.elapsed
         if request.on_progress and (phase != self._phase or seconds > self._reported_at + _PROGRESS_SECONDS):
@@ -175,8 +177,11 @@ class BddCheck:
                 rate=0,
                 seconds=seconds,
                 activity=phase,
+                left_out=self._left_out,
+                is_promising=is_promising,
+                has_proof=has_proof,
             )
-            request.on_progress(replace(progress, left_out=self._left_out, is_promising=is_promising))
+            request.on_progress(progress)
 
     def _violation(self, refutation: Refuted) -> Verdict:
         trace = replay(self._model, refutation.initial, refutation.steps)
@@ -194,7 +199,8 @@ class BddCheck:
         names = [p.name for p in self._errors if p.name in prover.open and not subject.may_overflow]
         names += proved.proof.arguments
 
-        self._report_progress("Z3 confirms a proof", is_promising=True, nodes=0)
+        has_proof = {*prover.open} <= {*names, NO_MODEL_ERROR.name}
+        self._report_progress("Z3 confirms a proof", is_promising=True, nodes=0, has_proof=has_proof)
         self._audit.confirm((), self._request.deadline.elapsed)  # its random runs come first: Z3 may use up the time
         limits = self._confirmation_limits(prover, names)
         # A certificate needs the script even if Z3's time ends, so it is then built outside that limit.

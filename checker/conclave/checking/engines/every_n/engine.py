@@ -47,9 +47,9 @@ class EveryNEngine(Engine):
         memory_share=0.25,
         max_idle_seconds=120,
         outlasts_search=True,
-        pauses_others=False,
+        uses_lemmas=True,
         max_promising_seconds=60,
-        yields=True,  # it uses all cores, and seldom decides liveness
+        yields=True,  # it uses all cores, and is slow with liveness
     )
 
     def supports(self, formula: Formula | None) -> bool:

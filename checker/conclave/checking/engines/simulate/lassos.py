@@ -6,10 +6,10 @@ those first the loop alone: if that satisfies the formula, the run mostly does.
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from contextlib import suppress
 from dataclasses import replace
-from functools import lru_cache
+from functools import lru_cache, partial
 from typing import TYPE_CHECKING, NamedTuple
 
 import numpy as np
@@ -30,10 +30,12 @@ if TYPE_CHECKING:
     from conclave.runs.trace import Trace
 
 _CACHED_POSITIONS = 20_000
-_CACHED_COST = 10
-_OBSERVED_COST = 300
-_FAIRNESS_COST = 3_000
-"""The work for a position in native steps: if it is known, if its atoms are evaluated, and for its enabled steps."""
+_CACHED_LOOPS = 1_000
+_CACHED_COST = 0.25
+_EVALUATED_COST = 10
+_OBSERVED_COST = 100
+_FAIRNESS_COST = 1_000
+"""The work for a position in native steps: to visit it, and for the formula, its atoms and its enabled steps."""
 _SHRINKING_STEPS = 20_000
 
 
@@ -55,11 +57,12 @@ class LassoFinder:
     """Examines runs for one formula with resolved atoms. ``work`` is its cost so far, in native steps."""
 
     def __init__(self, native: NativeSystem, formula: Formula) -> None:
-        self.work = 0
+        self.work = 0.0
         self._native = native
         self.formula = formula
         self._observer = Observer(native.system.model)
         self._position = lru_cache(_CACHED_POSITIONS)(self._observe_atoms)
+        self._loop_violates = lru_cache(_CACHED_LOOPS)(partial(self._violates, loop_start=0))
 
     def counterexample(self, walker: Walker) -> Trace | None:
         """Return a confirmed counterexample that is made from the last run of ``walker``, or None."""
@@ -104,7 +107,7 @@ class LassoFinder:
             for lasso in self._lassos(walker):
                 visits = _visits(walker, lasso)
                 loop = visits[lasso.loop_start :]
-                if self._violates(loop, 0) and self._violates(visits, lasso.loop_start) and self._is_fair(loop):
+                if self._loop_violates(loop) and self._violates(visits, lasso.loop_start) and self._is_fair(loop):
                     return lasso
         return None
 
@@ -126,12 +129,12 @@ class LassoFinder:
         if loops:
             yield from dict.fromkeys([loops[0], max(loops, key=lambda lasso: lasso.end - lasso.loop_start)])
 
-    def _violates(self, visits: list[_Visit], loop_start: int) -> bool:
-        self.work += _OBSERVED_COST + _CACHED_COST * len(visits)
+    def _violates(self, visits: Sequence[_Visit], loop_start: int) -> bool:
+        self.work += _OBSERVED_COST + _EVALUATED_COST * len(visits)
         positions = tuple(map(self._position, visits))
         return not evaluate(ObservedRun(positions, loop_start, None), self.formula)[0]
 
-    def _is_fair(self, loop: list[_Visit]) -> bool:
+    def _is_fair(self, loop: Sequence[_Visit]) -> bool:
         distinct = dict.fromkeys(loop)
         self.work += _FAIRNESS_COST * len(distinct)
         positions = tuple(self._observer.observe(*self._decode(visit), self.formula) for visit in distinct)
@@ -148,9 +151,9 @@ class LassoFinder:
         return system.decode(cells), None if visit.label is None else system.step(visit.label, cells)
 
 
-def _visits(walker: Walker, lasso: _Lasso) -> list[_Visit]:
+def _visits(walker: Walker, lasso: _Lasso) -> tuple[_Visit, ...]:
     states = walker.visited
     labels: list[int | None] = [*walker.path(lasso.end).tolist()]
     if lasso.loop_start == lasso.end:
         labels.append(None)
-    return [_Visit(states[k].tobytes(), label) for k, label in enumerate(labels)]
+    return tuple(_Visit(states[k].tobytes(), label) for k, label in enumerate(labels))

@@ -429,7 +429,7 @@ class InductionEngine(SymbolicEngine):
         trial_seconds=30,
         memory_share=0.25,
         outlasts_search=True,
-        pauses_others=False,
+        uses_lemmas=True,
         max_promising_seconds=90,
     )
 
