@@ -50,14 +50,16 @@ def _in_one_order(crashes: int) -> Callable[[int], list[str]]:
 
 
 _RINGS = (13, 19, 25, 31, 40, 50)
+_PROVED = (3, 4, 5, 9)
+"""A proof for every n takes the same time with any number of nodes."""
 ALGORITHMS = [
-    Algorithm("Bully", _with_crash("bully"), promela=lambda n: Bully(n, 1, 0, False, 2**n + n).promela(per_node=True)),
+    Algorithm("Bully", _with_crash("bully"), _PROVED, lambda n: Bully(n, 1, 0, False, 2**n + n).promela(per_node=True)),
     Algorithm(
         "Ring with time-outs",
         _with_crash("ring", "time_outs=true"),
         promela=lambda n: Ring(n, 1, 0, False, n * n).promela(per_node=True),
     ),
-    Algorithm("Lamport's", _with_crash("lamport")),
+    Algorithm("Lamport's", _with_crash("lamport"), _PROVED[2:]),
     Algorithm("Chang and Roberts, one order", _in_one_order(1), _RINGS),
     Algorithm(
         "the same without a crash",
