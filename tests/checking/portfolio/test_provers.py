@@ -94,6 +94,11 @@ def test_free_cores_are_used_unless_a_proof_is_being_confirmed(cores: int, has_p
     assert len(schedule(explorer, statuses, Schedule(), TICK, cores).running) == count
 
 
+def test_diagrams_have_their_look_before_a_prover_has_used_up_the_budget() -> None:
+    ticks = play(steady(1e6, will_fit=False), 20, lambda name, _: name == "every-n", roles=ALL_ROLES)
+    assert TICK * sum("bdd" in tick for tick in ticks[:130]) >= 6
+
+
 def test_a_proof_for_every_n_leaves_the_cores_to_diagrams_that_show_progress() -> None:
     promising = ("every-n", "bdd")
     ticks = play(steady(1e6, will_fit=False), 20, lambda name, _: name in promising, proves_after=10, roles=ALL_ROLES)

@@ -66,7 +66,7 @@ def test_nobody_disturbs_a_search_that_is_about_to_end():
 def test_bdds_get_to_prove_bully_with_a_crash_long_before_the_explorer():
     ticks = play(recorded(BULLY_WITH_A_CRASH, True), 33, lambda name, worked: name == "bdd" and worked > 1, 5)
     assert TICK * len(ticks) < 9
-    assert ticks[-1] - {"por"} == {"bdd"}
+    assert ticks[-1] - {"por", "bmc"} == {"bdd"} and len(ticks[-1]) <= 2
 
 
 def test_the_reduction_gets_to_the_end_of_its_proof_while_bdds_show_progress():

@@ -19,6 +19,8 @@ MIN_SLICE_SECONDS = 1.0
 """No engine starts or resumes for less than this."""
 FIRST_LOOK_SECONDS = 7.0
 """An engine that suits a model has mostly answered, or shown progress, after this much work."""
+QUICK_ANSWER_SECONDS = 4.0
+"""A reduction that is cheap to prove has answered after this much work. Until then, it comes first."""
 LATER_SHARE = 0.1
 """After its trial, an engine without progress works for this share of the elapsed time."""
 
@@ -138,7 +140,7 @@ def _turn(status: EngineStatus) -> tuple[bool, bool, bool, bool, float]:
     """Order the engines that wait. With equal turns, each would show its promise late."""
     is_on_trial = status.idle_seconds < status.role.trial_seconds
     rank = status.role.trial_seconds if is_on_trial else status.work_seconds
-    answers_early = status.is_looking and status.role.keeps_trial  # a reduction that is cheap to prove
+    answers_early = status.role.keeps_trial and status.work_seconds < QUICK_ANSWER_SECONDS
     return not status.is_starting, not answers_early, not status.is_looking, not is_on_trial, rank
 
 

@@ -205,7 +205,7 @@ class SimulateEngine(Engine):
     summary = "random runs of large models: finds violations, proves nothing"
     options = (RUNS, STEPS, SEED)
     role = PortfolioRole(
-        trial_seconds=6, memory_share=0.125, start_seconds=10, max_idle_seconds=20, options={RUNS.name: 10**12}
+        trial_seconds=12, memory_share=0.125, start_seconds=10, max_idle_seconds=20, options={RUNS.name: 10**12}
     )
 
     def check(self, request: Request) -> Run:
