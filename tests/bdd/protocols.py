@@ -4,6 +4,9 @@ from __future__ import annotations
 
 from random import Random
 
+from conclave.checking.run_engine import run_engine
+from conclave.runs.request import Request
+from conclave.runs.verdict import Outcome, Run
 from tests.random_models import RandomModel
 
 HEADER = """
@@ -89,3 +92,12 @@ def protocol(seed: int) -> RandomModel:
     for k, formula in enumerate(rng.sample(FORMULAS, 4)):
         lines += ["    @temporal", f"    def claim_{k}(self):", f"        return {formula}"]
     return RandomModel("\n".join(lines) + "\n", ())
+
+
+def explored(made: RandomModel, memory: int) -> tuple[Request, Run | None]:
+    """The request for a protocol, and the explorer's answer unless that has a model error or leaves something open."""
+    request = Request(made.model(), memory=memory, threads=1, options={"exhaustive": True}, max_states=20_000)
+    truth = run_engine(request)
+    if any(one.outcome in (Outcome.MODEL_ERROR, Outcome.UNKNOWN) for one in truth.verdicts):
+        return request, None
+    return request, truth

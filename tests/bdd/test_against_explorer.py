@@ -23,7 +23,7 @@ from conclave.runs.replay import replay
 from conclave.runs.request import Request
 from conclave.runs.verdict import Outcome
 from conclave.smt.limits import Limits
-from tests.bdd.protocols import protocol
+from tests.bdd.protocols import explored, protocol
 from tests.models.caught import CAUGHT
 from tests.random_cases import is_full, large, some
 from tests.random_models import model_of
@@ -35,9 +35,8 @@ MEMORY = 1 << 30
 def compare_protocol(seed: int) -> Counter[str]:
     """How often what was said of the properties of a random protocol."""
     made, said = protocol(seed), Counter[str]()
-    request = Request(made.model(), memory=MEMORY, threads=1, options={"exhaustive": True}, max_states=20_000)
-    truth = run_engine(request)
-    if any(one.outcome in (Outcome.MODEL_ERROR, Outcome.UNKNOWN) for one in truth.verdicts):
+    request, truth = explored(made, MEMORY)
+    if truth is None:
         return said
     for one in run_engine(replace(request, options={}), "bdd").verdicts:
         real = truth.verdict(one.property)

@@ -12,7 +12,7 @@ from conclave.checking.run_engine import run_engine
 from conclave.language.formulas.formula import is_ctl
 from conclave.runs.request import Request
 from conclave.runs.verdict import Outcome
-from tests.bdd.protocols import protocol
+from tests.bdd.protocols import explored, protocol
 from tests.checking.engines.test_simulate import MEMORY, simulated
 from tests.random_cases import large
 from tests.smt.far_lamports import Restless, Unheard
@@ -20,9 +20,8 @@ from tests.smt.far_lamports import Restless, Unheard
 
 def compare(seed: int) -> Counter[str]:
     made, said = protocol(seed), Counter[str]()
-    request = Request(made.model(), memory=MEMORY, threads=1, options={"exhaustive": True}, max_states=20_000)
-    truth = run_engine(request)
-    if any(one.outcome in (Outcome.MODEL_ERROR, Outcome.UNKNOWN) for one in truth.verdicts):
+    request, truth = explored(made, MEMORY)
+    if truth is None:
         return said
 
     run = run_engine(replace(request, options={"runs": 200, "steps": 40}), "simulate")

@@ -121,8 +121,8 @@ def advanced(status: EngineStatus, is_running: bool, interval: float) -> EngineS
 def _companions(promising: Sequence[EngineStatus], waiting: Mapping[str, EngineStatus], cores: int) -> set[str]:
     """Choose the engines that work beside the promising ones.
 
-    These keep a core more than they are, since proofs share out their queries, and two cores are often threads of one.
-    Only one engine at a time may intrude on that: for a first look, or to finish a trial that it keeps.
+    One core is kept free for the promising ones, since proofs share out their queries, and two cores are often threads
+    of one. Only one engine at a time may use it: for a first look, or to finish a trial that it keeps.
     """
     in_turn = sorted(waiting, key=lambda name: _turn(waiting[name]))
     has_lemmas = any(status.role.uses_lemmas for status in promising)

@@ -129,8 +129,6 @@ class Simulation:
             self._search_lassos()
 
     def _search_lassos(self) -> None:
-        from conclave.checking.verdicts import temporal
-
         for prop, finder in self._finders.items():
             allowance = (_FIRST_LASSO_WORK + self._steps_taken) // len(self._finders)
             if prop in self.violations or finder.work > allowance:
@@ -138,6 +136,8 @@ class Simulation:
 
             trace = finder.counterexample(self._walker)
             if trace is not None:
+                from conclave.checking.verdicts import temporal
+
                 verdict = self._builder.build(prop, Outcome.VIOLATED)
                 self._report(prop, temporal.confirm_violation(verdict, trace, prop, finder.formula))
 
