@@ -10,6 +10,7 @@ from conclave.checking.verdicts.unknown import all_unknown, stop_with_remedy
 from conclave.language.data.sizes import open_sizes
 from conclave.language.diagnostics.warnings import sorted_warnings, warnings_of
 from conclave.language.properties import NO_MODEL_ERROR
+from conclave.runs.covering import withdraw_uncovered
 from conclave.runs.engine_names import EXPLORER
 from conclave.runs.request import Request
 from conclave.runs.subject import subject_of
@@ -33,6 +34,7 @@ def run_engine(request: Request, name: str = EXPLORER) -> Run:
     except GaveUp as problem:  # the deadline passed at a point where the engine does not handle it
         result = all_unknown(request, name, stop_with_remedy(problem.cause, problem), partial_results)
 
+    result = replace(result, verdicts=withdraw_uncovered(result.verdicts))
     result = subject_of(result.model).explain_growth(result)
     result = _add_hints(request, result)
     return replace(result, warnings=sorted_warnings([*result.warnings, *warnings_of(request.model, result.model)]))

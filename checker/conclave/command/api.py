@@ -49,7 +49,8 @@ def check(
     engine: the name of an engine; by default, ``"auto"``.
     seconds, memory, threads: limits as on the command line, such as ``memory="2G"``.
     options: options of the engine, such as ``{"depth": 30}``.
-    parameters: the parameters of the model.
+    parameters: the parameters of the model. Unless it has one of that name, ``bounded=True`` is ``--bounded``: it asks
+        about the bounded model alone.
 
     Raise ``UsageError`` for an invalid request, and ``ModelMistake`` for an invalid model.
     """
@@ -70,12 +71,15 @@ def check(
             load_kernels()
 
     name, cls = _resolve_model(model)
+    is_bounded = "bounded" not in cls.declared_parameters and bool(parameters.pop("bounded", False))
     _reject_misplaced_arguments(cls, parameters)
     bound = _bind_model(model, name, cls, parameters)
 
     names = (properties,) if isinstance(properties, str) else tuple(properties)
     max_bytes = default_memory() if memory is None else parse_memory(memory)
-    request = Request(bound, name, names, max_bytes, deadline, threads=threads, options=options or {})
+    request = Request(
+        bound, name, names, max_bytes, deadline, threads=threads, options=options or {}, is_bounded=is_bounded
+    )
 
     result = run_engine(request, engine)
     result = simplify_traces(suggest_sizes(request, result), None, deadline)

@@ -45,6 +45,9 @@ def add_to(commands: Subcommands) -> None:
     command.add_argument("--seconds", type=float, metavar="S", help="time limit in seconds")
     command.add_argument("--memory", metavar="SIZE", help="memory limit, such as 2G (default: most of the free memory)")
     command.add_argument("--threads", type=int, metavar="K", help="threads of the search (default: all cores)")
+    command.add_argument(
+        "--bounded", action="store_true", help="ask about the bounded model alone: do not look beyond its horizon"
+    )
     _add_engine_options(command)
 
     command.add_argument("--json", action="store_true", help="print the result as JSON")
@@ -132,6 +135,7 @@ def run(args: argparse.Namespace) -> int:
             options={
                 option.name: getattr(args, option.name) for option in _engine_options() if hasattr(args, option.name)
             },
+            is_bounded=args.bounded,
             on_progress=display.watch,
             on_verdict=display.on_verdict,
         )

@@ -53,6 +53,7 @@ from conclave.language.data.domains import Domain
 from conclave.language.diagnostics.warnings import ModelWarning, warn
 from conclave.language.model import Model
 from conclave.language.params import Parameter
+from conclave.runs.limits import Limit, LimitKind
 from conclave.transitions.expr import Expr
 
 _SIMPLE_TYPES = frozenset({types.IntType, types.BoolType, types.EnumType})
@@ -257,7 +258,7 @@ class Evaluator(ABC):
 
         def require(holds: Expr, problem: str) -> None:
             if isinstance(problem, SpreadExceeded) and holds is not self.terms.true:
-                self.context.bound(holds, problem)
+                self.context.bound(holds, Limit(LimitKind.SPREAD, str(problem)))
                 self.context.truncated.add(problem.truncated)
             else:
                 self.check(holds, problem, node)

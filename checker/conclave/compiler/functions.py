@@ -34,6 +34,7 @@ from conclave.frontend.core import Builtin
 from conclave.language.data import types
 from conclave.language.data.data_types import WideSetType
 from conclave.language.rules import IGNORES_BOUNDS
+from conclave.runs.limits import Limit, LimitKind
 from conclave.transitions.expr import Expr
 
 
@@ -50,7 +51,8 @@ def _within(evaluator: Evaluator, node: Builtin, condition: Value) -> Any:
     shown = {name: parameter.show(model.parameters[name]) for name, parameter in model.declared_parameters.items()}
     evaluator.context.reach(node, condition.leaf)
     if IGNORES_BOUNDS not in vars(evaluator.model):
-        evaluator.context.bound(condition.leaf, node.arguments[0].at.simplified_text(shown))
+        text = node.arguments[0].at.simplified_text(shown)
+        evaluator.context.bound(condition.leaf, Limit(LimitKind.WITHIN, text))
     return NONE
 
 

@@ -90,7 +90,7 @@ class _Minimizer:
 
         initial = exploration.system.decode(unpack(search.state(path.initial)))
         trace = replay(exploration.model, initial, steps)
-        builder = VerdictBuilder(verdict.engine, trace.model, verdict.extent, horizon=verdict.horizon)
+        builder = VerdictBuilder(verdict.engine, trace.model, verdict.extent)
         return confirm_violation(builder, prop, trace)
 
     def _violating(self, k: int, prop: Property) -> BoolArray:

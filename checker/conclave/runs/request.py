@@ -78,6 +78,8 @@ class Request:
     """Receives each violation as soon as it is confirmed. Some engines also report properties that hold."""
     on_partial_result: Callable[[Run], None] | None = None
     """Receives the verdicts of a finished phase, which stand even if the time ends in a later one."""
+    is_bounded: bool = False
+    """Whether the question is about the bounded model alone, so that nothing looks beyond its horizon."""
     has_company: bool = False
     """Whether other concurrent requests already keep all cores busy."""
     is_beside_explorer: bool = False

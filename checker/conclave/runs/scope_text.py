@@ -13,6 +13,7 @@ from conclave.language.params import UNLIMITED
 from conclave.language.partitions import Topology
 from conclave.language.party import party_argument
 from conclave.language.rules import RuleKind
+from conclave.runs.limits import Limit, describe_bounds
 
 
 class Method(Enum):
@@ -34,7 +35,8 @@ class Extent:
     steps: the maximum length of a random run.
     is_confirmed: False if Z3 did not finish checking a proof with decision diagrams.
     details: further phrases for the reader, such as "by Z3".
-    excludes_errors: whether a proof of a state property leaves out runs with some model errors, such as a full link.
+    limits: all that is left out.
+    states_at_horizon: the number of states in which a bound cuts off a step, if they were counted.
     """
 
     method: Method
@@ -42,7 +44,26 @@ class Extent:
     steps: int | None = None
     is_confirmed: bool = True
     details: tuple[str, ...] = ()
-    excludes_errors: bool = False
+    limits: tuple[Limit, ...] = ()
+    states_at_horizon: int | None = None
+
+    @property
+    def excludes_errors(self) -> bool:
+        """Whether a proof leaves out runs with some model errors, such as a full link."""
+        return not all(limit.is_horizon for limit in self.limits)
+
+    @property
+    def horizon(self) -> str:
+        """The bounds that cut runs short, as text."""
+        bounds = describe_bounds(self.limits)
+        if bounds and self.states_at_horizon:
+            return f"{bounds}, reached in {plural(self.states_at_horizon, 'state')}"
+        return bounds
+
+    @property
+    def restrictions(self) -> list[str]:
+        """The limits other than the horizon, as text."""
+        return [limit.text for limit in self.limits if not limit.is_horizon]
 
 
 _FAULTS = {
@@ -172,4 +193,7 @@ def describe_scope(model: Model, extent: Extent | None = None) -> str:
     if extent.method in (Method.EXHAUSTIVE, Method.PARTIAL):
         coverage = "exhaustive" if extent.method is Method.EXHAUSTIVE else "not exhaustive"
         parts += [f"{plural(extent.states or 0, 'state')}", coverage]
-    return ", ".join([*parts, *extent.details])
+    parts += [*extent.details, *extent.restrictions]
+    if extent.horizon:
+        parts.append(f"up to the horizon: {extent.horizon}")
+    return ", ".join(parts)

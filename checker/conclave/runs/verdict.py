@@ -22,6 +22,7 @@ from conclave.language.properties import Property, TemporalProperty
 from conclave.runs.coverage import UnreachedLines, coverage_note
 from conclave.runs.display_hooks import render_picture
 from conclave.runs.election_properties import normalize_property_name
+from conclave.runs.limits import Limit
 from conclave.runs.scope_text import Extent, Method, describe_scope
 from conclave.runs.subject import subject_of
 from conclave.runs.trace import Trace
@@ -85,8 +86,8 @@ class Verdict:
     """For a bounded search, the length up to which all runs were searched."""
     is_shortest: bool = True
     """Whether the counterexample is a shortest one."""
-    horizon: str = ""
-    """The model bounds that cut runs short (see ``within``). The property holds only up to them."""
+    beyond: str = ""
+    """The bound of the model that the trace passes. Within that bound, the property holds."""
     overflow: Overflow | None = None
     """The model error, if it is the overflow of a size."""
     cause: Cause | None = None
@@ -101,6 +102,31 @@ class Verdict:
         if self.outcome is Outcome.UNKNOWN:
             cause = self.cause or Cause.INCONCLUSIVE
         object.__setattr__(self, "cause", cause)  # the class is frozen
+
+    @builtins.property
+    def limits(self) -> tuple[Limit, ...]:
+        """All that the verdict leaves out."""
+        return self.extent.limits
+
+    @builtins.property
+    def horizon(self) -> str:
+        """The model bounds that cut runs short (see ``within``). The property holds only up to them."""
+        return self.extent.horizon
+
+    @builtins.property
+    def limit_qualifier(self) -> str:
+        """The words that follow "holds" if runs are left out, such as " up to the horizon"."""
+        if self.outcome is not Outcome.HOLDS or self.has_witness:
+            return ""
+        text = " up to the horizon" if self.horizon else ""
+        if self.extent.restrictions:
+            text += f" in {' and '.join(self.extent.restrictions)}"
+        return text
+
+    @builtins.property
+    def qualifier(self) -> str:
+        """All that a report must add to the outcome, such as " up to the horizon, but vacuously"."""
+        return self.limit_qualifier + (", but vacuously" if self.vacuous else "")
 
     @builtins.property
     def has_witness(self) -> bool:
@@ -140,18 +166,19 @@ class VerdictBuilder:
     """Builds the verdicts of one engine for one configuration, all with the same scope.
 
     finds_shortest: whether the engine's counterexamples are shortest ones.
-    horizon: see ``Verdict``.
     """
 
     engine: str
     model: Model
     extent: Extent = field(default=Extent(Method.NONE))
     finds_shortest: bool = True
-    horizon: str = ""
 
     @cached_property
     def scope(self) -> str:
         return describe_scope(self.model, self.extent)
+
+    def limited_by(self, limits: tuple[Limit, ...]) -> VerdictBuilder:
+        return replace(self, extent=replace(self.extent, limits=limits))
 
     def unknown(self, prop: Property | TemporalProperty, stop: Stop, **evidence: Any) -> Verdict:
         return self.build(prop, Outcome.UNKNOWN, stop.reason, cause=stop.cause, **evidence)
@@ -163,25 +190,21 @@ class VerdictBuilder:
                 evidence["cause"] = Cause.HORIZON
             outcome, reason = self._invert_for_witness(outcome, reason)
 
-        scope = self.scope
-        if self.horizon:
-            scope += f", up to the horizon: {self.horizon}"
         return Verdict(
             property=prop.name,
             outcome=outcome,
-            scope=scope,
+            scope=self.scope,
             engine=self.engine,
             doc=prop.doc,
             reason=reason,
             is_shortest=self.finds_shortest,
-            horizon=self.horizon,
             extent=self.extent,
             **evidence,
         )
 
     def _invert_for_witness(self, outcome: Outcome, reason: str) -> tuple[Outcome, str]:
         """Convert the result for the invariant "never the goal" to the result for the goal's reachability."""
-        if outcome is Outcome.HOLDS and self.horizon:
+        if outcome is Outcome.HOLDS and self.extent.horizon:
             return Outcome.UNKNOWN, "not reached before the horizon; widen the bound of the model"
         if outcome is Outcome.HOLDS:
             return Outcome.VIOLATED, "no run reaches such a state"

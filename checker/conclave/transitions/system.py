@@ -14,6 +14,7 @@ from conclave.base.errors import Position
 from conclave.language.data.types import FifoLeaf, Leaf, Type
 from conclave.language.model import Model, Rule, State
 from conclave.language.steps import Argument, Step
+from conclave.runs.limits import Limit
 from conclave.transitions.execution_log import ExecutionLog, RuleExecution
 from conclave.transitions.expr import Expr, Sort, Terms
 
@@ -239,8 +240,8 @@ class TransitionSystem:
     """Compiles another predicate over the same cells and constants, given a name, a function and extra arguments."""
     start: Predicate | None = None
     """The model's initial condition, which further restricts the initial values of the variables."""
-    horizon: tuple[str, ...] = ()
-    """The texts of the bounds that cut off some step. If there are any, the last rules are ``HORIZONS``."""
+    horizon: tuple[Limit, ...] = ()
+    """The bounds that cut off some step. If there are any, the last rules are ``HORIZONS``."""
     cut_off: tuple[CutOffStep, ...] = ()
     normalizer: Callable[[], Normalizer] | None = None
     """Builds the normalizer. None if the model has no unbounded counters."""

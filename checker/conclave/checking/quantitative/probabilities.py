@@ -28,6 +28,7 @@ from conclave.probability.mdp import build_mdp
 from conclave.probability.queries import ReachabilityQuery
 from conclave.probability.umb import umb_archive
 from conclave.probability.values import MdpSolver
+from conclave.runs.limits import describe_bounds
 from conclave.runs.probabilistic_results import DEFAULT_GOAL, Average, Chances, Unfinished, format_rounded
 from conclave.runs.progress import Progress
 from conclave.runs.replay import replay
@@ -161,7 +162,7 @@ def _reachability_problem(
     horizon = runs.exploration.system.horizon
     if horizon and query.may_take(runs.labels.horizon()[runs.graph.labels]):
         raise UsageError(
-            f"a run may come to the horizon ({' and '.join(horizon)}), and probabilities beyond it are not known; "
+            f"a run may come to the horizon ({describe_bounds(horizon)}), and probabilities beyond it are not known; "
             "choose larger bounds, or a model without"
         )
 

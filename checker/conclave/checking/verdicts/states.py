@@ -1,6 +1,7 @@
 """Turns a finished exploration into verdicts on state properties, with statistics for the search and each rule."""
 
 from collections.abc import Container, Sequence
+from dataclasses import replace
 
 from conclave.base.deadline import Cause
 from conclave.base.numerals import plural
@@ -95,19 +96,11 @@ def verdict_builder_for(exploration: Exploration) -> VerdictBuilder:
 
     method = Method.EXHAUSTIVE if exploration.is_complete else Method.PARTIAL
     extent = Extent(method, exploration.search.states, details=tuple(details))
-    return VerdictBuilder(EXPLORER, exploration.model, extent, horizon=_horizon(exploration))
 
-
-def _horizon(exploration: Exploration) -> str:
-    """Describe the bounds that cut off steps and in how many states they do so. Return "" if none does."""
     bounds = exploration.system.horizon
-    if not bounds:
-        return ""
-
-    reached = int(exploration.search.enabled[_HORIZON_RULES].sum())
-    if not reached:
-        return ""
-    return f"{' and '.join(bounds)}, reached in {plural(reached, 'state')}"
+    if bounds and (reached := int(exploration.search.enabled[_HORIZON_RULES].sum())):
+        extent = replace(extent, limits=bounds, states_at_horizon=reached)
+    return VerdictBuilder(EXPLORER, exploration.model, extent)
 
 
 def violation_verdict(exploration: Exploration, k: int) -> Verdict:
@@ -206,7 +199,7 @@ def vacuity_reason(exploration: Exploration, k: int, prop: Property) -> str | No
 
 
 def _horizon_suffix(exploration: Exploration) -> str:
-    return " before the horizon" if _horizon(exploration) else ""
+    return " before the horizon" if verdict_builder_for(exploration).extent.horizon else ""
 
 
 def _model_error_verdict(exploration: Exploration, builder: VerdictBuilder, stopped: Stop | None) -> Verdict:

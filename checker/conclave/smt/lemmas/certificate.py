@@ -10,6 +10,7 @@ from collections.abc import Iterator, Mapping, Sequence
 import z3
 
 from conclave.base.deadline import interruptible
+from conclave.runs.limits import describe_bounds
 from conclave.smt.bit_blasting import SystemCircuit
 from conclave.smt.certificate import CertificateSubject, header, step_names
 from conclave.smt.encoding import Substitution
@@ -48,7 +49,7 @@ def verify(text: str, subject: ProofSystem, claim: Claim, limits: Limits) -> str
 
     summary = script.check_with_cvc5(limits) + _SCOPES[proof.open_errors]
     if subject.horizon:
-        summary += f"; up to the horizon: {subject.horizon}"
+        summary += f"; up to the horizon: {describe_bounds(subject.horizon)}"
     return summary
 
 

@@ -33,7 +33,6 @@ import z3
 
 from conclave.base.errors import ModelMistake
 from conclave.compiler.compile import compile_model
-from conclave.compiler.conversion import SpreadExceeded
 from conclave.language.data.counters import counter_types
 from conclave.language.data.sizes import open_sizes
 from conclave.language.formulas.final_conditions import excusing_steps, final_condition, witness_condition
@@ -44,6 +43,7 @@ from conclave.language.model import Model
 from conclave.language.properties import Property, Scope
 from conclave.runs.absolute_counters import absolute_model
 from conclave.runs.horizon import HORIZONS
+from conclave.runs.limits import Limit, LimitKind
 from conclave.runs.property_selection import state_properties
 from conclave.smt.encoding import Encoding
 from conclave.smt.lasso_search import StepMatcher
@@ -96,12 +96,12 @@ class ProofSystem:
         return {k: step for k, step in enumerate(self.system.instances) if rules[step.rule] not in HORIZONS}
 
     @property
-    def horizon(self) -> str:
+    def horizon(self) -> tuple[Limit, ...]:
         """The bounds up to which a proof holds."""
-        bounds = [text for text in self.system.horizon if not isinstance(text, SpreadExceeded)]
+        bounds = [limit for limit in self.system.horizon if limit.kind is not LimitKind.SPREAD]
         if self.counter_limit is not None:
-            bounds.append(f"counters are at most {self.counter_limit} apart")
-        return " and ".join(bounds)
+            bounds.append(Limit(LimitKind.SPREAD, f"counters are at most {self.counter_limit} apart"))
+        return tuple(bounds)
 
     @cached_property
     def lemmas(self) -> dict[str, Term]:
@@ -181,7 +181,7 @@ class ProofSystem:
         system = self.system
         fair = [step for step in self.steps.values() if system.rules[step.rule].is_fair]
         reasons = [part for step in fair for part in (step.guard, step.error)]
-        if all(isinstance(text, SpreadExceeded) for text in system.horizon):
+        if all(limit.kind is LimitKind.SPREAD for limit in system.horizon):
             reasons += [step.condition for step in system.cut_off if system.rules[step.block.rule].is_fair]
         return z3.Not(self._any(reasons))
 

@@ -340,7 +340,7 @@ def _credit(verdict: Verdict) -> str:
     if not _is_partial_proof(verdict):
         return credit
 
-    details = [*verdict.extent.details]
+    details = [*verdict.extent.details, *verdict.extent.restrictions]
     if verdict.extent.method is Method.EVERY_N:
         details.insert(0, "for every n")
     return f"{credit}: {', '.join(details)}"

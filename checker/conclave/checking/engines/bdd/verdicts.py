@@ -218,10 +218,10 @@ class BddCheck:
             return []
 
         self._audit.confirm(names, self._request.deadline.elapsed)
-        horizon = " and ".join(subject.system.horizon) if proved.meets_horizon else ""
+        horizon = subject.system.horizon if proved.meets_horizon else ()
         method = _describe_method(subject, check)
-        extent = Extent(Method.SYMBOLIC, is_confirmed=check.stopped is None, details=(method,))
-        builder = replace(self._builder, extent=extent, horizon=horizon)
+        extent = Extent(Method.SYMBOLIC, is_confirmed=check.stopped is None, details=(method,), limits=horizon)
+        builder = replace(self._builder, extent=extent)
         self._notes.append(f"{', '.join(names)}: {method}")
         if check.stopped is not None:
             # The time may end before the obligations are built.

@@ -24,6 +24,7 @@ from conclave.language.lemmas import check_lemma_targets, has_dedicated_lemma
 from conclave.language.model import Model
 from conclave.language.properties import Property, Scope, TemporalProperty
 from conclave.runs.engine_names import EVERY_N
+from conclave.runs.limits import Limit, LimitKind
 from conclave.runs.property_selection import state_properties, temporal_properties
 from conclave.runs.request import Request
 from conclave.runs.scope_text import Extent, Method
@@ -187,7 +188,7 @@ def translation_error(model: Model) -> str | None:
 
 def proof_extent(model: Model) -> Extent:
     files = " in which no client has a second file" if FILES in open_sizes(model) else ""
-    return Extent(Method.EVERY_N, details=(f"runs without a model error{files}",), excludes_errors=True)
+    return Extent(Method.EVERY_N, limits=(Limit(LimitKind.MODEL_ERRORS, f"runs without a model error{files}"),))
 
 
 def _is_promising(request: Request) -> bool:

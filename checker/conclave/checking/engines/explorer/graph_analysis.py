@@ -89,7 +89,7 @@ class _GraphAnalysis:
             unknown = {prop.name: self._builder.unknown(prop, self._stopped) for prop, _ in self._temporal}
             verdicts = unknown | verdicts
             notes += self._notes_on_missing_figures(self._stopped.reason)
-        if self._costs and self._builder.horizon:
+        if self._costs and self._builder.extent.horizon:
             notes.append("messages and steps are counted up to the horizon")
 
         return replace(

@@ -25,6 +25,7 @@ from conclave.language.parameter_text import shown_parameters
 from conclave.language.properties import NO_MODEL_ERROR, Scope
 from conclave.liveness.resolve import resolve_atoms
 from conclave.runs.engine_names import EXPLORER, POR
+from conclave.runs.limits import Limit, LimitKind
 from conclave.runs.progress import Progress
 from conclave.runs.refutation import confirm_violation
 from conclave.runs.request import Request
@@ -242,12 +243,13 @@ class ReducedCheck:
         if exploration.is_reduced:
             method += " and symmetry"
         details = [method, "counting stored states"]
+        limits = system.horizon
         if self._hides_full_link:
-            details.append("in runs without a full link")
+            limits += (Limit(LimitKind.CAPACITY, "runs without a full link"),)
 
         coverage = Method.EXHAUSTIVE if exploration.is_complete else Method.PARTIAL
-        extent = Extent(coverage, stored, details=tuple(details))
-        return VerdictBuilder(POR, system.model, extent, finds_shortest=False, horizon=" and ".join(system.horizon))
+        extent = Extent(coverage, stored, details=tuple(details), limits=limits)
+        return VerdictBuilder(POR, system.model, extent, finds_shortest=False)
 
     def _violation(self, exploration: Exploration, k: int | None) -> Verdict:
         """Return the shortened counterexample of the k-th state property, or for None that of the model error."""
@@ -310,7 +312,7 @@ class ReducedCheck:
                 verdicts.append(self._violation(exploration, k))
             elif stopped:
                 verdicts.append(builder.unknown(prop, stopped))
-            elif k is None or (prop.is_witness and builder.horizon):
+            elif k is None or (prop.is_witness and builder.extent.horizon):
                 verdicts.append(builder.unknown(prop, left_to_explorer("the reduction does not decide this property")))
             else:
                 verdicts.append(builder.build(prop, Outcome.HOLDS, vacuous=vacuity_reason(exploration, k, prop)))

@@ -25,6 +25,7 @@ from conclave.language.formulas.formula import is_ctl
 from conclave.language.lemmas import has_dedicated_lemma, needs_history
 from conclave.language.properties import NO_MODEL_ERROR, Property, TemporalProperty
 from conclave.runs.engine_names import EXPLORER
+from conclave.runs.limits import Limit
 from conclave.runs.refutation import confirm_violation
 from conclave.runs.replay import ReplayError, replay
 from conclave.runs.request import Option, Request
@@ -249,7 +250,7 @@ def _growing_counters(model: Model, states: tuple[Property, ...]) -> GrowingCoun
     return GrowingCounters(model, states) if model.counting else None
 
 
-def _check_state_property(query: SymbolicQuery, k: int, effort: Effort) -> tuple[SymbolicResult, str]:
+def _check_state_property(query: SymbolicQuery, k: int, effort: Effort) -> tuple[SymbolicResult, tuple[Limit, ...]]:
     """Check property ``k``, first with growing counters. Return the result and the horizon that limits it."""
     from conclave.smt.goal import SymbolicResult
 
@@ -261,14 +262,14 @@ def _check_state_property(query: SymbolicQuery, k: int, effort: Effort) -> tuple
         if effort.rounds_only and result is None:
             result = SymbolicResult(Outcome.UNKNOWN, "runs come to the bounds of counters that grow")
         if result is not None and (result.outcome is not Outcome.UNKNOWN or result.interrupted or effort.rounds_only):
-            horizon = " and ".join(engines.system.horizon) if result.listed else ""
+            horizon = engines.system.horizon if result.listed else ()
             return result, horizon
         if effort.seconds is not None:
             spent = time.perf_counter() - started
             effort = replace(effort, seconds=max(0.0, effort.seconds - spent))
 
     result = engines.check(engines.system.predicates[k], prop.scope, query.method, effort)
-    return result, " and ".join(engines.system.horizon)
+    return result, engines.system.horizon
 
 
 def state_verdict(query: SymbolicQuery, k: int, effort: Effort) -> tuple[Verdict, SymbolicResult]:
@@ -288,9 +289,8 @@ def state_verdict(query: SymbolicQuery, k: int, effort: Effort) -> tuple[Verdict
     builder = VerdictBuilder(
         engine=method,
         model=model,
-        extent=Extent(Method.SYMBOLIC, details=(by_method,)),
+        extent=Extent(Method.SYMBOLIC, details=(by_method,), limits=horizon),
         finds_shortest=result.is_shortest,
-        horizon=horizon,
     )
     is_trivial = result.outcome is Outcome.HOLDS and query.engines.system.predicates[k].is_always_true
     vacuous = None
@@ -339,10 +339,10 @@ def lasso_verdict(
         else:
             by_ends = engines.decide_by_final_states(FinalStateCheck(engines.system, formula).predicate, half)
 
-    cut = ""
+    cut: tuple[Limit, ...] = ()
     if query.growing is None or (by_ends and by_ends.listed):
-        cut = " and ".join(engines.system.horizon)
-    builder = VerdictBuilder(BOUNDED, model, Extent(Method.SYMBOLIC, details=("by Z3",)), horizon=cut)
+        cut = engines.system.horizon
+    builder = VerdictBuilder(BOUNDED, model, Extent(Method.SYMBOLIC, details=("by Z3",), limits=cut))
 
     def verdict_of(result: SymbolicResult) -> tuple[Verdict, SymbolicResult]:
         verdict = builder.build(prop, result.outcome, result.reason, cause=result.cause)
@@ -366,7 +366,7 @@ def lasso_verdict(
     with formula_errors(prop):
         guarded = away_from_horizon(formula) if engines.system.horizon else formula
         result = engines.find_lasso(guarded, partial(matches_step_name, model), replace(effort, seconds=half.seconds))
-    builder = replace(builder, horizon=" and ".join(engines.system.horizon))
+    builder = builder.limited_by(engines.system.horizon)
     return verdict_of(result)
 
 
@@ -544,6 +544,6 @@ def _given_errors(verdict: Verdict, errors: Verdict | None, is_conditional: bool
 
     if errors is not None and errors.horizon != verdict.horizon:
         return verdict
-    *details, caveat = verdict.extent.details
-    extent = replace(verdict.extent, details=tuple(details), excludes_errors=False)
+    (caveat,) = verdict.extent.restrictions
+    extent = replace(verdict.extent, limits=tuple(limit for limit in verdict.limits if limit.is_horizon))
     return replace(verdict, extent=extent, scope=verdict.scope.replace(f", {caveat}", ""))

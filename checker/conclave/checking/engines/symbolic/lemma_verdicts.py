@@ -21,6 +21,7 @@ from conclave.language.model import Model
 from conclave.language.properties import Property, TemporalProperty
 from conclave.liveness.graph.step_names import matches_step_name, parse_step_names
 from conclave.liveness.resolve import resolve_atoms
+from conclave.runs.limits import WITHOUT_MODEL_ERRORS, Limit, LimitKind
 from conclave.runs.property_selection import PropertySelection
 from conclave.runs.request import Request
 from conclave.runs.scope_text import Extent, Method
@@ -36,8 +37,8 @@ from conclave.smt.solvers import session
 
 _RUNS = {
     OpenErrors.NONE: (),
-    OpenErrors.FULL_LINK: ("runs without a full link or queue",),
-    OpenErrors.ANY: ("runs without a model error",),
+    OpenErrors.FULL_LINK: (Limit(LimitKind.CAPACITY, "runs without a full link or queue"),),
+    OpenErrors.ANY: (WITHOUT_MODEL_ERRORS,),
 }
 
 
@@ -94,9 +95,9 @@ class LemmaCheck:
         if proof.open_errors is OpenErrors.ANY:
             self.conditional.add(claim.name)
 
-        details = ("by induction", *_RUNS[proof.open_errors])
-        extent = Extent(Method.SYMBOLIC, details=details, excludes_errors=proof.open_errors is not OpenErrors.NONE)
-        builder = VerdictBuilder(INDUCTION, request.model, extent, horizon=subject.horizon)
+        limits = (*subject.horizon, *_RUNS[proof.open_errors])
+        extent = Extent(Method.SYMBOLIC, details=("by induction",), limits=limits)
+        builder = VerdictBuilder(INDUCTION, request.model, extent)
 
         invariant = plural(len(proof.lemmas), "lemma") if proof.lemmas else "the types"
         reason = f"by an invariant from {invariant}"

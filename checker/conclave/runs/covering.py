@@ -1,0 +1,58 @@
+"""Decides whether an engine's answer covers the question that was asked about a model."""
+
+from collections.abc import Iterable, Sequence
+from dataclasses import replace
+
+from conclave.base.deadline import Cause
+from conclave.language.properties import NO_MODEL_ERROR
+from conclave.runs.engine_names import EXPLORER
+from conclave.runs.limits import Limit, LimitKind
+from conclave.runs.verdict import Outcome, Verdict
+
+
+def find_gap(limits: Iterable[Limit], known: Sequence[Verdict] = ()) -> Limit | None:
+    """Return a limit that keeps a proof from being about the model, or None if the proof covers the question.
+
+    known: all that is known about the same configuration, from any engine.
+
+    The model's own bounds are part of the question. A model error has a verdict of its own, so a proof may leave out
+    the runs that end in one, until such a run is known. Every other limit must be shown to leave out no run.
+    """
+    errors = [verdict for verdict in known if verdict.outcome is Outcome.MODEL_ERROR]
+    for limit in limits:
+        if limit.is_of_engine:
+            return limit
+        if limit.kind is LimitKind.OPEN_SIZE and not any(map(_shows_that_sizes_suffice, known)):
+            return limit
+        if limit.kind in (LimitKind.CAPACITY, LimitKind.MODEL_ERRORS) and errors:
+            return limit
+    return None
+
+
+def covers(verdict: Verdict, known: Sequence[Verdict] = ()) -> bool:
+    """Return whether a verdict settles its property. One with a run does: no limit takes that run away."""
+    if verdict.outcome is Outcome.UNKNOWN:
+        return False
+    return verdict.trace is not None or find_gap(verdict.limits, known) is None
+
+
+def withdraw_uncovered(verdicts: Sequence[Verdict]) -> tuple[Verdict, ...]:
+    """Return the verdicts on one configuration, with "unknown" in place of each that does not cover its question."""
+    return tuple(_withdraw_if_uncovered(verdict, verdicts) for verdict in verdicts)
+
+
+def _withdraw_if_uncovered(verdict: Verdict, known: Sequence[Verdict]) -> Verdict:
+    gap = find_gap(verdict.limits, known)
+    if gap is None or verdict.outcome is Outcome.UNKNOWN or verdict.trace is not None:
+        return verdict
+
+    runs = f"runs in which {gap.text}" if gap.is_horizon else gap.text
+    reason = f"the proof covers only {runs}, and the model may have others; use --engine {EXPLORER}"
+    cause = Cause.HORIZON if gap.is_horizon else Cause.INCONCLUSIVE
+    return replace(verdict, outcome=Outcome.UNKNOWN, cause=cause, reason=reason, vacuous=None, certificate=None)
+
+
+def _shows_that_sizes_suffice(verdict: Verdict) -> bool:
+    """An engine reports the overflow of an open size as a model error, so none overflows if there is no such error."""
+    is_proved = verdict.property == NO_MODEL_ERROR.name and verdict.outcome is Outcome.HOLDS
+    return is_proved and all(limit.is_horizon and not limit.is_of_engine for limit in verdict.limits)

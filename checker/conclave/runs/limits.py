@@ -1,0 +1,44 @@
+"""What a verdict leaves out. ``runs/covering.py`` decides whether it is an answer nevertheless."""
+
+from collections.abc import Iterable
+from dataclasses import dataclass
+from enum import Enum
+
+
+class LimitKind(Enum):
+    """Why some runs are left out. The values are those of ``--json``."""
+
+    WITHIN = "within"
+    SPREAD = "spread"
+    LAST_TICK = "last tick"
+    CAPACITY = "capacity"
+    """Runs that overflow a link or a queue of a given size, which is a model error."""
+    OPEN_SIZE = "open size"
+    """Runs that outgrow the value that Conclave chose for an open size. They are ordinary runs of the model."""
+    MODEL_ERRORS = "model errors"
+
+
+@dataclass(frozen=True)
+class Limit:
+    """One restriction of the runs that a verdict is about.
+
+    text: for a bound its condition, "term[i] < 2"; otherwise the runs that remain, "runs without a model error".
+    is_of_engine: whether only the engine has this bound, so that the model has runs beyond it.
+    """
+
+    kind: LimitKind
+    text: str
+    is_of_engine: bool = False
+
+    @property
+    def is_horizon(self) -> bool:
+        """Whether it cuts runs short, rather than leaving out runs that fail."""
+        return self.kind in (LimitKind.WITHIN, LimitKind.SPREAD, LimitKind.LAST_TICK)
+
+
+WITHOUT_MODEL_ERRORS = Limit(LimitKind.MODEL_ERRORS, "runs without a model error")
+
+
+def describe_bounds(limits: Iterable[Limit]) -> str:
+    """Return the conditions of the limits that make up the horizon; empty if there are none."""
+    return " and ".join(limit.text for limit in limits if limit.is_horizon)
