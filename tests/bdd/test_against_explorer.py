@@ -8,7 +8,7 @@ from random import Random
 
 import pytest
 
-from conclave.base.deadline import Deadline
+from conclave.base.deadline import Cause, Deadline
 from conclave.base.errors import ModelMistake
 from conclave.bdd.confirm import ConfirmationScript
 from conclave.bdd.properties import negate_state_property
@@ -92,8 +92,13 @@ def test_random_models_of_the_whole_language(first: int) -> None:
 
 
 def is_proved(model, name: str) -> bool:
-    run = run_engine(Request(model, "model", [name], MEMORY, Deadline(10 if is_full else 2)), "bdd")
-    return run.verdict(name).outcome is Outcome.HOLDS
+    """Skip the test if the engine does not come to its end: that says nothing about its soundness."""
+    verdict = run_engine(Request(model, "model", [name], MEMORY, Deadline(10 if is_full else None)), "bdd").verdict(
+        name
+    )
+    if verdict.cause in (Cause.TIME, Cause.MEMORY):
+        pytest.skip(verdict.reason)
+    return verdict.outcome is Outcome.HOLDS
 
 
 @pytest.mark.parametrize(

@@ -11,7 +11,6 @@ from io import StringIO
 import pytest
 import z3
 
-from conclave.base.deadline import Deadline
 from conclave.base.errors import ConclaveError
 from conclave.checking.loading.find_model import find_model
 from conclave.checking.run_engine import run_engine
@@ -38,7 +37,7 @@ from tests.random_cases import is_full, large, some
 def violated(model: Model) -> Trace | None:
     """A run that breaks uniqueness, where one is found soon."""
     with redirect_stdout(StringIO()):
-        run = run_engine(Request(model, properties=["uniqueness"], deadline=Deadline(10), threads=1))
+        run = run_engine(Request(model, properties=["uniqueness"], max_states=5_000_000, threads=1))
     return run.verdict("uniqueness").trace
 
 

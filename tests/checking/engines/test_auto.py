@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import signal
 import time
 
 import pytest
@@ -224,10 +225,14 @@ def test_a_violation_is_reported_even_past_the_deadline(monkeypatch: pytest.Monk
     """On a busy machine, the time limit strikes more than once while the verdicts are put together."""
 
     def slow(exploration: Exploration) -> Run:
-        time.sleep((exploration.request.deadline.remaining or 0) + 0.7)
+        deadline.started -= 3600
+        if signal.getitimer(signal.ITIMER_REAL)[0]:  # an alarm that is still set is due
+            signal.setitimer(signal.ITIMER_REAL, 0.01, 0.3)
+        time.sleep(0.7)
         return exploration_result(exploration)
 
     monkeypatch.setattr(states, "exploration_result", slow)
-    run_engine(Request(Greedy(n=2), "model", ["uniqueness"], MEMORY))  # so that all is loaded
-    run = run_engine(Request(Greedy(n=2), "model", ["uniqueness"], MEMORY, deadline=Deadline(1.5)))
+    deadline = Deadline(3600)
+    run = run_engine(Request(Greedy(n=2), "model", ["uniqueness"], MEMORY, deadline=deadline))
+    assert deadline.remaining == 0
     assert run.verdict("uniqueness").outcome is Outcome.VIOLATED

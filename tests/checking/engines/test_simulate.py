@@ -95,12 +95,16 @@ def test_random_models(seed: int) -> None:
     names = [NO_MODEL_ERROR.name, *(one.name for one in invariants_of(model))]
     try:
         run = simulated(model, *names, runs=100, steps=30)
-    except ModelMistake:  # a few are outside of the language
-        return
-    explored = run_engine(Request(model, "model", names, MEMORY, Deadline(2)))
-    for verdict in run.verdicts:
-        if verdict.outcome is not Outcome.UNKNOWN:
-            assert explored.verdict(verdict.property).outcome in (verdict.outcome, Outcome.UNKNOWN)
+    except ModelMistake:
+        pytest.skip("the model is outside of the language")
+    explored = run_engine(Request(model, "model", names, MEMORY, max_states=200_000))
+    refuted = [verdict for verdict in run.verdicts if verdict.outcome is not Outcome.UNKNOWN]
+    pairs = [(verdict, explored.verdict(verdict.property)) for verdict in refuted]
+    decided = [(found, real) for found, real in pairs if real.outcome is not Outcome.UNKNOWN]
+    if not decided:
+        pytest.skip("no property is decided by both engines")
+    for found, real in decided:
+        assert found.outcome is real.outcome
 
 
 def still_refutes(trace: Trace, without: int, prop: str) -> bool:

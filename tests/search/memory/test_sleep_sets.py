@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections import Counter
 from itertools import islice
+from itertools import count
 from random import Random
 from typing import Any
 
@@ -14,7 +15,6 @@ from hypothesis import strategies as st
 
 from conclave import Bool, Fifo, Map, Model, Param, Range, Var, fault, rule, when
 from conclave import Counter as Unbounded
-from conclave.base.deadline import Deadline, interruptible
 from conclave.base.errors import ModelMistake
 from conclave.compiler.compile import compile_model
 from conclave.models.bully import Bully
@@ -243,10 +243,18 @@ def test_very_many_footprints(seed: int) -> None:
             assert not found.sleep_sets[group] >> other_group & 1 or other.left_commutes(one)
 
 
-def test_a_thousand_steps_are_grouped_quickly() -> None:
+def test_a_thousand_steps_are_grouped_with_few_comparisons(monkeypatch: pytest.MonkeyPatch) -> None:
+    comparisons = count()
+    left_commutes = Footprint.left_commutes
+
+    def counted(one: Footprint, other: Footprint) -> bool:
+        next(comparisons)
+        return left_commutes(one, other)
+
+    monkeypatch.setattr(Footprint, "left_commutes", counted)
     footprints = [Footprint(k, 1, 1, 1) for k in range(1200)]
-    with interruptible(Deadline(5)):
-        assert set(group_footprints(footprints).sleep_sets) == {0}
+    assert set(group_footprints(footprints).sleep_sets) == {0}
+    assert 0 < next(comparisons) < len(footprints) ** 2 // 10
 
 
 def test_a_read_conflicts_with_a_write() -> None:
