@@ -186,13 +186,12 @@ class Bully(Election):
                 self.tell(i, j, Kind.COORDINATOR)
 
     def tell(self, i: int, j: int, kind: Kind) -> None:
-        """Send a message. Unlimited faults make messages pile up, so the sender then waits for free capacity.
+        """Send a message. If messages can pile up without end, a full link bounds the model.
 
-        A node that can send but not receive holds elections forever. In that case a full link bounds the model.
+        They can with unlimited faults, and if a node that can send but not receive holds elections forever.
         """
-        if any(bound == UNLIMITED for bound in self.faults()):
-            when(self.net.count(i, j) < self.room())
-        elif piles_up(self) and self.alive[j] and self.reaches(i, j):
+        is_unlimited = any(bound == UNLIMITED for bound in self.faults())
+        if is_unlimited or (piles_up(self) and self.alive[j] and self.reaches(i, j)):
             within(self.net.count(i, j) < self.room())
         self.net.send(i, j, kind)
 

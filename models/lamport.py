@@ -54,6 +54,7 @@ from conclave import (
     receive,
     rule,
     when,
+    within,
 )
 from conclave.specs.proofs import ProofIn
 
@@ -186,9 +187,9 @@ class LamportLiteral(Election):
                 self.tell(i, j, kind, time)
 
     def tell(self, i: int, j: int, kind: Kind, time: int) -> None:
-        """Send a message. Unlimited faults make messages pile up, so the sender then waits for free capacity."""
+        """Send a message. Unlimited faults make messages pile up, so a full link then bounds the model."""
         if self.crashes == UNLIMITED or self.restarts == UNLIMITED or self.wrong_suspicions == UNLIMITED:
-            when(self.net.count(i, j) < self.room())
+            within(self.net.count(i, j) < self.room())
         self.net.send(i, j, self.Message(kind=kind, time=time))
 
     # Timeouts and crashes.

@@ -28,7 +28,7 @@ from __future__ import annotations
 
 from enum import Enum
 
-from conclave import UNLIMITED, Election, Map, Network, Optional, Param, Range, Record, Set, receive, rule, when
+from conclave import UNLIMITED, Election, Map, Network, Optional, Param, Range, Record, Set, receive, rule, when, within
 from conclave.errors import UsageError
 from conclave.language.partitions import Topology
 from conclave.specs.proofs import ProofIn
@@ -132,12 +132,14 @@ class Ring(Election):
     def notice(self, i: int) -> None:
         """A node finds that there is no leader and holds an election.
 
-        Where messages would pile up without bound, it waits until there are few enough of them.
+        If messages can pile up without end, their number bounds the model.
         """
-        when(self.has_bound() or sum(self.net.count(j, k) for j in self.Node for k in self.Node) < self.room())
         when(not self.waiting[i] and (self.initiators == () or i in self.initiators))
         leader = self.leader[i]
         when(leader is None or self.suspects(i, leader))
+        if not self.has_bound():
+            in_transit = sum(self.net.count(j, k) for j in self.Node for k in self.Node)
+            within(in_transit < self.room())
         self.start(i)
 
     @rule(i=Election.Node)
