@@ -10,7 +10,7 @@ from types import ModuleType
 import pytest
 
 from conclave.checking import cross_check as module
-from conclave.checking.cross_check import DEFINITE, contradictions, run_cross_checks
+from conclave.checking.cross_check import contradictions, run_cross_checks
 from conclave.checking.run_engine import run_engine
 from conclave.language.election import Election
 from conclave.language.model import Model
@@ -58,10 +58,12 @@ EVERY = [
 @pytest.mark.parametrize("mutant", some(EVERY, 2), ids=lambda mutant: mutant.__name__)
 def test_mutants(mutant: type[Election]) -> None:
     run, opinions = cross_checked(mutant(n=2), 0.6)
-    if not any(one.outcome in DEFINITE for one in opinions):  # engines that are out of time contradict nobody
+    if not any(
+        one.outcome is not Outcome.UNKNOWN for one in opinions
+    ):  # engines that are out of time contradict nobody
         run = run_engine(Request(mutant(n=2), "model", ["uniqueness"], MEMORY))
         opinions, _ = run_cross_checks(run, ("bmc",), 120.0, MEMORY)
-    assert any(one.outcome in DEFINITE for one in opinions), [one.reason for one in opinions]
+    assert any(one.outcome is not Outcome.UNKNOWN for one in opinions), [one.reason for one in opinions]
     assert not [*contradictions(run, opinions)]
 
 

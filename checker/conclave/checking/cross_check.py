@@ -7,11 +7,11 @@ from conclave.base.deadline import Deadline
 from conclave.checking.engine import engines as known_engines
 from conclave.checking.run_engine import run_engine
 from conclave.language.properties import NO_MODEL_ERROR, Scope
+from conclave.runs.covering import covers
 from conclave.runs.property_selection import select_properties, state_properties
 from conclave.runs.request import Request
+from conclave.runs.scope_text import Method
 from conclave.runs.verdict import Outcome, Run, Verdict
-
-DEFINITE = (Outcome.HOLDS, Outcome.VIOLATED, Outcome.MODEL_ERROR)
 
 
 def run_cross_checks(result: Run, engines: Sequence[str], seconds: float, memory: int) -> tuple[list[Verdict], bool]:
@@ -41,7 +41,15 @@ def run_cross_checks(result: Run, engines: Sequence[str], seconds: float, memory
         else:
             share = Deadline((deadline.remaining or 0.0) / (len(engines) - k))
         recheck = run_engine(
-            Request(result.model, result.name, properties=supported, memory=memory, deadline=share, known_depth=depth),
+            Request(
+                result.model,
+                result.name,
+                properties=supported,
+                memory=memory,
+                deadline=share,
+                known_depth=depth,
+                is_bounded=True,
+            ),
             engine,
         )
         interrupted |= recheck.interrupted
@@ -81,10 +89,10 @@ def contradictions(result: Run, cross_checks: Sequence[Verdict]) -> Iterator[Con
 
 
 def _contradict(a: Verdict, b: Verdict, scope: Scope | None) -> bool:
-    if a.outcome not in DEFINITE or b.outcome not in DEFINITE:
+    if not covers(a, [b]) or not covers(b, [a]):
         return False
-    if Outcome.MODEL_ERROR in (a.outcome, b.outcome) and (a.extent.excludes_errors or b.extent.excludes_errors):
-        return False
+    if a.beyond or b.beyond:  # only a proof that is about all runs speaks of one beyond the horizon
+        return any(v.outcome is Outcome.HOLDS and v.extent.method is Method.EVERY_N and not v.horizon for v in (a, b))
     if (a.outcome is Outcome.HOLDS) != (b.outcome is Outcome.HOLDS):
         return True
 

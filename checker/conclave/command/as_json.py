@@ -75,6 +75,7 @@ def verdict_as_dict(verdict: Verdict) -> dict[str, Any]:
             "states": verdict.extent.states,
             "steps": verdict.extent.steps if verdict.depth is None else verdict.depth,
             "horizon": bool(verdict.horizon),
+            "limits": [{"kind": limit.kind.value, "text": limit.text} for limit in verdict.limits],
             "confirmed": verdict.extent.is_confirmed,
         },
         "trace": None if verdict.trace is None else verdict.trace.names,
@@ -89,6 +90,8 @@ def verdict_as_dict(verdict: Verdict) -> dict[str, Any]:
 
     if verdict.reason:
         data["reason"] = verdict.reason
+    if verdict.beyond:
+        data["beyond"] = verdict.beyond
     if verdict.why:
         data["why"] = verdict.why
     if verdict.vacuous:

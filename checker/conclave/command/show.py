@@ -115,7 +115,7 @@ def verdicts_text(result: Run) -> str:
         if verdict.reason in shared:
             status = colorize("unknown", Outcome.UNKNOWN)
         else:
-            status = _status_text(verdict)
+            status = _status_text(verdict, result.verdicts[0])
         if type(result.model).__module__.startswith("conclave.models."):  # the user cannot edit a shipped model
             status = status.replace(" (see is_rightful)", "")
         lines.append(wrap_text(status, f"  {mark(verdict.outcome)} {verdict.property:<{width}}  ", width + 6))
@@ -270,7 +270,8 @@ def format_statistics(stats: Statistics) -> str:
     )
 
 
-def _status_text(verdict: Verdict) -> str:
+def _status_text(verdict: Verdict, first: Verdict) -> str:
+    """Describe a verdict. The scope of ``first`` is printed below, so its restrictions need no repeating."""
     text = colorize(verdict.outcome.value, verdict.outcome)
     if verdict.engine == EVERY_N and verdict.trace is not None:
         text += f" for n={verdict.trace.model.parameters['n']}"
@@ -282,8 +283,8 @@ def _status_text(verdict: Verdict) -> str:
     elif verdict.has_witness and verdict.trace is not None:
         where = format_length(verdict.trace) if len(verdict.trace) else "an initial state"
         text += f": reached in {where}"
-    elif verdict.outcome is Outcome.HOLDS and verdict.horizon:
-        text += " up to the horizon"
+    elif verdict.limit_qualifier and (verdict.horizon or verdict.limits != first.limits):
+        text += verdict.limit_qualifier
     elif verdict.reason:
         text += f": {reworded(verdict.reason)}"
 

@@ -153,7 +153,7 @@ def _verdict_summary(checked: SuiteResult, result: Run) -> str:
 
     parts = []
     if holding:
-        parts.append(f"{colorize(Outcome.HOLDS.sign, Outcome.HOLDS)} {len(holding)}")
+        parts.append(f"{colorize(Outcome.HOLDS.sign, Outcome.HOLDS)} {len(holding)}{_qualifiers(holding)}")
     if expected:
         names = ", ".join(map(_name_and_length, expected))
         parts.append(f"{colorize(expected[0].outcome.sign, expected[0].outcome)} as expected: {names}")
@@ -162,6 +162,15 @@ def _verdict_summary(checked: SuiteResult, result: Run) -> str:
         if v not in expected:
             parts.append(colorize(f"{v.outcome.sign} {v.property} {v.outcome.value}", v.outcome))
     return "  ".join(parts)
+
+
+def _qualifiers(holding: Sequence[Verdict]) -> str:
+    """Count what limits the properties that hold: " (3 up to the horizon, 1 vacuously)"."""
+    counts = Counter(verdict.limit_qualifier for verdict in holding if verdict.limit_qualifier)
+    counts.update(" vacuously" for verdict in holding if verdict.vacuous)
+    if not counts:
+        return ""
+    return f" ({', '.join(f'{count}{qualifier}' for qualifier, count in counts.items())})"
 
 
 def _name_and_length(verdict: Verdict) -> str:

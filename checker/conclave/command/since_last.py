@@ -21,7 +21,7 @@ Summaries = dict[str, dict[str, str]]
 def summarize(result: Run) -> dict[str, str]:
     summary = {}
     for verdict in result.verdicts:
-        text = verdict.outcome.value
+        text = verdict.outcome.value + verdict.qualifier
         if verdict.trace:
             text += f" in {plural(len(verdict.trace), 'step')}"
         summary[verdict.property] = text

@@ -93,7 +93,7 @@ def _describe_verdict(verdict: Verdict | None) -> str:
     if verdict is None:
         return "not checked"
     if verdict.trace is None:
-        return verdict.outcome.value + (" vacuously" if verdict.vacuous else "")
+        return verdict.outcome.value + verdict.qualifier
     if verdict.trace.loop_start is not None:
         return f"{verdict.outcome.value} by a run that goes on forever"
 

@@ -37,9 +37,10 @@ def outcome_badge(
     text = outcome.marked
     if expected:
         style += " expected"
-    if isinstance(verdict, Verdict) and verdict.vacuous:
-        style += " vacuous"
-        text += ", but vacuously"
+    if isinstance(verdict, Verdict):
+        text += verdict.qualifier
+        if verdict.vacuous:
+            style += " vacuous"
 
     return element("a" if href else "span", text, class_=style, href=href, title=title)
 
@@ -52,7 +53,7 @@ def property_chip(verdict: Verdict, section_id: str) -> Markup:
     """Return a link to the evidence, labeled with the property and the symbol of its outcome."""
     style = _mark_style(verdict.outcome)
     text = f"{verdict.outcome.sign} {verdict.property}"
-    title = verdict.outcome.value
+    title = verdict.outcome.value + verdict.limit_qualifier
     if verdict.vacuous:
         style += " vacuous"
         text += " (vacuously)"

@@ -2,6 +2,7 @@
 
 import multiprocessing
 import os
+import shlex
 import signal
 import sys
 from collections.abc import Iterator, Sequence
@@ -29,7 +30,7 @@ from conclave.runs.property_selection import select_properties
 from conclave.runs.request import Request
 from conclave.runs.subject import subject_class
 from conclave.runs.verdict import Run
-from conclave.suites.compare import SuiteResult, add_cross_checks, compare
+from conclave.suites.compare import SuiteResult, add_cross_checks, compare, depends_on_horizon
 from conclave.suites.suite import UNTIL, Configuration
 
 START_METHOD = "fork" if sys.platform.startswith("linux") else "spawn"
@@ -72,16 +73,42 @@ def check_one(configuration: Configuration, options: SuiteOptions) -> SuiteResul
                 "exhaustive": True,
             },
             has_company=True,
+            is_bounded=bool(configuration.bounded),
         )
 
         engine = configuration.engine
         result = _run(request if engine == EXPLORER else replace(request, options={}), configuration)
         checked = compare(configuration, result, options.properties)
+        if checked.differences and not checked.interrupted and _was_recorded_within_bounds(configuration, result):
+            checked = _excuse_if_true_within_bounds(checked, result, options)
         if not options.engines or checked.interrupted:
             return checked
         return add_cross_checks(checked, *run_cross_checks(result, options.engines, options.seconds, options.memory))
     except (UsageError, ModelMistake) as mistake:
         return SuiteResult(configuration, None, (), str(mistake), position=getattr(mistake, "position", None))
+
+
+def _was_recorded_within_bounds(configuration: Configuration, result: Run) -> bool:
+    is_recorded = bool(configuration.sizes or configuration.properties)
+    return is_recorded and configuration.bounded is None and depends_on_horizon(configuration, result)
+
+
+def _excuse_if_true_within_bounds(checked: SuiteResult, result: Run, options: SuiteOptions) -> SuiteResult:
+    """Let a configuration pass, with a warning, if the bounded model is still as it was recorded."""
+    configuration = checked.configuration
+    if not check_one(replace(configuration, bounded=True), replace(options, engines=())).as_expected:
+        return checked
+
+    parameters = [f"{name}={value}" for name, value in result.parameters.items()]
+    command = shlex.join(["conclave", "run", configuration.model, *parameters])
+    problem = f"the recorded results are true only within the bounds ({'; '.join(map(str, checked.differences))})"
+    remedy = f"see {command}; then use --record, or write bounded = true to ask about the bounded model alone"
+    warning = ModelWarning("beyond the horizon", problem, remedy, _position(configuration))
+    return replace(checked, run=replace(result, warnings=(*result.warnings, warning)), differences=())
+
+
+def _position(configuration: Configuration) -> Position:
+    return Position(str(configuration.suite.resolve()), configuration.line, 1)
 
 
 def _run(request: Request, configuration: Configuration) -> Run:
@@ -99,8 +126,7 @@ def _run(request: Request, configuration: Configuration) -> Run:
 
 
 def _ignored(refusal: NoEffect, configuration: Configuration) -> ModelWarning:
-    place = Position(str(configuration.suite.resolve()), configuration.line, 1)
-    return ModelWarning("no effect", str(refusal), "the configuration is checked without it", place)
+    return ModelWarning("no effect", str(refusal), "the configuration is checked without it", _position(configuration))
 
 
 def require_properties(configurations: Sequence[Configuration], names: Sequence[str]) -> None:

@@ -113,6 +113,14 @@ def compare(configuration: Configuration, result: Run, selected: Sequence[str] =
     return SuiteResult(configuration, result, tuple(differences))
 
 
+def depends_on_horizon(configuration: Configuration, result: Run) -> bool:
+    """Return whether the result may differ from that of a version which stopped at the horizon."""
+    if configuration.suite in suite_files():  # these are always of the present version
+        return False
+    is_program = subject_class(type(result.model)).machine_version is not None  # its last tick is Conclave's choice
+    return is_program or any(verdict.horizon or verdict.beyond for verdict in result.verdicts)
+
+
 def _is_of_earlier_machine(configuration: Configuration, result: Run) -> bool:
     present = subject_class(type(result.model)).machine_version
     return present is not None and (configuration.machine or 1) < present

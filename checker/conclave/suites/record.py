@@ -24,6 +24,7 @@ from conclave.suites.compare import (
     checked_properties,
     counterexample_lengths,
     dead_rules,
+    depends_on_horizon,
     sizes_entry,
 )
 from conclave.suites.suite import UNTIL, Configuration, read_suite
@@ -113,6 +114,8 @@ class _Change(NamedTuple):
             return Outcome.HOLDS.value if self.path[0] == "expect" else "nothing"
         if self.path == ("properties",):
             return ", ".join(value)
+        if isinstance(value, bool):
+            return str(value).lower()
         return str(value)
 
 
@@ -187,7 +190,8 @@ def _inputs(configuration: Configuration | None) -> Any:
     """Return the fields that determine a configuration's result, as opposed to its expectations."""
     if configuration is None:
         return None
-    return configuration.model, configuration.parameters, configuration.engine, (configuration.chances or {}).get(UNTIL)
+    goal = (configuration.chances or {}).get(UNTIL)
+    return configuration.model, configuration.parameters, configuration.engine, goal, bool(configuration.bounded)
 
 
 def _update_document(document: Any, checked: Sequence[SuiteResult], configurations: Collection[Configuration]) -> None:
@@ -265,8 +269,13 @@ def _with_results(configuration: Configuration, result: Run) -> Configuration:
         elif outcome is not Outcome.HOLDS and configuration.expected(name) is Outcome.HOLDS:
             because.setdefault(name, "")
 
+    bounded = configuration.bounded
+    if bounded is None and depends_on_horizon(configuration, result):
+        bounded = False
+
     return replace(
         configuration,
+        bounded=bounded,
         expect=outcomes,
         because=because,
         properties=tuple(checked_properties(result)),
@@ -291,6 +300,8 @@ def _entries(config: Configuration) -> dict[KeyPath, Any]:
     sizes = {(size,): number for size, number in config.sizes.items()}
     if config.machine is not None:
         sizes["machine",] = config.machine
+    if config.bounded is not None:
+        sizes["bounded",] = config.bounded
     return expect | table("because") | lists | sizes | table("counterexamples") | table("bounds") | table("chances")
 
 

@@ -13,6 +13,7 @@ A suite is a TOML file::
     never = ["trust_again"]               # rules that are expected never to be enabled
     large = true                          # checked only with --large
     engine = "bdd"                        # for too many states to enumerate; no sizes are recorded
+    bounded = true                        # asks about the bounded model alone; --record writes false
     properties = ["uniqueness"]           # the checked properties; dropping one is a difference
     states = 150                          # --record writes this and the other results
     machine = 2                           # for programs, the version of the virtual machine that gave the sizes
@@ -44,7 +45,7 @@ UNTIL = "until"
 
 _KEYS = {
     "name", "parameters", "expect", "because", "never", "properties", "large", "engine", "vacuous", "counterexamples",
-    "bounds", "chances", "machine", *SIZES,
+    "bounds", "chances", "machine", "bounded", *SIZES,
 }  # fmt: skip
 
 
@@ -73,6 +74,8 @@ class Configuration:
     engine: str = "explorer"
     machine: int | None = None
     """The version of the virtual machine with which the sizes of a program were recorded. The first wrote none."""
+    bounded: bool | None = None
+    """Whether nothing looks beyond the horizon. Versions up to 0.6.0 never did, and wrote no such key."""
 
     @property
     def line(self) -> int:
@@ -210,6 +213,7 @@ def _parse_configuration(path: Path, index: int, model: str, entry: Any, vacuous
         properties=tuple(map(normalize_property_name, get_names(entry, "properties", place))),
         engine=_parse_engine(entry, place),
         machine=as_int(entry["machine"], "machine", place) if "machine" in entry else None,
+        bounded=get_flag(entry, "bounded", place) if "bounded" in entry else None,
     )
 
 

@@ -104,6 +104,7 @@ class StepSimulator:
             reason = f"vacuously: {verdict.vacuous}"
         else:
             reason = verdict.reason or default_reason
+        reason = ", ".join(filter(None, [verdict.limit_qualifier.strip(), reason]))
 
         entry = {"property": printable(verdict.property), "outcome": verdict.outcome.value, "reason": printable(reason)}
         return entry | self.trace_json(verdict.trace)

@@ -47,6 +47,8 @@ def _add_cases(suite: ElementTree.Element, row: SuiteRow) -> None:
         case = _add_case(suite, row, verdict.property, verdict.seconds)
         if differences := row.differences_of(verdict.property):
             _add_text(case, "failure", _failure_details(row, verdict), message="; ".join(differences))
+        elif verdict.qualifier:
+            _add_text(case, "system-out", verdict.outcome.value + verdict.qualifier)
 
     seconds = 0.0 if row.run.figures is None else row.run.figures.total
     case = _add_case(suite, row, "sizes and rules", seconds)

@@ -34,6 +34,7 @@ from conclave.checking.run_engine import run_engine
 from conclave.checking.verdicts.unknown import SEARCH_ON, STOPPED_AT_ERROR, WILL_NOT_FIT, all_unknown, out_of_time
 from conclave.compiler.size_limits import too_many_initial
 from conclave.language.properties import NO_MODEL_ERROR, Scope
+from conclave.runs.covering import covers
 from conclave.runs.engine_names import AUTO, BDD, EXPLORER, POR
 from conclave.runs.progress import Progress
 from conclave.runs.property_selection import state_properties
@@ -291,8 +292,8 @@ class Portfolio:
         others = list(map(_reassign_model_error, self._worker_verdicts()))
         if any(v.overflow is not None for v in (*result.verdicts, *others)):  # some proofs ignore a full link
             others = [v for v in others if not _is_partial_proof(v)]
-        if any(v.outcome is Outcome.MODEL_ERROR for v in (*result.verdicts, *others)):
-            others = [v for v in others if not v.extent.excludes_errors]
+        known = [*result.verdicts, *others]
+        others = [v for v in others if v.outcome is Outcome.UNKNOWN or covers(v, known)]
         _require_agreement(result, others)
 
         # Later entries win, so each property gets its shortest counterexample, or the proof that says most.

@@ -24,6 +24,7 @@ from conclave.base.subprocess_worker import SubprocessWorker
 from conclave.checking.loading.find_model import loaded_from, models_in_file
 from conclave.checking.run_engine import run_engine
 from conclave.language.model import Model
+from conclave.runs.covering import covers
 from conclave.runs.progress import Progress
 from conclave.runs.request import Request
 from conclave.runs.verdict import Outcome, Verdict
@@ -167,7 +168,7 @@ class WorkerProcess:
 
         def on_verdict(verdict: Verdict) -> None:
             # The parent replays a counterexample, but it cannot detect a proof about a different source.
-            if verdict.trace is not None or has_same_source:
+            if verdict.trace is not None or (has_same_source and covers(verdict)):
                 send(WorkerVerdict(verdict.property, verdict.outcome, to_bytes(verdict)))
 
         def on_progress(progress: Progress) -> None:
