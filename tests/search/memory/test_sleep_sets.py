@@ -3,8 +3,7 @@
 from __future__ import annotations
 
 from collections import Counter
-from itertools import islice
-from itertools import count
+from itertools import count, islice
 from random import Random
 from typing import Any
 
