@@ -4,11 +4,12 @@ from __future__ import annotations
 
 import errno
 import os
+import re
 from pathlib import Path
 
 import pytest
 
-from conclave.base.cache import cache_directory, read_cached, write_cached
+from conclave.base.cache import cache_directory, evict, read_cached, write_cached
 
 pytestmark = pytest.mark.quick
 
@@ -47,3 +48,51 @@ def test_a_full_disk_leaves_nothing_behind(folders: tuple[Path, Path], monkeypat
     assert not write_cached(path, b"something")
     assert read_cached(path) is None
     assert not [path for folder in folders for path in folder.rglob("*") if path.is_file()]
+
+
+@pytest.mark.parametrize(
+    "link", ["usual/found", "usual/found/1", "{fallback}", "{fallback}/found", "{fallback}/found/1"]
+)
+def test_no_link_is_followed(folders: tuple[Path, Path], tmp_path: Path, link: str) -> None:
+    """The link leads to a copy of a cache, so neither names nor checksums protect its files."""
+    path = cache_directory() / "found" / "1"
+    write_cached(path, b"kept")
+    copy = folders[0].rename(tmp_path / "copy")
+    content = (copy / "found" / "1").read_bytes()
+    if "fallback" in link:
+        folders[0].write_text("not a folder")
+
+    source = tmp_path / link.format(fallback=f"temporary/conclave-{os.getuid()}")
+    source.parent.mkdir(parents=True, exist_ok=True)
+    source.symlink_to(copy / link.partition("/")[2])
+
+    assert read_cached(path) is None
+    write_cached(path, b"other")
+    evict(path.parent, re.compile(r"\d"), 0)
+    assert (copy / "found" / "1").read_bytes() == content
+
+
+def test_only_entries_are_evicted(folders: tuple[Path, Path]) -> None:
+    folder = cache_directory() / "found"
+    for name in ("1", "copy of 1"):
+        write_cached(folder / name, b"something")
+    (folder / "2").write_text("a file of the user")
+    (folder / "3").mkdir()
+
+    evict(folder, re.compile(r"\d"), 0)
+    assert sorted(path.name for path in folder.iterdir()) == ["2", "3", "copy of 1"]
+
+
+@pytest.mark.parametrize(("other_user", "mode"), [(1, 0o700), (0, 0o777)])
+def test_a_fallback_that_others_control_is_not_used(
+    folders: tuple[Path, Path], monkeypatch: pytest.MonkeyPatch, other_user: int, mode: int
+) -> None:
+    user = os.getuid() + other_user
+    monkeypatch.setattr(os, "getuid", lambda: user)
+    folders[0].write_text("not a folder")
+    fallback = folders[1] / f"conclave-{user}"
+    fallback.mkdir()
+    fallback.chmod(mode)
+
+    assert not write_cached(cache_directory() / "one", b"something")
+    assert not [*fallback.iterdir()]

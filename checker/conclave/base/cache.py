@@ -3,10 +3,12 @@
 import contextlib
 import hashlib
 import os
+import re
+import stat
 import tempfile
 from pathlib import Path
 
-from conclave.base.replace_file import replace_file
+from conclave.base.replace_file import write_and_rename
 
 _DIGEST_BYTES = hashlib.sha256().digest_size
 
@@ -27,11 +29,32 @@ def _fallback_directory() -> Path:
 
 
 def cache_locations(path: Path) -> list[Path]:
-    """Return a path in the cache, followed by its fallback for when the cache is not writable."""
+    """Return a path in the cache, followed by its fallback for when the cache is not writable.
+
+    A place is left out if a link or another user's folder is on the way to it.
+    """
+    roots = [cache_directory()]
+    with contextlib.suppress(OSError):  # there is no directory for temporary files
+        roots.append(_fallback_directory())
+
+    relative = path.relative_to(roots[0])
+    safe = []
+    for root in dict.fromkeys(roots):
+        # The user chooses the usual directory, which may be a link. Anybody can prepare the fallback.
+        is_fallback = root in roots[1:]
+        has_link = any(os.path.islink(root / part) for part in (relative, *relative.parents[:-1]))
+        if not has_link and not (is_fallback and _is_foreign(root)):
+            safe.append(root / relative)
+    return safe
+
+
+def _is_foreign(directory: Path) -> bool:
+    """Return whether something is there that is not a folder of this user, or to which everybody can write."""
     try:
-        return list(dict.fromkeys([path, _fallback_directory() / path.relative_to(cache_directory())]))
-    except OSError:  # there is no directory for temporary files
-        return [path]
+        status = directory.lstat()
+    except OSError:
+        return False
+    return not stat.S_ISDIR(status.st_mode) or status.st_uid != os.getuid() or bool(status.st_mode & stat.S_IWOTH)
 
 
 def read_cached(path: Path) -> bytes | None:
@@ -41,7 +64,23 @@ def read_cached(path: Path) -> bytes | None:
 
 def write_cached(path: Path, content: bytes) -> bool:
     """Cache ``content`` atomically, and return whether that succeeded."""
-    return any(_write(location, content) for location in cache_locations(path))
+    return any(_write(path, location, content) for location in cache_locations(path))
+
+
+def evict(directory: Path, names: re.Pattern[str], max_bytes: int) -> None:
+    """Delete the oldest entries in a folder of the cache, until at most ``max_bytes`` are left.
+
+    An entry is a plain file of this user with one of the ``names``, and with the checksum that ``write_cached`` adds.
+    """
+    for location in cache_locations(directory):
+        with contextlib.suppress(OSError):
+            named = [(path.lstat(), path) for path in location.iterdir() if names.fullmatch(path.name)]
+            files = [(status, path) for status, path in named if stat.S_ISREG(status.st_mode)]
+            size = 0
+            for status, path in sorted(files, key=lambda file: -file[0].st_mtime):
+                size += status.st_size
+                if size > max_bytes and _read(path) is not None:
+                    path.unlink(missing_ok=True)
 
 
 def _read(path: Path) -> bytes | None:
@@ -61,10 +100,14 @@ def _read(path: Path) -> bytes | None:
     return payload
 
 
-def _write(path: Path, content: bytes) -> bool:
+def _write(path: Path, location: Path, content: bytes) -> bool:
+    depth = len(path.relative_to(cache_directory()).parts)
     try:
-        path.parent.mkdir(mode=0o700, parents=True, exist_ok=True)
-        replace_file(path, hashlib.sha256(content).digest() + content)
+        for folder in reversed(location.parents[:depth]):
+            folder.mkdir(mode=0o700, parents=True, exist_ok=True)
+        if location not in cache_locations(path):  # another user has made the folder meanwhile
+            return False
+        write_and_rename(location, hashlib.sha256(content).digest() + content)
     except OSError:
         return False
     return True

@@ -38,10 +38,11 @@ def replace_file(path: Path, content: str | bytes) -> None:
     if path.exists() and not path.is_file():
         path.write_bytes(data)
         return
-    _write_and_rename(path.resolve(), data)  # resolving preserves symbolic links
+    write_and_rename(path.resolve(), data)  # resolving preserves symbolic links
 
 
-def _write_and_rename(path: Path, data: bytes) -> None:
+def write_and_rename(path: Path, data: bytes) -> None:
+    """Put a new file at ``path``. A symbolic link there is replaced, not followed."""
     # A renaming is atomic only within one file system, so the temporary file is in the same folder.
     handle, temporary = tempfile.mkstemp(dir=path.parent, prefix=f".{path.name}.")
     try:

@@ -25,8 +25,10 @@ class SentFiles:
         import shutil
 
         global _sent
-        _sent = self
         old_cwd = Path.cwd()
+        if self.content:
+            _root().mkdir(mode=0o700)  # this fails if the name is taken, so only our own folder is removed
+        _sent = self
 
         try:
             if self.content:
@@ -34,12 +36,12 @@ class SentFiles:
             yield
         finally:
             os.chdir(old_cwd)
-            shutil.rmtree(_root(), ignore_errors=True)
+            if self.content:
+                shutil.rmtree(_root(), ignore_errors=True)
             _sent = None
 
     def _write(self) -> None:
         """Write the files below ``_root`` and change to the sender's working directory there."""
-        _root().mkdir(mode=0o700)
         for path, content in self.content.items():
             local_path(path).parent.mkdir(parents=True, exist_ok=True)
             local_path(path).write_bytes(content)

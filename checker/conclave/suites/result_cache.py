@@ -18,7 +18,7 @@ from functools import cache
 from importlib.metadata import PackageNotFoundError, requires, version
 from pathlib import Path
 
-from conclave.base.cache import cache_directory, cache_locations, read_cached, write_cached
+from conclave.base.cache import cache_directory, evict, read_cached, write_cached
 from conclave.base.errors import ConclaveError
 from conclave.checking.loading.dependencies import are_untouched, checker_files, dependencies_of, is_as_loaded
 from conclave.checking.loading.find_model import find_model
@@ -29,8 +29,8 @@ from conclave.suites.compare import SuiteResult, add_cross_checks, compare
 from conclave.suites.suite import UNTIL, Configuration
 
 MAX_CACHE_BYTES = 64 << 20
-
 """Beyond this size, the least recently used entries are evicted."""
+_ENTRY_NAME = re.compile("[0-9a-f]{32}")
 _FLUSH_SECONDS = 1.0
 """Minimum interval between writes, each of which examines hundreds of source files."""
 
@@ -63,8 +63,7 @@ def check_changed(
 
     if misses:
         next(fresh, None)  # exhaust the generator to shut down its processes
-        for directory in cache_locations(_directory()):
-            _evict(directory)
+        evict(_directory(), _ENTRY_NAME, MAX_CACHE_BYTES)
 
 
 def _directory() -> Path:
@@ -160,13 +159,3 @@ def _store(results: Mapping[Path, SuiteResult]) -> None:
         files = _model_files(checked.configuration.model)
         if files is not None and all(map(is_as_loaded, files)):
             write_cached(path, to_bytes(checked))
-
-
-def _evict(directory: Path) -> None:
-    with contextlib.suppress(OSError):
-        files = sorted(((path.stat(), path) for path in directory.iterdir()), key=lambda file: -file[0].st_mtime)
-        size = 0
-        for status, path in files:
-            size += status.st_size
-            if size > MAX_CACHE_BYTES:
-                path.unlink(missing_ok=True)

@@ -51,7 +51,7 @@ class BackgroundOptimizer:
     def _start(self) -> bool:
         """Start the process unless another one holds the lock. Return False if no cache location is writable."""
         for location in cache_locations(self._path):
-            with suppress(OSError), location.with_name(f"{location.name}-lock").open("wb") as lock:
+            with suppress(OSError), location.with_name(f"{location.name}-lock").open("ab") as lock:
                 with suppress(BlockingIOError):
                     fcntl.flock(lock, fcntl.LOCK_EX | fcntl.LOCK_NB)
                     self._process = subprocess.Popen(

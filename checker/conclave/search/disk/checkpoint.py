@@ -96,6 +96,7 @@ class Checkpoint:
         text = json.dumps(body, sort_keys=True)
 
         path = self.directory / _NEW_MANIFEST
+        path.unlink(missing_ok=True)  # opening would follow a link
         with path.open("w") as file:
             json.dump({"digest": _digest(text), "body": text}, file)
             file.flush()
@@ -174,7 +175,7 @@ class Checkpoint:
         self._lock.close()
 
     def _remove_all_but(self, names: Container[str]) -> None:
-        for path in self.directory.glob("*" + SUFFIX):
+        for path in filter(_is_state_file, list(self.directory.iterdir())):
             if path.name not in names:
                 path.unlink()
 
@@ -215,10 +216,15 @@ class Checkpoint:
         return UsageError(f"the checkpoint in {self.directory} is {description}; {remedy}")
 
 
+def _is_state_file(path: Path) -> bool:
+    """Return whether a file has a name that ``FileStore`` gives."""
+    return path.suffix == SUFFIX and path.stem.isdecimal()
+
+
 def _reject_foreign_files(directory: Path) -> None:
     """Raise ``UsageError`` if ``directory`` is not a checkpoint and contains unrelated files."""
     paths = list(directory.iterdir())
-    if any(path.suffix == SUFFIX or (path.name == _MANIFEST and _looks_like_manifest(path)) for path in paths):
+    if any(_is_state_file(path) or (path.name == _MANIFEST and _looks_like_manifest(path)) for path in paths):
         return
 
     others = [path for path in paths if path.name != _LOCK]

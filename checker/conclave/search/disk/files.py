@@ -126,6 +126,8 @@ def load_verified(directory: Path, entry: dict[str, Any]) -> RowFile:
     file = RowFile(directory / entry["name"], entry["rows"], entry["width"], np.zeros(0, np.uint64), entry["digest"])
     digest = hashlib.blake2b(digest_size=16)
     index = []
+    if file.path.parent != directory or file.path.suffix != SUFFIX:  # the search deletes the file when it is done
+        raise UsageError(f"the checkpoint in {directory} is damaged: {entry['name']} is not one of its files")
 
     with suppress(OSError):
         for block in file.blocks():
