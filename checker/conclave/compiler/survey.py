@@ -40,14 +40,14 @@ class Observations:
 
     witnesses: instances that together run all of ``nodes``, each as the name of its rule and its arguments.
     nodes: the statements and elements of comprehensions that were executed.
-    dead_readers: the rules that may depend on counters that the states omit, and None for the predicates. They are
-        executed in full, since the verdicts rely on the analysis of ``dead_counters.py``.
+    counter_users: the rules that read or write counters, and None for the predicates. They are executed in full:
+        Python sees only normalized counters, and the compiler alone shows that their true values make no difference.
     """
 
     states: Sequence[State]
     witnesses: set[tuple[str, tuple[Plain, ...]]] = field(default_factory=set)
     nodes: set[core.Node] = field(default_factory=set)
-    dead_readers: set[str | None] = field(default_factory=set)
+    counter_users: set[str | None] = field(default_factory=set)
 
 
 class Survey(Compiler):
@@ -78,7 +78,7 @@ class Survey(Compiler):
         for r, group in groupby(self._candidates(), lambda candidate: candidate.rule):
             name = self.model.rules[r].name
             candidates = list(group)
-            if name in self._observed.dead_readers:
+            if name in self._observed.counter_users:
                 needed.update(candidates)
             needed.update(c for c in candidates if (name, _values(c)) in self._observed.witnesses)
             needed.add(candidates[0])
@@ -129,7 +129,7 @@ class Survey(Compiler):
         if candidate not in self._needed and candidate not in self._executions and self.cells.meter.work > _SPARE_WORK:
             return None, set()
 
-        self._is_exact = self.model.rules[candidate.rule].name in self._observed.dead_readers
+        self._is_exact = self.model.rules[candidate.rule].name in self._observed.counter_users
         try:
             return super()._execute(candidate)
         finally:
@@ -137,7 +137,7 @@ class Survey(Compiler):
 
     def predicate(self, name: str, function: Callable[..., Any], arguments: Sequence[Any] = ()) -> Predicate:
         was_exact = self._is_exact
-        self._is_exact |= None in self._observed.dead_readers
+        self._is_exact |= None in self._observed.counter_users
         try:
             return super().predicate(name, function, arguments)
         finally:

@@ -96,14 +96,14 @@ class _Group:
 class PruningInterpreter(Interpreter):
     """Use it while ``marks.code`` is applied: ``enter`` a state, then ask about it. It may raise ``TooMuchWork``.
 
-    dead_readers: the rules that have read a counter that the states omit, and None if a predicate has.
+    counter_users: the rules that have read or written a variable with counters, and None if a predicate has.
     """
 
     def __init__(self, model: Model, marks: Marks) -> None:
         super().__init__(model)
         self._code = Instrumentation({})  # swapping the code for each step would be slow
         self._marks = marks
-        self.dead_readers: set[str | None] = set()
+        self.counter_users: set[str | None] = set()
 
         self._arguments = {
             rule.name: [[Argument(p.name, p.type, value) for value in p.values()] for p in rule.parameters]
@@ -115,6 +115,8 @@ class PruningInterpreter(Interpreter):
         self._predicates: dict[Any, _Memo[tuple[bool | None]]] = {}
         self._numbers: dict[Any, int] = {}
         self._reads: set[Location] = set()
+        self._accessed: set[str] = set()
+        self._with_counters = {variable.name for variable in model.counting}
         self._attempts = 0
         self._has_repeated = False
 
@@ -124,7 +126,6 @@ class PruningInterpreter(Interpreter):
         self._marks.reset()
         self.dead = {(var.name, k) for var in model.counting for k in dead_indices(model, var)}
         """The locations of the counters that this state omits."""
-        self._dead_variables = {location[:1] for location in self.dead}
 
         self._state = state
         values = dict(zip(model.variables, state, strict=True))
@@ -137,6 +138,7 @@ class PruningInterpreter(Interpreter):
         variables = TrackedVariables(self._tracked)
         variables.types = self.model.variables
         variables.reads = self._reads
+        variables.accessed = self._accessed
         vars(self.model)["_state"] = variables
 
     def live_steps(self, rule: Rule) -> list[tuple[Step, Effect]]:
@@ -145,6 +147,8 @@ class PruningInterpreter(Interpreter):
         if rule.network is not None:
             deliverable = self._deliverable(rule, self._state)
             links = [(ends, [(message,) for message in messages]) for ends, messages in deliverable]
+        if rule.network in self._with_counters:  # the message is an argument
+            self.counter_users.add(rule.name)
 
         steps = []
         for ends, messages in links:
@@ -167,7 +171,6 @@ class PruningInterpreter(Interpreter):
         known = min(group.survivors.recall(self._codes), key=lambda entry: len(entry[1]), default=None)
         if known is not None:
             reads, parts = known
-            self._note_reads(group.rule.name, reads)
             first = None
         else:
             first = first or self._effect(self._step(group, [k or 0 for k in group.chosen]))
@@ -236,23 +239,21 @@ class PruningInterpreter(Interpreter):
         self._count_attempt()
         self._marks.reset()
         self._reads.clear()
+        self._accessed.clear()
         model = self.model
         obstacle = self.obstacle(self._state, step)
         if isinstance(obstacle, ModelMistake):
             raise obstacle
+        self._note_counter_use(step.rule)
         if obstacle is not None:
             # After a failed assertion, the step has run again in code without marks, which may read all arguments.
             unseen = [mark for mark in self._parameter_marks[step.rule] if mark is not None and self._has_repeated]
             reads = frozenset(self._reads)
-            self._note_reads(step.rule, reads)
             self._has_repeated = False
             return Effect(type(obstacle), reads, (*self._marks.passed, *unseen))
 
         after = zip(self._state, self._tracked.values(), dict.values(vars(model)["_state"]), strict=True)
         raw = tuple(old if value is unchanged else untracked(value) for old, unchanged, value in after)
-        if self.dead:
-            hash(raw)  # a map that was copied into a message or a record counts as read
-            self._note_reads(step.rule, self._reads)
 
         model.load(raw)
         minima = counter_minima(model) if self._kinds else {}
@@ -264,20 +265,20 @@ class PruningInterpreter(Interpreter):
         self._has_repeated = True
         return super()._is_disabled_later(state, step, failed)
 
-    def _note_reads(self, reader: str | None, reads: Footprint | set[Location]) -> None:
-        if self.dead and any(read[:2] in self.dead or read in self._dead_variables for read in reads):
-            self.dead_readers.add(reader)
+    def _note_counter_use(self, user: str | None) -> None:
+        if not self._accessed.isdisjoint(self._with_counters):
+            self.counter_users.add(user)
 
     def holds(self, predicate: Callable[[Any], Any], passed: set[int]) -> bool | None:
         """Return the value of a predicate, or None if it is a model error. Its marks are added to ``passed``."""
         memo = self._predicates.setdefault(predicate, _Memo())
-        for reads, (known,) in memo.recall(self._codes):
-            self._note_reads(None, reads)
+        for _, (known,) in memo.recall(self._codes):
             return known
 
         check_deadlines()
         self._marks.reset()
         self._reads.clear()
+        self._accessed.clear()
         self._load(self._state)
         try:
             value: bool | None = bool(predicate(self.model))
@@ -287,6 +288,6 @@ class PruningInterpreter(Interpreter):
             value = None
 
         passed.update(self._marks.passed)
-        self._note_reads(None, self._reads)
+        self._note_counter_use(None)
         memo.remember(self._codes, frozenset(self._reads), (value,))
         return value

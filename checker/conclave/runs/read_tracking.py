@@ -64,8 +64,15 @@ class TrackedVariables(dict[str, Plain]):
 
     types: Mapping[str, Type]
     reads: set[Location]
+    accessed: set[str]
+    """The variables that are read or written, in whole or in part."""
+
+    def __setitem__(self, name: str, value: Plain) -> None:
+        self.accessed.add(name)
+        dict.__setitem__(self, name, value)
 
     def __getitem__(self, name: str) -> Plain:
+        self.accessed.add(name)
         value = dict.__getitem__(self, name)
         if type(value) is not _Entries or value.location != (name,):
             self.reads.add((name,))

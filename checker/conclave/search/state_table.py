@@ -46,7 +46,7 @@ class StateTable:
         self.steps: list[list[tuple[int, Step, Effect]]] = []
         self.failing: set[int] = set()
         self.passed: set[int] = set()
-        self.observed = Observations(self.states, dead_readers=self._interpreter.dead_readers)
+        self.observed = Observations(self.states, counter_users=self._interpreter.counter_users)
 
         self._live: dict[State, list[Step]] = {}
         self._dead: list[set[tuple[str, int]]] = []
@@ -101,7 +101,7 @@ class StateTable:
             for _, step, effect in steps if dead else ():
                 target = len(self._dead) if effect.successor is None else self.numbers[effect.successor]
                 if target < len(self._dead) and not dead <= self._dead[target]:
-                    self.observed.dead_readers.add(step.rule)
+                    self.observed.counter_users.add(step.rule)
 
     def _audit(self) -> None:
         """Have the plain interpreter confirm that some of the skipped steps are disabled."""

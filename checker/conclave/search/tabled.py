@@ -71,6 +71,9 @@ class NeedsCompiler(Exception):
 
 def tabulate(model: Model, properties: Sequence[Property], max_states: int) -> TabledSystem:
     """Explore a model with its own Python. Raises ``TooMuchWork`` or ``NeedsCompiler``."""
+    if model.counting and any(prop.is_about_steps for prop in properties):
+        raise NeedsCompiler  # how these use counters shows only with all instances
+
     marks = Marks(model)
     ignored = {variable.name for variable in model.counting if variable.is_per_node}
     try:
@@ -81,9 +84,6 @@ def tabulate(model: Model, properties: Sequence[Property], max_states: int) -> T
             results = [table.evaluate(prop.function, prop.function) for prop in properties]
             for prop, (_, nodes) in zip(properties, results, strict=True):
                 table.observed.nodes |= set() if prop.is_about_steps else nodes
-
-            if None in table.observed.dead_readers and any(prop.is_about_steps for prop in properties):
-                raise NeedsCompiler  # whether these depend on dead counters shows only with all instances
 
             survey = Survey(model, table.observed)
             sketch = survey.sketch(properties)

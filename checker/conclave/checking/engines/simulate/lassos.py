@@ -17,6 +17,7 @@ import numpy as np
 from conclave.base.deadline import check_deadlines
 from conclave.base.errors import ModelFault
 from conclave.counterexamples.confirm import Observer, confirm_lasso
+from conclave.language.formulas.formula import atoms_of
 from conclave.liveness.ltl.lasso_check import ObservedRun, Position, evaluate, starved_groups
 from conclave.runs.replay import ReplayError, replay
 from conclave.search.random_walk import Walker
@@ -54,9 +55,16 @@ class _Visit(NamedTuple):
 
 
 class LassoFinder:
-    """Examines runs for one formula with resolved atoms. ``work`` is its cost so far, in native steps."""
+    """Examines runs for one formula with resolved atoms. ``work`` is its cost so far, in native steps.
+
+    Raises ``ModelMistake`` for an atom that the compiler refuses.
+    """
 
     def __init__(self, native: NativeSystem, formula: Formula) -> None:
+        # The interpreter accepts any Python, even a test of a counter's value, which normalized states do not keep.
+        for atom in atoms_of(formula).values():
+            native.system.compile_predicate(atom.name, atom.predicate, atom.arguments)
+
         self.work = 0.0
         self._native = native
         self.formula = formula
