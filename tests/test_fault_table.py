@@ -14,13 +14,14 @@ from pathlib import Path
 from typing import Any
 
 from conclave.checking.loading.find_model import find_model, name_of, shipped_models
+from conclave.language.classes.referenced_names import is_mentioned
 from conclave.language.election import Election
 from conclave.language.parameter_text import instantiate, parameters_from_keywords
 from conclave.runs.election_properties import election_property_names, unclaimed_properties
 from conclave.runs.property_selection import select_properties
 from conclave.runs.verdict import Outcome
 from conclave.suites.suite import Configuration, read_suite, suite_files
-from conclave.tolerance.faults import GENERAL, NO_FAULT, Fault, faults_of, switched_off, why_no_effect
+from conclave.tolerance.faults import GENERAL, NO_FAULT, Fault, faults_of, switched_off, why_refused
 from conclave.tolerance.rows import telling
 
 PAGE = Path(__file__).parent.parent / "docs" / "algorithms.md"
@@ -141,7 +142,10 @@ def cell(row: Row, fault: Fault) -> str:
 
 
 def has(row: Row, fault: Fault) -> bool:
-    return not why_no_effect(find_model(row.model), {}, fault)
+    cls = find_model(row.model)
+    if "wrong_suspicions" in fault.values and not any(is_mentioned(cls, name) for name in ("suspects", "suspected")):
+        return False
+    return not why_refused(cls, {}, fault)
 
 
 def line(cells: list[str]) -> str:

@@ -112,6 +112,7 @@ def test_a_program_gets_only_faults_that_it_can_notice(capsys: pytest.CaptureFix
         ("pause", Outcome.VIOLATED),
     ]
     assert {"lost message", "partition", "clock skew", "preempted thread"} <= table.not_tried.keys()
+    assert not table.notes
 
     violation = table.row("pause").violated["uniqueness"]
     shown = as_json(capsys, *shlex.split(violation.command)[1:])

@@ -171,6 +171,12 @@ def _row_as_dict(row: FaultRow) -> dict[str, Any]:
         "verdict": row.outcome.value,
         "violated": violated,
         "holds": list(row.holding),
+        "vacuous": dict(row.vacuous),
+        "limits": {
+            name: [{"kind": limit.kind.value, "text": limit.text} for limit in limits]
+            for name, limits in row.limits.items()
+        },
+        "never_enabled": list(row.never_enabled),
         "unknown": list(row.undecided),
         "reason": row.reason,
         "command": row.command,

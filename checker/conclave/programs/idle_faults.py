@@ -7,7 +7,8 @@ from conclave.language.faults.links import NoEffect
 from conclave.language.network import ANY
 from conclave.programs.config import ProgramConfig
 from conclave.programs.machine.peers import CONNECTS
-from conclave.programs.machine.traits import SKEWED
+from conclave.programs.machine.scheduler import NO_PREEMPTION, PREEMPTION_POINTS
+from conclave.programs.machine.traits import CLOCKS_AGREE, SKEWED
 from conclave.programs.model import ProgramSystem
 from conclave.programs.world import World
 from conclave.runs.verdict import Outcome, Run
@@ -27,7 +28,7 @@ def reject_idle_faults(result: Run) -> Run:
             continue
         problem = f"{name}={parameter.show(model.parameters[name])} has no effect on {type(model).__name__}: {reason}"
         if outcomes <= {Outcome.HOLDS, Outcome.UNKNOWN}:
-            raise NoEffect(name, problem)
+            raise NoEffect(name, problem, reason)
         warn(model, ModelWarning("no effect", problem, "leave it out"))
     return result
 
@@ -46,9 +47,9 @@ def unnoticed_faults(world: World, n: int) -> dict[str, str]:
         reasons["delays"] = "no process has used the network"
 
     # Where a program relies on the absence of these two, the assumptions of its verdicts name them.
-    if SKEWED not in world.features and not any("skew=" in line for line in world.assumptions):
+    if SKEWED not in world.features and CLOCKS_AGREE not in world.assumptions:
         reasons["skew"] = "no process has read the wall clock"
-    if not any("preempt" in line for line in world.assumptions):
+    if world.assumptions.isdisjoint((NO_PREEMPTION, PREEMPTION_POINTS)):
         reasons["preemptions"] = "no process has started a thread"
     return reasons
 

@@ -67,10 +67,6 @@ class TrackedVariables(dict[str, Plain]):
     accessed: set[str]
     """The variables that are read or written, in whole or in part."""
 
-    def __setitem__(self, name: str, value: Plain) -> None:
-        self.accessed.add(name)
-        dict.__setitem__(self, name, value)
-
     def __getitem__(self, name: str) -> Plain:
         self.accessed.add(name)
         value = dict.__getitem__(self, name)
@@ -79,6 +75,7 @@ class TrackedVariables(dict[str, Plain]):
         return value
 
     def __setitem__(self, name: str, value: Plain) -> None:
+        self.accessed.add(name)
         dict.__setitem__(self, name, tracked(self.types[name], value, (name,), self.reads))
 
     def values(self) -> Iterator[Plain]:  # type: ignore[override]

@@ -2,19 +2,21 @@
 
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
+from itertools import combinations
 from typing import Any
 
 from conclave.base.errors import UsageError
-from conclave.language.classes.bytecode import declaration_dependencies, functions_of
+from conclave.language.classes.bytecode import declaration_dependencies
 from conclave.language.classes.marks import mark_value
 from conclave.language.classes.referenced_names import names_in, reachable_names
 from conclave.language.compatibility.additions import is_leftover_parameter, is_shadowed
 from conclave.language.faults.fault_bounds import budget_parameter
-from conclave.language.model import Model
+from conclave.language.faults.links import NoEffect
+from conclave.language.model import Model, RuleAction
 from conclave.language.network import ANY, FIFO, Network
 from conclave.language.parameter_text import instantiate
 from conclave.language.params import Parameter
-from conclave.language.partitions import Partitions, Topology
+from conclave.language.partitions import Topology
 from conclave.language.party import party_argument
 from conclave.language.rules import RuleKind, RuleMark
 from conclave.programs.program import SHARED_PARTY
@@ -23,10 +25,16 @@ from conclave.runs.scope_text import belongs_to_environment
 
 @dataclass(frozen=True)
 class Fault:
-    """One fault, or two at once. ``values`` has the parameters that switch it on."""
+    """One fault, or two at once. ``values`` has the parameters that switch it on.
+
+    rule: the model's own ``@fault``, if it is one.
+    is_variant: whether this is a further choice among parameters that may switch it on. It gets a row if they do.
+    """
 
     name: str
     values: Mapping[str, Any]
+    rule: str = ""
+    is_variant: bool = False
 
     def combined_with(self, other: "Fault") -> "Fault":
         values = dict(self.values)
@@ -35,10 +43,12 @@ class Fault:
                 values[name] += value
             else:
                 values[name] = value
-        return Fault(f"{self.name}, twice" if other == self else f"{self.name} + {other.name}", values)
+        title = f"{self.name}, twice" if other == self else f"{self.name} + {other.name}"
+        return Fault(title, values, is_variant=self.is_variant or other.is_variant)
 
 
 NO_FAULT = Fault("no fault", {})
+NO_FURTHER_FAULT = Fault("no further fault", {})
 
 GENERAL = (
     Fault("crash", {"crashes": 1}),
@@ -63,9 +73,10 @@ GENERAL = (
 
 _OFF = {**{name: 0 for fault in GENERAL for name in fault.values}, "order": FIFO, "links": Topology.ALL}
 _ENVIRONMENT = ("conclave.language.", "conclave.actors.", "conclave.programs.")
-_OF_LINKS = ("partitions", "broken_links", "cut_links")
+_MAX_CHOSEN = 3
+"""Of the possible switches of one fault, so many are combined in every way. All of them together are tried, too."""
+_ACTION_BUDGETS = {RuleAction.LOSE: "losses", RuleAction.DUPLICATE: "duplicates"}
 _REFUSALS = {
-    **dict.fromkeys(("losses", "duplicates", "order"), "no network takes these parameters"),
     "pauses": "no step with prompt=True races with a timer",
     "hangs": "no step has may_hang=True",
     "drift": "no timer runs on the clock of a node",
@@ -77,7 +88,8 @@ def faults_of(cls: type[Model]) -> list[Fault]:
     """Return one of each fault that a model has a parameter for: those of the environment, then its own."""
     general = _general_parameters(cls)
     faults = [fault for fault in GENERAL if general >= fault.values.keys()]
-    for fault in (*_of_parties(cls), *_of_networks(cls), *_of_rules(cls)):
+    own = (*_of_parties(cls), *_of_networks(cls), *_of_rules(cls))
+    for fault in sorted(own, key=lambda fault: fault.is_variant):
         if not general & fault.values.keys() and all(fault.values != known.values for known in faults):
             faults.append(fault)
 
@@ -93,7 +105,8 @@ def switched_off(cls: type[Model]) -> dict[str, Any]:
     """Return each parameter that allows a fault, with the value that allows none."""
     values = {name: off for name, off in _OFF.items() if name in _general_parameters(cls)}
     for fault in faults_of(cls):
-        for name in fault.values.keys() - values.keys():
+        # A parameter that the algorithm reads, too, may choose a variant of it, and so keeps its value.
+        for name in set(_switches(cls, fault.rule) if fault.rule else fault.values) - values.keys():
             default = cls.declared_parameters[name].default
             values[name] = FIFO if isinstance(default, type(FIFO)) else type(default)(0)
     return {name: off for name, off in values.items() if accepts(cls.declared_parameters[name], off)}
@@ -114,23 +127,24 @@ def has_no_fault(model: Model) -> bool:
     return bool(off) and is_off and not permanent_faults(model)
 
 
-def why_no_effect(cls: type[Model], given: Mapping[str, Any], fault: Fault) -> str:
-    """Return why a fault cannot affect a model of rules with the parameters ``given``; empty if it can."""
+def why_refused(cls: type[Model], given: Mapping[str, Any], fault: Fault) -> str:
+    """Return why a model of rules with the parameters ``given`` refuses a fault; empty if it can be checked."""
     try:
-        model = instantiate(cls, {**given, **fault.values})
+        instantiate(cls, {**given, **fault.values})
+    except NoEffect as refusal:
+        return refusal.reason
     except UsageError as refusal:
         return next((_REFUSALS[name] for name in fault.values if name in _REFUSALS), str(refusal))
-
-    general = _general_parameters(cls) & fault.values.keys()
-    read = _names_read(cls)
-    if general & read:
-        return ""
-    if "wrong_suspicions" in general and not read & {"suspects", "suspected", "suspect_wrongly"}:
-        return "no step asks suspects()"
-    sees_links = read & {"suspects", "broken", "cut_for_good", *vars(Partitions)} - {*vars(Model)}
-    if general.intersection(_OF_LINKS) and not model.networks and not sees_links:
-        return "it has no network, and no step asks reaches() or suspects()"
     return ""
+
+
+def rules_of(model: Model, fault: Fault) -> list[str]:
+    """Return the rules by which a fault is known to happen. Some faults, such as reordering, have none."""
+    return [
+        rule.name
+        for rule in model.rules
+        if rule.name == fault.rule or _ACTION_BUDGETS.get(rule.action, rule.bound) in fault.values
+    ]
 
 
 def permanent_faults(model: Model) -> list[str]:
@@ -175,21 +189,18 @@ def _general_parameters(cls: type[Model]) -> set[str]:
     return {name for name in names if not is_shadowed(cls, name) and not is_leftover_parameter(cls, name)}
 
 
-def _names_read(cls: type[Model]) -> set[str]:
-    """Return the names that the algorithm and its own properties define or mention."""
-    own = [base for base in cls.__mro__ if not base.__module__.startswith("conclave.language.")]
-    mentioned = {name for function in functions_of(own) for name in names_in(function.__code__)}
-    defined = {name for base in own for name, member in vars(base).items() if not isinstance(member, Parameter)}
-    methods = {name for name in mentioned | defined if any(name in vars(base) for base in own)}
-    return mentioned | defined | reachable_names(cls, methods - {"crash", "restart"})
-
-
 def _budgets(cls: type[Model], argument: Any) -> list[str]:
     """Return the parameters that stand for the budget of a party or a network. In ``n - 1``, n is none."""
     if isinstance(argument, Parameter):
         return [argument.name] if argument.name != "n" else []
     names = declaration_dependencies(argument) & cls.declared_parameters.keys()
-    return sorted(name for name in names if _is_off_by_default(cls.declared_parameters[name]))
+    declared = cls.declared_parameters
+    budgets = [name for name in declared if name in names and _is_off_by_default(declared[name])]
+    return sorted(budgets, key=lambda name: _is_flag(declared[name]))
+
+
+def _is_flag(parameter: Parameter) -> bool:
+    return isinstance(parameter.default, bool)
 
 
 def _is_off_by_default(parameter: Parameter) -> bool:
@@ -200,14 +211,31 @@ def _one(cls: type[Model], names: list[str]) -> dict[str, Any]:
     return {name: type(cls.declared_parameters[name].default)(1) for name in names}
 
 
+def _choices(cls: type[Model], title: str, likely: list[str], possible: list[str], rule: str = "") -> Iterator[Fault]:
+    """Yield a fault with its ``likely`` switches, then with each other choice among the ``possible`` ones.
+
+    The source does not tell a budget from a protection such as ``fsync``, which would hide what the fault does.
+    """
+    yield Fault(title, _one(cls, likely), rule)
+    possible = list(dict.fromkeys(possible))
+    for size in (*range(1, _MAX_CHOSEN + 1), len(possible)):
+        for chosen in combinations(possible, size):
+            if set(chosen) > set(likely):
+                name = f"{title} with {' and '.join(name for name in chosen if name not in likely)}"
+            else:
+                name = f"{title} with only {' and '.join(chosen)}"
+            yield Fault(name, _one(cls, list(chosen)), rule, is_variant=True)
+
+
 def _of_parties(cls: type[Model]) -> Iterator[Fault]:
     for party in cls.declared_parties.values():
-        crash = _one(cls, _budgets(cls, party.crashes))
-        restart = _one(cls, _budgets(cls, party.restarts))
-        if crash and restart != crash:
-            yield Fault(f"crash of {party.title}", crash)
+        crash = _budgets(cls, party.crashes)
+        restart = _budgets(cls, party.restarts)
+        if crash and restart[:1] != crash[:1]:
+            yield from _choices(cls, f"crash of {party.title}", crash[:1], crash)
         if crash and restart:
-            yield Fault(f"crash and restart of {party.title}", crash | restart)
+            both = _choices(cls, f"crash and restart of {party.title}", [crash[0], restart[0]], crash + restart)
+            yield from (fault for fault in both if fault.values.keys() & crash)
 
 
 def _of_networks(cls: type[Model]) -> Iterator[Fault]:
@@ -216,7 +244,7 @@ def _of_networks(cls: type[Model]) -> Iterator[Fault]:
         place = f" on {name}" if len(networks) > 1 else ""
         for title, budget in (("lost message", network.losses), ("duplicated message", network.duplicates)):
             if names := _budgets(cls, budget):
-                yield Fault(title + place, _one(cls, names))
+                yield from _choices(cls, title + place, names[:1], names)
         order: Any = network.order
         if isinstance(order, Parameter):
             yield Fault(f"reordering{place}", {order.name: ANY})
@@ -225,8 +253,8 @@ def _of_networks(cls: type[Model]) -> Iterator[Fault]:
 def _of_rules(cls: type[Model]) -> Iterator[Fault]:
     for name in filter(lambda name: _is_fault(cls, name), cls.rule_names):
         is_own = not getattr(cls, name).__module__.startswith(_ENVIRONMENT)
-        if is_own and (switches := _switches(cls, name)):
-            yield Fault(name.replace("_", " "), _one(cls, switches))
+        if is_own and (names := _possible_switches(cls, name)):
+            yield from _choices(cls, name.replace("_", " "), names[:1], names, name)
 
 
 def _is_fault(cls: type[Model], rule: str) -> bool:
@@ -240,9 +268,21 @@ def _switches(cls: type[Model], fault: str) -> list[str]:
         return [budget]
 
     of_algorithm = _parameters_read(cls, [name for name in cls.rule_names if not _is_fault(cls, name)])
-    names = _parameters_read(cls, [fault]) - of_algorithm - _general_parameters(cls)
+    return [name for name in _possible_switches(cls, fault) if name not in of_algorithm]
+
+
+def _possible_switches(cls: type[Model], fault: str) -> list[str]:
+    """Return the parameters that may allow a fault: numbers before flags, and those of its guard first."""
     declared = cls.declared_parameters
-    return sorted(name for name in names if _is_off_by_default(declared[name]) or declared[name].unlimited)
+    if budget := budget_parameter(fault, declared):
+        return [budget]
+
+    mentioned = [*names_in(getattr(cls, fault).__code__), fault]
+    read = dict.fromkeys(name for part in mentioned for name in sorted(_parameters_read(cls, [part])))
+    general = _general_parameters(cls)
+    own = [declared[name] for name in read if name not in general]
+    possible = [parameter for parameter in own if _is_off_by_default(parameter) or parameter.unlimited]
+    return [parameter.name for parameter in sorted(possible, key=_is_flag)]
 
 
 def _parameters_read(cls: type[Model], rules: list[str]) -> set[str]:

@@ -29,18 +29,20 @@ from conclave.checking.loading.find_model import violated_by_mistake
 from conclave.checking.run_engine import run_engine
 from conclave.checking.verdicts.simplification import simplify_traces
 from conclave.checking.verdicts.unknown import all_unknown
+from conclave.compiler.compile import compile_model
 from conclave.language.faults.links import NoEffect
 from conclave.language.model import Model
 from conclave.language.parameter_text import instantiate
 from conclave.language.properties import NO_MODEL_ERROR
+from conclave.runs.covering import withdraw_uncovered
 from conclave.runs.engine_names import AUTO, SIMULATE
 from conclave.runs.progress import Progress
 from conclave.runs.request import Request
 from conclave.runs.subject import subject_of
 from conclave.runs.trace_text import format_length
 from conclave.runs.verdict import Outcome, Run, Stop, Verdict
-from conclave.tolerance.faults import Fault, switched_off
-from conclave.tolerance.rows import FaultRow, Violation, command_line, overall
+from conclave.tolerance.faults import Fault, rules_of, switched_off
+from conclave.tolerance.rows import FaultRow, Violation, caveat_of, command_line, overall
 
 Renderer = Callable[[Run], Any]
 
@@ -109,6 +111,7 @@ class Report:
     idle: the faults that nothing so far would have noticed, by parameter, each with the reason.
     row: what it has decided, if that is new.
     no_effect: why the fault cannot happen.
+    enabled: after a complete search, the rules of faults that are enabled in some state.
     problem: what has ended the job.
     is_paused: whether it waits for its next turn.
     is_last: whether its process ends.
@@ -118,6 +121,7 @@ class Report:
     idle: Mapping[str, str] | None = None
     row: FaultRow | None = None
     no_effect: str = ""
+    enabled: frozenset[str] | None = None
     problem: ConclaveError | None = None
     is_paused: bool = False
     is_last: bool = False
@@ -207,7 +211,7 @@ class _Check:
             return self._check(memory, threads)
         except NoEffect as refusal:
             if refusal.parameter in self._fault.values:
-                return Report(no_effect=str(refusal).partition(": ")[2])
+                return Report(no_effect=refusal.reason)
             return Report(problem=UsageError(str(refusal)))
         except (UsageError, ModelMistake) as mistake:
             return Report(problem=UsageError(str(mistake)) if isinstance(mistake, UsageError) else _copy(mistake))
@@ -218,6 +222,9 @@ class _Check:
 
     def _check(self, memory: int, threads: int) -> Report:
         question = self._question
+        if _needs_no_flag(question, self._fault):
+            self._fault = replace(self._fault, name=f"{self._fault.name} with {' and '.join(self._fault.values)}")
+
         options: dict[str, Any] = {}
         if self._engine == SIMULATE:
             options["runs"] = _ENDLESS
@@ -240,15 +247,20 @@ class _Check:
         result = run_engine(self._request, self._engine)
 
         idle = subject_of(result.model).idle_faults()
-        faults = [rule for rule in result.rules if rule.is_fault]
         is_complete = result.figures is not None and result.figures.complete
-        if self._fault.values and is_complete and faults and not any(rule.enabled for rule in faults):
-            return Report(idle=idle, no_effect="it is never enabled")
-
         row = self._row_of(result)
         if question.records and is_complete:
             row = replace(row, rendered={**row.rendered, RECORD: _recorded(result, self._fault)})
-        return Report(self._covered, idle, row)
+        if not is_complete or not result.rules:
+            return Report(self._covered, idle, row)
+
+        enabled = frozenset(rule.name for rule in result.rules if rule.is_fault and rule.enabled)
+        if self._fault.is_variant and not enabled:
+            return Report(idle=idle, no_effect="these parameters allow no fault")
+        rules = rules_of(result.model, self._fault)
+        if enabled.isdisjoint(rules):
+            row = replace(row, never_enabled=tuple(rules))
+        return Report(self._covered, idle, row, enabled=enabled)
 
     # While the engine works
 
@@ -300,6 +312,7 @@ class _Check:
 
     def _row_of(self, result: Run) -> FaultRow:
         question = self._question
+        result = replace(result, verdicts=withdraw_uncovered(result.verdicts))
         result = simplify_traces(result, None if question.renderers else ())
         by_outcome = {outcome: [v for v in result.verdicts if v.outcome is outcome] for outcome in Outcome}
         unknown = by_outcome[Outcome.UNKNOWN]
@@ -309,10 +322,6 @@ class _Check:
         failed = [*by_outcome[Outcome.VIOLATED], *by_outcome[Outcome.MODEL_ERROR]]
         violations = tuple(self._violation(v, is_first=v is failed[0] and not unknown) for v in failed)
 
-        caveat = " up to the horizon" if any(verdict.horizon for verdict in holding) else ""
-        if holding and all(verdict.vacuous for verdict in holding):
-            caveat += ", but vacuously"
-
         row = question.row(self._fault, overall(verdict.outcome for verdict in result.verdicts))
         return replace(
             row,
@@ -320,7 +329,9 @@ class _Check:
             violations=violations,
             holding=tuple(verdict.property for verdict in holding),
             undecided=tuple(v.property for v in unknown if v.property != NO_MODEL_ERROR.name),
-            caveat=caveat,
+            caveat=caveat_of(holding or by_outcome[Outcome.HOLDS]),
+            vacuous={verdict.property: verdict.vacuous for verdict in holding if verdict.vacuous},
+            limits={verdict.property: verdict.limits for verdict in by_outcome[Outcome.HOLDS] if verdict.limits},
             reason=unknown[0].reason if unknown else "",
             warnings=result.warnings,
             rendered={name: render(result) for name, render in question.renderers.items()},
@@ -337,6 +348,14 @@ class _Check:
             return Violation(verdict.property, verdict.outcome, None, "", verdict.reason, command)
         length = format_length(verdict.trace)
         return Violation(verdict.property, verdict.outcome, len(verdict.trace), length, verdict.reason, command)
+
+
+def _needs_no_flag(question: Question, fault: Fault) -> bool:
+    """Return whether a model's own fault may happen without the flag of its row, which may then be a protection."""
+    if not fault.rule or fault.is_variant or any(value is not True for value in fault.values.values()):
+        return False
+    system = compile_model(instantiate(question.cls, question.values), [], for_search=True)
+    return any(system.rules[instance.rule].name == fault.rule for instance in system.instances)
 
 
 def _recorded(result: Run, fault: Fault) -> dict[tuple[str, ...], Any]:

@@ -10,7 +10,8 @@ from conclave.base.errors import UsageError
 from conclave.language.diagnostics.warnings import ModelWarning
 from conclave.language.model import Model
 from conclave.runs.election_properties import election_property_names
-from conclave.runs.verdict import Outcome
+from conclave.runs.limits import Limit
+from conclave.runs.verdict import Outcome, Verdict
 
 _BY_WEIGHT = (Outcome.MODEL_ERROR, Outcome.VIOLATED, Outcome.UNKNOWN, Outcome.HOLDS)
 _HEADLINES = ("uniqueness", "agreement", "termination")
@@ -25,6 +26,18 @@ def telling(cls: type[Model], names: Sequence[str]) -> list[str]:
     """Return the violated properties that a table names. The other properties of elections mostly fail with these."""
     common = election_property_names(cls)
     return [name for name in names if name in _HEADLINES or name not in common] or list(names)
+
+
+def caveat_of(holding: Sequence[Verdict]) -> str:
+    """Return what must follow "holds" for these verdicts: " up to the horizon; validity only vacuously"."""
+    qualifiers = {verdict.qualifier for verdict in holding}
+    if len(qualifiers) == 1:
+        return qualifiers.pop()
+
+    caveat = "".join(dict.fromkeys(verdict.limit_qualifier for verdict in holding))
+    if vacuous := [verdict.property for verdict in holding if verdict.vacuous]:
+        caveat += f"; {', '.join(vacuous)} only vacuously"
+    return caveat
 
 
 def command_line(subcommand: str, model: str, parameters: Mapping[str, str], *options: str) -> str:
@@ -57,6 +70,13 @@ class Violation:
             return f"model error{length}: {self.reason}"
         return f"{self.property} violated{length}"
 
+    @builtins.property
+    def short_text(self) -> str:
+        """The text after that of another violation: "agreement in 9 steps"."""
+        if self.outcome is Outcome.VIOLATED and self.length:
+            return f"{self.property} in {self.length}"
+        return self.text
+
 
 @dataclass(frozen=True)
 class FaultRow:
@@ -68,6 +88,8 @@ class FaultRow:
     caveat: what limits "holds", such as "up to the horizon".
     reason: why the outcome is unknown, or why the model cannot be checked with this fault.
     rendered: what the caller has asked for of the ``Run`` in the row's process, by name.
+    vacuous: why a property holds only vacuously, by its name. ``limits`` has what its verdict leaves out.
+    never_enabled: the rules of the fault, if none of them is enabled in any state.
     """
 
     fault: str
@@ -82,6 +104,9 @@ class FaultRow:
     reason: str = ""
     warnings: tuple[ModelWarning, ...] = ()
     rendered: Mapping[str, Any] = field(default_factory=dict, repr=False, compare=False)
+    vacuous: Mapping[str, str] = field(default_factory=dict)
+    limits: Mapping[str, tuple[Limit, ...]] = field(default_factory=dict)
+    never_enabled: tuple[str, ...] = ()
 
     @property
     def violated(self) -> dict[str, Violation]:
@@ -96,12 +121,13 @@ class FaultRow:
     def result_text(self) -> str:
         """The result in words: "uniqueness violated in 7 steps, agreement in 9 steps"."""
         if self.outcome is Outcome.HOLDS:
-            return f"holds{self.caveat}"
+            unused = f"; never enabled: {', '.join(self.never_enabled)}" if self.never_enabled else ""
+            return f"holds{self.caveat}{unused}"
         if not self.violations:
             return f"{self.outcome.value}: {self.reason}"
 
-        first, *others = (violation.text for violation in self.violations if violation.is_telling)
-        parts = [first, *(text.replace(" violated in ", " in ") for text in others)]
+        first, *others = (violation for violation in self.violations if violation.is_telling)
+        parts = [first.text, *(violation.short_text for violation in others)]
         if more := len(self.violations) - len(parts):
             parts.append(f"and {more} more")
         return ", ".join(parts) + (f"; {len(self.undecided)} undecided" if self.undecided else "")
@@ -139,8 +165,8 @@ class FaultTable:
 
     @property
     def survived(self) -> list[str]:
-        """The names of the rows in which every property holds."""
-        return [row.fault for row in self.rows if row.outcome is Outcome.HOLDS]
+        """The names of the rows in which every property holds, unless the fault is never enabled."""
+        return [row.fault for row in self.rows if row.outcome is Outcome.HOLDS and not row.never_enabled]
 
     @property
     def summary(self) -> str:

@@ -25,7 +25,7 @@ from conclave.runs.property_selection import select_properties
 from conclave.runs.subject import subject_of
 from conclave.runs.verdict import Outcome
 from conclave.tolerance import faults
-from conclave.tolerance.faults import NO_FAULT, Fault
+from conclave.tolerance.faults import NO_FAULT, NO_FURTHER_FAULT, Fault
 from conclave.tolerance.job import RECORD, JobProcess, Question, Report, import_engines
 from conclave.tolerance.rows import FaultRow, FaultTable, telling
 
@@ -38,6 +38,7 @@ _MAX_SILENCE = 10.0
 _MIN_JOB_BYTES = 512 << 20
 _POLL_SECONDS = 0.1
 _KILLED = "its process was killed, by the system if memory was short: give less with --memory"
+_NO_SWITCH = "it is never enabled with these parameters; give those that allow it"
 
 
 def default_seconds(pairs: bool) -> float:
@@ -66,6 +67,8 @@ class _Trial:
     row: FaultRow | None = None
     is_shown: bool = False
     no_effect: str = ""
+    enabled: frozenset[str] | None = None
+    """See ``Report``."""
     record: Any = field(default=None, repr=False)
 
     @property
@@ -99,7 +102,7 @@ class FaultSchedule:
         singles = [self._new_trial(fault) for fault in self._single_faults()]
         if self._subject.has_compiled_steps:
             for trial in singles:
-                trial.no_effect = faults.why_no_effect(question.cls, question.values, trial.fault)
+                trial.no_effect = faults.why_refused(question.cls, question.values, trial.fault)
         self._trials = [self._first, *singles, *(self._pairs(singles) if pairs else ())]
         self._first_turn = _FIRST_TURN
         self._on_row: Callable[[FaultRow], None] = lambda row: None
@@ -125,7 +128,7 @@ class FaultSchedule:
 
     def _first_fault(self) -> Fault:
         if self._given_faults() or faults.permanent_faults(self._model):
-            return Fault("no further fault", {})
+            return NO_FURTHER_FAULT
         return NO_FAULT
 
     def _given_faults(self) -> list[str]:
@@ -135,12 +138,13 @@ class FaultSchedule:
     def _single_faults(self) -> list[Fault]:
         """Return the faults that the user has left open. Beside ``crashes=2``, a restart is one."""
         is_on = self._given_faults()
-        singles = []
+        singles: list[Fault] = []
         for fault in faults.faults_of(self._question.cls):
             values = {name: value for name, value in fault.values.items() if name not in is_on}
             is_refused = self._subject.refused_faults & values.keys()
-            if values and not self._question.given & values.keys() and not is_refused:
-                singles.append(Fault(fault.name, values))
+            is_new = all(values != known.values for known in singles)
+            if values and is_new and not self._question.given & values.keys() and not is_refused:
+                singles.append(replace(fault, values=values))
         return [fault for fault in singles if self._is_accepted(fault)]
 
     def _is_accepted(self, fault: Fault) -> bool:
@@ -159,7 +163,8 @@ class FaultSchedule:
     def _why_idle(self, trial: _Trial) -> str:
         """Return why a row is not checked, as far as is known. Any job may yet show that its fault matters."""
         reasons = (self._idle[name] for name in trial.fault.values if name in self._idle)
-        return trial.no_effect or next(reasons, "")
+        of_parts = (part.no_effect for part in trial.parts if part.fault.is_variant and part.no_effect)
+        return trial.no_effect or next(reasons, "") or next(of_parts, "")
 
     def _open_trials(self) -> list[_Trial]:
         return [t for t in self._trials if not self._why_idle(t) and not all(job.is_over for job in t.jobs)]
@@ -246,6 +251,8 @@ class FaultSchedule:
         job.covered = report.covered or job.covered
         if report.idle is not None:
             self._idle = {name: reason for name, reason in self._idle.items() if name in report.idle}
+        if report.enabled is not None:
+            trial.enabled = report.enabled
         if report.is_paused:
             job.is_working = False
             job.turns += 1
@@ -310,7 +317,7 @@ class FaultSchedule:
         if row.outcome is Outcome.UNKNOWN and stop:
             covered = " and ".join(job.covered for job in trial.jobs if job.covered)
             if row.holding:
-                reason = f"{stop} for {', '.join(row.undecided)}; the other properties hold"
+                reason = f"{stop} for {', '.join(row.undecided)}; the other properties hold{row.caveat}"
             elif covered:
                 reason = f"no violation in {covered}"
             else:
@@ -318,6 +325,9 @@ class FaultSchedule:
             if row.reason:
                 reason += f". No proof: {row.reason}"
             row = replace(row, reason=reason)
+
+        if trial is self._first and self._own_faults_of_first_row():
+            row = replace(row, fault=NO_FURTHER_FAULT.name)
 
         # What the first row violates, too, says nothing about this fault.
         known = self._first.row.violated if self._first.row and trial is not self._first else {}
@@ -339,12 +349,24 @@ class FaultSchedule:
                 rows.append(replace(trial.row, rendered={**trial.row.rendered, RECORD: trial.record}))
 
         singles = [trial for trial in self._trials if not trial.parts and not trial.is_shown]
-        not_tried = {trial.fault.name: self._why_idle(trial) for trial in singles}
+        not_tried = {trial.fault.name: self._why_idle(trial) for trial in singles if not trial.fault.is_variant}
+        not_tried |= dict.fromkeys(self._faults_without_switch(), _NO_SWITCH)
         warnings = sorted_warnings(warning for row in rows[:1] for warning in row.warnings)
         notes = tuple(self._notes(rows))
         return FaultTable(
             self.title, tuple(rows), not_tried, notes, warnings, deadline.elapsed, deadline.is_interrupted
         )
+
+    def _own_faults_of_first_row(self) -> list[str]:
+        """Return the model's own faults that happen although their supposed switches are off."""
+        return sorted({trial.fault.rule for trial in self._trials}.intersection(self._first.enabled or ()))
+
+    def _faults_without_switch(self) -> list[str]:
+        """Return the model's own faults for which there is no row, and which no search has found enabled."""
+        if self._first.enabled is None:
+            return []
+        seen = {name for trial in self._trials for name in (trial.fault.rule, *(trial.enabled or ()))}
+        return [name.replace("_", " ") for name in faults.permanent_faults(self._model) if name not in seen]
 
     def _notes(self, rows: list[FaultRow]) -> list[str]:
         notes = []
@@ -352,7 +374,13 @@ class FaultSchedule:
             notes.append("the model has no parameter for a fault; derive it from Crashes, or see conclave help faults")
         if rows[0].violations and len(rows) > 1:
             notes.append(f"violated already with {rows[0].fault}: {', '.join(rows[0].violated)}")
-        if not self._given_faults() and (permanent := faults.permanent_faults(self._model)):
+        enabled = self._first.enabled
+        if enabled is None and any(self._idle.keys() & trial.fault.values.keys() for trial in self._trials):
+            notes.append(f"the search with {rows[0].fault} has not ended, so a fault that was not tried may yet matter")
+
+        permanent = [name for name in faults.permanent_faults(self._model) if enabled is None or name in enabled]
+        permanent += [name for name in self._own_faults_of_first_row() if name not in permanent]
+        if permanent and not self._given_faults():
             notes.append(f"every row has these faults, for which Conclave finds no parameter: {', '.join(permanent)}")
 
         is_shipped = self._question.cls.__module__.startswith("conclave.models.")  # the user cannot edit it

@@ -38,6 +38,8 @@ def _entry(row: FaultRow, numbers: set[str]) -> Any:
     """Parameters are written as on the command line, and the whole ``numbers`` without quotes."""
     entry = tomlkit.table()
     entry["name"] = row.fault
+    for text in dict.fromkeys(limit.text for limits in row.limits.values() for limit in limits):
+        entry.add(tomlkit.comment(f'"holds" is limited to: {" ".join(text.split())}'))
     entry["parameters"] = tomlkit.inline_table()
     for name, text in row.parameters.items():
         entry["parameters"][name] = int(text) if name in numbers and text.isdecimal() else text

@@ -57,6 +57,7 @@ HIDDEN = (
     ("statement", "self.flag = any(j == {k} and {test} for j in self.Key)"),
     ("statement", "when(k != {k} or {test})"),
     ("statement", "self.term = 0 if k == {k} else self.term"),
+    ("statement", "for j in self.Key:\n            if j == {k} == k: self.term = 0"),
     ("invariant", "not any(j == {k} and {test} for j in self.Key)"),
     ("atom", "any(j == {k} and {test} for j in self.Key)"),
 )

@@ -10,7 +10,7 @@ import pytest
 
 from conclave.base.errors import UsageError
 from conclave.search.disk.checkpoint import Checkpoint, Identity
-from conclave.search.disk.files import RowFile
+from conclave.search.disk.files import RowFile, load_verified
 
 IDENTITY: Identity = {"title": "bully n=3", "properties": "uniqueness", "problem": "a"}
 
@@ -150,3 +150,20 @@ def test_a_kill_before_the_first_manifest_is_harmless(tmp_path: Path) -> None:
     Checkpoint(tmp_path, IDENTITY).close()
     (tmp_path / "manifest.json.new").write_text('{"dig')
     assert Checkpoint(tmp_path, IDENTITY).content is None
+
+
+def test_only_files_that_a_search_writes_are_removed(tmp_path: Path) -> None:
+    file = written(tmp_path)
+    copy = tmp_path / f"copy of {file.path.name}"
+    copy.write_bytes(file.path.read_bytes())
+    checkpoint = Checkpoint(tmp_path, IDENTITY)
+    checkpoint.remove()
+    checkpoint.close()
+    assert copy.exists()
+
+
+def test_a_manifest_names_no_file_elsewhere(tmp_path: Path) -> None:
+    file = written(tmp_path / "other")
+    (tmp_path / "own").mkdir()
+    with pytest.raises(UsageError, match="is not one of its files"):
+        load_verified(tmp_path / "own", {**file.as_dict(), "name": f"../other/{file.path.name}"})

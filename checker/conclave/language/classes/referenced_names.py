@@ -1,7 +1,9 @@
 """Over-approximates the attributes that a model's methods read by the names in their bytecode."""
 
+import sys
 from collections.abc import Iterable, Iterator
-from types import CodeType, FunctionType
+from contextlib import suppress
+from types import CodeType, FunctionType, ModuleType
 
 from conclave.base.annotations import own_members
 from conclave.base.lazy_imports import global_value
@@ -24,14 +26,53 @@ def reachable_names(cls: type, methods: Iterable[str]) -> set[str]:
         item = stack.pop()
         if isinstance(item, str) and item not in seen_names:
             seen_names.add(item)
-            stack += [vars(base)[item] for base in cls.__mro__ if isinstance(vars(base).get(item), FunctionType)]
+            members = (_unwrapped(vars(base).get(item)) for base in cls.__mro__)
+            stack += [member for member in members if isinstance(member, FunctionType)]
         elif isinstance(item, FunctionType) and item not in visited:  # functions can recurse
             visited.add(item)
-            names = set(names_in(item.__code__)) - seen_names
-            stack += names
-            values = (global_value(item.__globals__, name) for name in names)
-            stack += [value for value in values if isinstance(value, FunctionType)]
+            stack += set(names_in(item.__code__)) - seen_names
+            stack += _helpers_of(item)
     return seen_names
+
+
+def _unwrapped(member: object) -> object:
+    if isinstance(member, property):
+        return member.fget
+    return member.__func__ if isinstance(member, staticmethod | classmethod) else member
+
+
+def _helpers_of(function: FunctionType) -> list[FunctionType]:
+    """Return the functions that a function names, also as members of the user's modules and classes."""
+    names = set(names_in(function.__code__))
+    values = [global_value(function.__globals__, name) for name in names]
+    values += function.__defaults__ or ()
+    for cell in function.__closure__ or ():
+        with suppress(ValueError):  # it has no value yet
+            values.append(cell.cell_contents)
+
+    opened = set()
+    for value in values:  # the list grows during the loop
+        if isinstance(value, ModuleType | type) and value not in opened and _is_users(value):
+            opened.add(value)
+            owners = value.__mro__ if isinstance(value, type) else (value,)
+            values += [_unwrapped(vars(owner).get(name)) for owner in owners for name in names]
+    return [value for value in values if isinstance(value, FunctionType)]
+
+
+def _is_users(namespace: ModuleType | type) -> bool:
+    module = namespace.__module__ if isinstance(namespace, type) else namespace.__name__
+    package = module.partition(".")[0]
+    return package != "conclave" and package not in sys.stdlib_module_names
+
+
+def names_in_user_code(cls: type) -> set[str]:
+    """Return the names in the user's methods of a model and in their helpers, but not in inherited methods."""
+    members = (_unwrapped(member) for base in filter(_is_users, cls.__mro__) for member in own_members(base).values())
+    functions = [member for member in members if isinstance(member, FunctionType)]
+    for function in functions:  # the list grows during the loop
+        helpers = (helper for helper in _helpers_of(function) if not str(helper.__module__).startswith("conclave."))
+        functions += [helper for helper in helpers if helper not in functions]
+    return {name for function in functions for name in names_in(function.__code__)}
 
 
 def is_mentioned(cls: type, name: str) -> bool:

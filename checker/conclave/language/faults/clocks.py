@@ -7,6 +7,7 @@ from typing import Any, TypeVar
 
 from conclave.base.errors import UsageError
 from conclave.language.classes.marks import RULE_MARK, put_mark
+from conclave.language.classes.referenced_names import names_in_user_code
 from conclave.language.compatibility import flags
 from conclave.language.data.domains import Bool, Map, Range, Set, Var, as_domain
 from conclave.language.faults.crashes import Crashes
@@ -24,8 +25,14 @@ def _clock_fault(**parameters: Any) -> Callable[[F], F]:
     return lambda function: put_mark(function, RULE_MARK, mark)
 
 
+def _is_observed(model: Clocks, *names: str) -> bool:
+    """Return whether the user's code may react to a fault itself, so that it matters even if it delays no step."""
+    return not names_in_user_code(type(model)).isdisjoint(names)
+
+
 def _pause_budget(model: Clocks) -> int:
-    if model.pauses and not (model._timers and any(rule.timing is Timing.PROMPT for rule in model.rules)):
+    has_race = model._timers and any(rule.timing is Timing.PROMPT for rule in model.rules)
+    if model.pauses and not has_race and not _is_observed(model, "is_paused", "paused", "pause", "resume"):
         raise UsageError(
             f"pauses have no effect on {type(model).__name__}: they delay only steps with prompt=True in "
             "models with timers; other steps take any time anyway"
@@ -35,7 +42,8 @@ def _pause_budget(model: Clocks) -> int:
 
 def _hang_budget(model: Clocks) -> int:
     is_overridden = type(model).hang is not Clocks.hang  # An override defines for itself what hangs.
-    if model.__has_hangs__ and model.hangs and not is_overridden and not any(rule.may_hang for rule in model.rules):
+    may_hang = is_overridden or any(rule.may_hang for rule in model.rules)
+    if model.__has_hangs__ and model.hangs and not may_hang and not _is_observed(model, "is_hung", "hung"):
         raise UsageError(
             f"hangs have no effect on {type(model).__name__}: mark the steps of the thread that may hang with "
             "@rule(i=Node, may_hang=True)"

@@ -3,7 +3,7 @@
 from typing import Any
 
 from conclave.base.errors import UsageError
-from conclave.language.classes.referenced_names import is_mentioned
+from conclave.language.classes.referenced_names import is_mentioned, names_in_user_code
 from conclave.language.data.domains import Domain
 from conclave.language.data.initial_values import InitialValues, initial_values
 from conclave.language.model import Model
@@ -12,11 +12,12 @@ from conclave.language.params import Param
 
 
 class NoEffect(UsageError):
-    """Raised for a parameter value that would have no effect on the model."""
+    """Raised for a parameter value that would have no effect on the model. ``reason`` says briefly why."""
 
-    def __init__(self, parameter: str, message: str) -> None:
-        super().__init__(parameter, message)
+    def __init__(self, parameter: str, message: str, reason: str = "") -> None:
+        super().__init__(parameter, message, reason)
         self.parameter = parameter
+        self.reason = reason or message
 
     def __str__(self) -> str:
         return str(self.args[1])
@@ -50,12 +51,12 @@ class UnreliableLinks(Model):
                 reason = "it has no network"
                 if self.networks:
                     reason = f"its network is not told: write Network(..., {name}={_mix_in_name(type(self))}.{name})"
-                raise NoEffect(name, f"{problem}: {reason}")
+                raise NoEffect(name, f"{problem}: {reason}", "no network takes these parameters")
 
 
 def depends_on_parameter(model: Model, name: str, alternative: Any) -> bool:
     """Return whether a declaration or a method of the model distinguishes the parameter from ``alternative``."""
-    if is_mentioned(type(model), name):
+    if is_mentioned(type(model), name) or name in names_in_user_code(type(model)):
         return True
     return _resolved_declarations(model) != _resolved_declarations(model, **{name: alternative})
 

@@ -363,7 +363,7 @@ def _elapsed(machine: Machine, epoch: int, is_own: bool) -> int:
         if process.config.parties:
             world.assumptions.add("no wall clock is behind that of a server")
     elif not machine.is_quiet and process.config.size > 1:
-        world.assumptions.add("wall clocks agree within microseconds, and that of node 0 is the earliest (see skew=)")
+        world.assumptions.add(traits.CLOCKS_AGREE)
 
     # No clock shows a whole second: ``isoformat`` would leave the fraction out, which Kubernetes rejects.
     place = process.me - process.config.size if machine.is_early else process.me + 1

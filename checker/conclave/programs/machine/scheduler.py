@@ -28,6 +28,9 @@ from conclave.programs.world import World
 
 MAIN_THREAD = 1
 _MAX_SWITCHES = 10_000
+NO_PREEMPTION = "threads switch only where they wait (see preemptions=)"
+PREEMPTION_POINTS = "a thread is preempted only at a lock, a queue, a socket or a file"
+"""The assumptions about programs that have several threads."""
 _MAX_PREEMPTION_POINTS = 100
 _FINALIZERS = ("__del__", "weakref_cb")
 _BUSY_FINALIZERS = "finalizers that wait or read a clock"
@@ -144,9 +147,9 @@ class Machine:
         thread = Thread(lowest_free((other.ident for other in self.threads), least), is_daemon, run)
         insort(self.threads, thread, key=attrgetter("ident"))
         if len(self.threads) > 1 and self.process.setting("preemptions"):
-            self.world.assumptions.add("a thread is preempted only at a lock, a queue, a socket or a file")
+            self.world.assumptions.add(PREEMPTION_POINTS)
         elif len(self.threads) > 1:
-            self.world.assumptions.add("threads switch only where they wait (see preemptions=)")
+            self.world.assumptions.add(NO_PREEMPTION)
         return thread
 
     def run(self) -> None:

@@ -16,6 +16,8 @@ OWN_UPTIME = "uptime as a number"
 SKEWED = "skewed wall clocks"
 _HASH_IN_VIEWS = "hash in views"
 """Features of the world, with each of which a process chooses a trait at its start."""
+CLOCKS_AGREE = "wall clocks agree within microseconds, and that of node 0 is the earliest (see skew=)"
+"""The assumption about programs that read the wall clock without skew."""
 _HOUR = 3600
 _FIRST_PID = 1000
 _HASH_BITS = 64
