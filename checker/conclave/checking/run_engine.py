@@ -2,11 +2,11 @@
 
 from dataclasses import replace
 
-from conclave.base.deadline import Cause, GaveUp, time_limit
+from conclave.base.deadline import Cause, Deadline, GaveUp, interruptible, time_limit
 from conclave.base.errors import UsageError
 from conclave.base.stack import call_on_large_stack
 from conclave.checking.engine import engines
-from conclave.checking.verdicts.unknown import all_unknown, stop_with_remedy
+from conclave.checking.verdicts.unknown import all_unknown, remedy_for, stop_with_remedy
 from conclave.language.data.sizes import open_sizes
 from conclave.language.diagnostics.warnings import sorted_warnings, warnings_of
 from conclave.language.properties import NO_MODEL_ERROR
@@ -15,6 +15,9 @@ from conclave.runs.engine_names import EXPLORER
 from conclave.runs.request import Request
 from conclave.runs.subject import subject_of
 from conclave.runs.verdict import Outcome, Run, Stop
+
+_GRACE_SECONDS = 2.0
+"""Time for looking beyond the horizon if an engine has used up the time limit on other properties."""
 
 
 def run_engine(request: Request, name: str = EXPLORER) -> Run:
@@ -37,6 +40,7 @@ def run_engine(request: Request, name: str = EXPLORER) -> Run:
     result = replace(result, verdicts=withdraw_uncovered(result.verdicts))
     result = subject_of(result.model).explain_growth(result)
     result = _add_hints(request, result)
+    result = _look_beyond(request, result)
     return replace(result, warnings=sorted_warnings([*result.warnings, *warnings_of(request.model, result.model)]))
 
 
@@ -52,6 +56,32 @@ def _validate_options(request: Request, name: str) -> None:
         else:
             hint = "there is no such option"
         raise UsageError(f"--{option.replace('_', '-')} does not work with --engine {name}: {hint}")
+
+
+def _look_beyond(request: Request, result: Run) -> Run:
+    """Test what holds up to the horizon on runs beyond it. Only a model with rules of its own can be lifted."""
+    if request.is_bounded or request.is_beside_explorer or not subject_of(result.model).has_editable_rules:
+        return result
+    names = [v.property for v in result.verdicts if v.horizon and v.outcome is Outcome.HOLDS and not v.has_witness]
+    if not names:
+        return result
+
+    from conclave.checking.beyond.look import look_beyond
+
+    remaining = 0.0 if result.interrupted else request.deadline.remaining
+    limit = Deadline(None if remaining is None else remaining + _GRACE_SECONDS)
+    try:
+        with interruptible(limit):
+            return call_on_large_stack(lambda: look_beyond(result, names))
+    except GaveUp as problem:
+        reason = f"no violation up to the horizon, but the runs beyond it did not finish; {remedy_for(problem.cause)}"
+        verdicts = tuple(
+            replace(v, outcome=Outcome.UNKNOWN, cause=problem.cause, reason=reason, vacuous=None)
+            if v.property in names
+            else v
+            for v in result.verdicts
+        )
+        return replace(result, verdicts=verdicts, interrupted=result.interrupted or limit.is_interrupted)
 
 
 def _add_hints(request: Request, result: Run) -> Run:

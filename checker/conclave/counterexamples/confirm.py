@@ -35,6 +35,7 @@ from conclave.liveness.graph.step_names import matches_step_name
 from conclave.liveness.horizon.formulas import IN_SINK, TO_SINK, up_to_horizon
 from conclave.liveness.ltl.lasso_check import ObservedRun, Position, check_lasso, evaluate
 from conclave.runs.absolute_counters import loop_growth
+from conclave.runs.growth import closes_loop
 from conclave.runs.interpreter import Interpreter
 from conclave.runs.replay import ReplayError, replay
 from conclave.runs.trace import Trace
@@ -142,7 +143,8 @@ def confirm_lasso(trace: Trace, formula: Formula) -> ObservedRun:
             raise ReplayError(f"the run is said to end where {fair_steps[0]} has to happen")
         positions.append(observer.observe(last, None, formula))
 
-    run = ObservedRun(tuple(positions), trace.loop_start, last)
+    entry = trace.states[trace.loop_start]
+    run = ObservedRun(tuple(positions), trace.loop_start, entry if closes_loop(trace.model, entry, last) else last)
     problems = check_lasso(run, formula, observer.kinds)
     if problems:
         raise ReplayError(f"the run that is to refute {formula} does not: {'; '.join(problems)}")

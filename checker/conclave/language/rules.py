@@ -11,7 +11,7 @@ from conclave.base.errors import Disabled
 from conclave.language.classes.marks import INITIAL, INVARIANT, RULE_MARK, put_mark
 from conclave.language.data.domains import Domain, as_domain, finite_domain
 from conclave.language.diagnostics.source_positions import mistake_here
-from conclave.language.steps import exceed_bound
+from conclave.language.steps import are_bounds_lifted, exceed_bound
 
 F = TypeVar("F", bound=Callable[..., Any])
 
@@ -222,7 +222,7 @@ def within(condition: bool) -> None:
     Example: ``within(self.ballot[i] < self.ballots)``. A state in which a bound cuts off a step is on the *horizon*. It
     is neither quiescent nor terminal, unless only faults are cut off. Errors before the call count; later ones do not.
     """
-    if not condition:
+    if not condition and not are_bounds_lifted():
         exceed_bound()
 
 

@@ -60,6 +60,11 @@ class _ThreadState(threading.local):
 _thread = _ThreadState()
 
 
+def are_bounds_lifted() -> bool:
+    """Return whether the current step ignores ``within``."""
+    return _thread.step is not None and _thread.step.is_lifted
+
+
 def exceed_bound() -> None:
     """Record that the current step exceeds a bound; raise ``Beyond`` if no recorder is active."""
     if _thread.step is None:
@@ -81,6 +86,9 @@ class LimitRecorder:
 
     is_beyond = False
     error: ModelFault | None = None
+
+    def __init__(self, is_lifted: bool = False) -> None:
+        self.is_lifted = is_lifted
 
     def __enter__(self) -> LimitRecorder:
         self._outer = _thread.step

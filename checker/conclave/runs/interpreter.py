@@ -13,6 +13,7 @@ from weakref import WeakKeyDictionary
 from conclave.base.errors import Beyond, Disabled, ModelFault, ModelMistake
 from conclave.language.classes.model_state import sent_messages
 from conclave.language.data.counters import normal_form
+from conclave.language.data.lifted_bounds import is_lifted
 from conclave.language.data.types import Plain
 from conclave.language.data.values import to_view
 from conclave.language.diagnostics.source_positions import exception_position, is_checker_file
@@ -22,6 +23,8 @@ from conclave.language.rules import Timing
 from conclave.language.steps import Argument, LimitRecorder, Step
 from conclave.language.steps import Message as Message
 from conclave.runs.instrumented import Instrumentation, function_that_failed, instrumentation
+
+FAILED_ASSERTION = "an assertion fails"
 
 LIVE_STEPS: WeakKeyDictionary[Model, Mapping[State, Sequence[Step]]] = WeakKeyDictionary()
 """For the model of a ``StateTable``, the steps of each state that no guard disables. A rule may have thousands."""
@@ -44,6 +47,7 @@ class Interpreter:
         """With ``keeps_frames``, the exception of a disabled step keeps its traceback, which is slower."""
         self.model = model
         self._keeps_frames = keeps_frames
+        self._is_lifted = is_lifted(model)
         self._code = instrumentation(type(model))
         self._rules = {rule.name: rule for rule in model.rules}
         self._choices: dict[str, list[Step]] = {}
@@ -133,7 +137,7 @@ class Interpreter:
         self._load(state)
         sent_messages(self.model).clear()
         last: Exception | None = None
-        with LimitRecorder() as limits, code.applied():
+        with LimitRecorder(self._is_lifted) as limits, code.applied():
             try:
                 self._execute(self._rules[step.rule], step)
             except Disabled as obstacle:  # The common case. Its frames would burden the garbage collector.
@@ -142,6 +146,12 @@ class Interpreter:
                 last = obstacle
             first = limits.error or (Beyond() if limits.is_beyond else last)
             return first, last
+
+    def execute_strictly(self, state: State, step: Step) -> None:
+        """Execute a step, and raise its first obstacle where it occurs. Bounds count even in a lifted model."""
+        self._load(state)
+        with self._code.applied():
+            self._execute(self._rules[step.rule], step)
 
     def _load(self, state: State) -> None:
         self.model.load(state)
@@ -292,7 +302,7 @@ def as_model_error(error: Exception) -> ModelFault:
         return error.at(position)
     if isinstance(error, AssertionError):
         message = str(error).partition("\n")[0]  # pytest adds lines of its own
-        return ModelFault(f"an assertion fails: {message}" if message else "an assertion fails", position)
+        return ModelFault(f"{FAILED_ASSERTION}: {message}" if message else FAILED_ASSERTION, position)
     message = {
         ZeroDivisionError: "division by zero",
         RecursionError: "endless recursion",

@@ -8,6 +8,7 @@ from conclave.language.data.counters import has_absolute_counters
 from conclave.language.data.types import Type
 from conclave.language.model import Model, Rule, State
 from conclave.language.steps import Argument, Step
+from conclave.runs.growth import closes_loop
 from conclave.runs.horizon import HORIZONS
 from conclave.runs.interpreter import Interpreter, Message, StepOutcome
 from conclave.runs.trace import Change, Trace, TraceStep, changes_between
@@ -45,7 +46,8 @@ def replay(model: Model, initial: State, steps: Sequence[Step], loop_start: int 
     if loop_start is not None:
         loop_entry = initial if loop_start == 0 else trace_steps[loop_start - 1].state
         # Absolute counters grow each time round, so such a loop closes only in the normal form.
-        if state != loop_entry and not has_absolute_counters(model):
+        is_closed = loop_entry is not None and closes_loop(model, loop_entry, state)
+        if not is_closed and not has_absolute_counters(model):
             raise ReplayError("the loop of the run does not close")
     return Trace(model, initial, tuple(trace_steps), loop_start)
 

@@ -8,7 +8,7 @@ from types import FunctionType
 
 from conclave.base.deadline import check_deadlines
 from conclave.base.errors import ConclaveError
-from conclave.language.classes.bytecode import functions_of
+from conclave.language.classes.bytecode import functions_of, is_environment_class
 from conclave.language.classes.referenced_names import reachable_names
 from conclave.language.data import types
 from conclave.language.data.types import Plain, Type
@@ -35,18 +35,13 @@ class WidenedModel:
         self.is_wider = all(bounds) and (wide is not model or not bounds)
         self.model = absolute_model(wide) if model.counting else wide
         self.interpreter = Interpreter(self.model)
-        self._initial = next(self.model.initial_states())
         self._successors: dict[State, dict[tuple[str, tuple[Plain, ...]], State | None]] = {}
         """Cache of successors by state and step, since walks to different goals often share a prefix."""
         self._values: dict[State, dict[Hashable, bool]] = {}
 
     def embed(self, narrow: State) -> State:
         """Convert a state of the original model to one of the widened model."""
-        values = dict(zip(self._narrow.variables, narrow, strict=True))
-        return tuple(
-            _embed_value(values[name], self._narrow.variables[name], typ, initial) if name in values else initial
-            for (name, typ), initial in zip(self.model.variables.items(), self._initial, strict=True)
-        )
+        return embed_state(self._narrow, self.model, narrow)
 
     def walks_to(
         self, state: State, rules: Sequence[Rule], is_goal: Callable[[Step, State], bool], steps: int, random: Random
@@ -85,6 +80,26 @@ class WidenedModel:
         return None
 
 
+def embed_state(narrow: Model, wide: Model, state: State) -> State:
+    """Convert a state to one of a copy of the model with wider types."""
+    values = dict(zip(narrow.variables, state, strict=True))
+    return tuple(
+        _embed_value(values[name], narrow.variables[name], typ, initial) if name in values else initial
+        for (name, typ), initial in zip(wide.variables.items(), next(wide.initial_states()), strict=True)
+    )
+
+
+def has_within(model: Model) -> bool:
+    return bool(list(_parameters_of_bounds(model)))
+
+
+def with_own_bounds_raised(model: Model, amount: int) -> Model:
+    """Return a copy with larger values for the parameters that ``within`` reads, except those of the environment."""
+    given = {name for cls in type(model).__mro__[:-1] if is_environment_class(cls) for name in vars(cls)}
+    own = set[str]().union(*_parameters_of_bounds(model)) - given
+    return _with_raised_parameters(model, own, (amount, *BOUND_INCREMENTS))
+
+
 def _parameters_of_bounds(model: Model) -> Iterator[set[str]]:
     """Yield, for each call of ``within``, the integer parameters that its condition reads."""
     numbers = {name for name in model.declared_parameters if type(model.parameters[name]) is int} - {"n"}
@@ -113,10 +128,10 @@ def _arguments_of_within(function: FunctionType) -> Iterator[list[str]]:
             names = None
 
 
-def _with_raised_parameters(model: Model, parameters: set[str]) -> Model:
+def _with_raised_parameters(model: Model, parameters: set[str], amounts: Sequence[int] = BOUND_INCREMENTS) -> Model:
     if not parameters:
         return model
-    for delta in BOUND_INCREMENTS:
+    for delta in amounts:
         try:
             return type(model)(**{**model.parameters, **{name: model.parameters[name] + delta for name in parameters}})
         except ConclaveError:

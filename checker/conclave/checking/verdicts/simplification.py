@@ -16,6 +16,7 @@ from conclave.checking.verdicts.temporal import describe_violation
 from conclave.counterexamples.confirm import confirm_lasso
 from conclave.counterexamples.reordering import reorder_trace
 from conclave.counterexamples.why_violated import explain_violation
+from conclave.language.data.sizes import resized, size_overrides
 from conclave.language.formulas.formula import Formula, is_ctl
 from conclave.language.model import Model, State
 from conclave.language.properties import Property, TemporalProperty
@@ -53,6 +54,8 @@ def simplify_traces(result: Run, explain: Collection[str] | None = None, deadlin
 
     def reorder(verdict: Verdict) -> Verdict:
         if verdict.trace is None or verdict.outcome is not Outcome.VIOLATED:
+            return verdict
+        if verdict.beyond:  # The proof that a loop repeats holds for one order of its steps.
             return verdict
         if len(verdict.trace) > subject_of(result.model).max_reordered_steps:
             return verdict
@@ -112,6 +115,11 @@ def _add_explanation(
 ) -> Verdict:
     if verdict.trace is None or verdict.outcome is not Outcome.VIOLATED or target is None:
         return verdict
+    if verdict.beyond:
+        if verdict.trace.loop_start is not None:  # A changed loop would need a proof of its own.
+            return verdict
+        model = resized(model, size_overrides(verdict.trace.model))
+        cache = {}
     check_deadlines()
     explanation, trace = explain_violation(verdict.trace, target, model, cache)
     return replace(verdict, why=explanation, trace=trace)

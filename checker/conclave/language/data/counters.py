@@ -12,6 +12,7 @@ from conclave.base.errors import ModelMistake
 from conclave.language.data import types
 from conclave.language.data.domains import Bound, Domain, Map, as_domain, is_same_domain
 from conclave.language.data.expressions import evaluate
+from conclave.language.data.lifted_bounds import lifted_spread
 from conclave.language.data.types import CounterType, Plain, Type
 
 M = TypeVar("M")
@@ -62,6 +63,7 @@ class Counter(Domain[int]):
         if not any(counter is self for counter in kinds):
             kinds.append(self)
         kind = next(k for k, counter in enumerate(kinds) if counter is self)
+        spread = lifted_spread(model, spread)
         return CounterType(self.name or f"Counter at {self.position}", _absolute_limit(model) or spread, kind)
 
     def _in_effect(self, model: type) -> Domain[Any]:

@@ -20,6 +20,7 @@ from conclave.base.numerals import plural
 from conclave.language.data import data_types, types
 from conclave.language.data.data_types import annotations_of
 from conclave.language.data.expressions import Expression, evaluate
+from conclave.language.data.lifted_bounds import is_lifted, lifted_end, range_end, range_size_name
 from conclave.language.data.sizes import (
     INITIAL_SIZE,
     INT_SIZE,
@@ -221,7 +222,8 @@ Bool: Domain[bool] = _Bool()
 class _Integer(Domain[int]):
     def resolve(self, known: Mapping[str, Any], model: Any) -> types.Type:
         least = -open_size(model, NEGATIVE_INT_SIZE, 0)
-        return types.IntType(least, open_size(model, INT_SIZE, INITIAL_SIZE) - 1, is_open=True)
+        most = open_size(model, INT_SIZE, INITIAL_SIZE) - 1
+        return types.IntType(lifted_end(model, least), lifted_end(model, most), is_open=True)
 
     def __repr__(self) -> str:
         return "int"
@@ -295,6 +297,10 @@ class Range(Domain[int]):
             raise ModelMistake(f"Range({low}, {high}) is empty", "the upper bound is not included: make it larger")
         if max(abs(low), abs(high)) >= 2**31:
             raise ModelMistake(f"Range({low}, {high}) reaches past 2^31", "use smaller bounds")
+        if is_lifted(model):
+            name = range_size_name(model, self)
+            most = range_end(model, name, high - 1)
+            return types.IntType(low, most, size_name=name, is_extended=most >= high)
         return types.IntType(low, high - 1)
 
 

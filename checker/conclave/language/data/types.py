@@ -252,6 +252,9 @@ class IntType(ScalarType):
     """Whether variables of this type count down as time passes."""
     is_open: bool = field(default=False, repr=False, kw_only=True)
     """Whether this is ``int``, restricted to the range that has been needed so far."""
+    size_name: str = field(default="", compare=False, repr=False, kw_only=True)
+    """In a lifted model, the size that can extend this range; ``is_extended`` is whether it does."""
+    is_extended: bool = field(default=False, compare=False, repr=False, kw_only=True)
 
     @property
     def first(self) -> Plain:

@@ -145,7 +145,7 @@ def to_plain(typ: Type, value: Any, is_compared: bool = False) -> Plain:
 
 def _strip_subclass(typ: Type, value: Any) -> Any:
     """Convert an instance of a subclass of ``int`` or ``str``, so that its special methods stay out of the state."""
-    if isinstance(typ, types.IntType) and isinstance(value, int) and not isinstance(value, bool):
+    if isinstance(typ, types.IntType) and issubclass(type(value), int) and not isinstance(value, bool):
         return int.__int__(value)
     if isinstance(typ, LiteralType) and isinstance(value, str):
         return str.__str__(value)

@@ -11,6 +11,7 @@ from itertools import islice
 from typing import Any
 
 from conclave.base.errors import ModelFault, UsageError
+from conclave.language.data.lifted_bounds import is_lifted
 from conclave.language.model import InitialKind, Model, State
 from conclave.reports.flow import live_leaders
 from conclave.runs.absolute_counters import normalized_step_names
@@ -94,8 +95,8 @@ class StepSimulator:
             return False
 
     def trace_json(self, trace: Trace | None) -> dict[str, Any]:
-        """Return the arguments with which ``trace`` rebuilds a trace; nothing if its initial state is left out."""
-        if trace is None or trace.initial not in self.initial:
+        """Return the arguments with which ``trace`` rebuilds a trace; nothing if the page lacks its states."""
+        if trace is None or is_lifted(trace.model) or trace.initial not in self.initial:
             return {}
         return {"initial": self.initial.index(trace.initial), "steps": normalized_step_names(self.model, trace)}
 

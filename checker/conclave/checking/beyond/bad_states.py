@@ -1,0 +1,87 @@
+"""Searches the states of walks for a violation of a state property, or for an assertion that fails."""
+
+from contextlib import suppress
+
+from conclave.base.errors import ModelFault
+from conclave.checking.beyond.stepper import LOOK_UP, Move, OutOfWork, Stepper, Vertex, Walk
+from conclave.language.properties import NO_MODEL_ERROR, Property, is_checked_if_enabled
+from conclave.language.steps import Step
+from conclave.runs.interpreter import FAILED_ASSERTION
+from conclave.runs.refutation import is_in_scope
+from conclave.runs.step_properties import EveryStep
+
+_DELETION_SIZES = (8, 4, 2, 1)
+
+
+class BadStateSearch:
+    """The search for one property. ``found`` is a walk that ends in a bad state."""
+
+    def __init__(self, stepper: Stepper, prop: Property) -> None:
+        self._stepper = stepper
+        self._property = prop
+        self._is_bad: dict[tuple[Vertex, Move | None], bool] = {}
+        self.found: Walk | None = None
+
+    def inspect(self, walk: Walk) -> bool:
+        """Note the shortest prefix of a walk that violates the property, and return whether there is one."""
+        self._stepper.work.spend(LOOK_UP * len(walk.vertices))
+        for length, vertex in enumerate(walk.vertices):
+            if self._violates(vertex):
+                self.found = walk.prefix(length)
+                return True
+        return False
+
+    def shorten(self) -> None:
+        """Delete steps, and those that depend on them, while the walk still ends in a bad state."""
+        previous = None
+        with suppress(OutOfWork):
+            while self.found is not previous:
+                previous = self.found
+                for size in _DELETION_SIZES:
+                    self._delete_steps(size)
+
+    def _delete_steps(self, size: int) -> None:
+        assert self.found is not None
+        k = 0
+        while k + size <= len(self.found.edges):
+            walk = self.found.prefix(k)
+            for move in (*self.found.moves(k + size), *self.found.last.errors):
+                self._stepper.follow(walk, [move])
+            if not self.inspect(walk.prefix(len(self.found.edges) - 1)):
+                k += 1
+
+    def _violates(self, vertex: Vertex) -> bool:
+        prop = self._property
+        if prop is NO_MODEL_ERROR:
+            return failed_assertion(vertex) is not None
+        if isinstance(prop.function, EveryStep):
+            return any(self._evaluate(vertex, move) for move, edge in vertex.edges.items() if edge)
+        return self._evaluate(vertex, None)
+
+    def _evaluate(self, vertex: Vertex, move: Move | None) -> bool:
+        if (vertex, move) not in self._is_bad:
+            self._is_bad[vertex, move] = False
+            with suppress(ModelFault):  # A property need not be defined beyond the bounds.
+                self._is_bad[vertex, move] = self._is_forbidden(vertex, move) if move else self._is_false(vertex)
+        return self._is_bad[vertex, move]
+
+    def _is_forbidden(self, vertex: Vertex, move: Move) -> bool:
+        model = self._stepper.model
+        edge = vertex.edges[move]
+        assert edge is not None and isinstance(self._property.function, EveryStep)
+        self._stepper.work.spend(3)
+        self._stepper.interpreter.obstacle(vertex.state, edge.step)  # for the counters before normalization
+        return not self._property.function.allows(model, vertex.state, model.dump())
+
+    def _is_false(self, vertex: Vertex) -> bool:
+        prop = self._property
+        interpreter = self._stepper.interpreter
+        if not all(is_checked_if_enabled(move.action.rule, prop.scope) for move, edge in vertex.edges.items() if edge):
+            return False
+        self._stepper.work.spend(2)
+        return not interpreter.evaluate(prop.function, vertex.state) and is_in_scope(interpreter, prop, vertex.state)
+
+
+def failed_assertion(vertex: Vertex) -> Step | None:
+    """Return a step that fails an assertion. Other model errors may only show that a type ends at the bound."""
+    return next((step for step, error in vertex.errors.values() if error.problem.startswith(FAILED_ASSERTION)), None)

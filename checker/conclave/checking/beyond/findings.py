@@ -1,0 +1,139 @@
+"""Turns a run beyond the horizon into a verdict, once the interpreter has confirmed it."""
+
+from contextlib import suppress
+from dataclasses import replace
+
+from conclave.runs.limits import LimitKind, describe_bounds
+from conclave.base.deadline import Cause
+from conclave.base.errors import ModelFault
+from conclave.checking.beyond.bad_states import failed_assertion
+from conclave.checking.beyond.lifting import first_passed_bound
+from conclave.checking.beyond.loops import Loop
+from conclave.checking.beyond.stepper import OutOfWork, Stepper, Walk
+from conclave.checking.verdicts import temporal
+from conclave.language.model import Model, State
+from conclave.language.properties import NO_MODEL_ERROR
+from conclave.language.steps import Step
+from conclave.liveness.resolve import resolve_atoms
+from conclave.runs import refutation
+from conclave.runs.growth import growing_variables
+from conclave.runs.property_selection import select_properties
+from conclave.runs.replay import ReplayError, replay
+from conclave.runs.trace import Trace
+from conclave.runs.trace_text import join_with_and
+from conclave.runs.verdict import Outcome, Verdict, VerdictBuilder
+from conclave.runs.widened_model import embed_state, with_own_bounds_raised
+
+ESCAPE_NOTES = (
+    "some run escapes from the loop of {}, as after a split vote, but nothing in the model forces that",
+    "state the missing assumption: random timeouts, or timeouts that wait for messages in transit "
+    '(see "Split votes" in docs/language-part-2.md)',
+)
+
+_ROUNDS_TO_BOUND = 50
+"""The rounds of a loop in which the bound that it passes is looked for."""
+
+
+class Findings:
+    """Revises one verdict about ``model``. It stands if a run turns out to be none of the algorithm."""
+
+    def __init__(self, model: Model, stepper: Stepper, verdict: Verdict) -> None:
+        self._model = model
+        self._stepper = stepper
+        self._verdict = verdict
+
+    def of_bad_state(self, walk: Walk) -> Verdict:
+        steps = [edge.step for edge in walk.edges]
+        if self._verdict.property == NO_MODEL_ERROR.name and (failing := failed_assertion(walk.last)):
+            steps.append(failing)
+        found = self._confirmed(walk, steps, None)
+        if found is None or found.trace is None:
+            return self._verdict
+
+        bound = self._passed_bound([(step.before, step.step) for step in found.trace])
+        return self._revised(found, bound) if bound else self._verdict
+
+    def of_loop(self, loop: Loop) -> Verdict:
+        walk = loop.walk
+        found = self._confirmed(walk, [edge.step for edge in walk.edges], loop.start)
+        if found is None or found.trace is None:
+            return self._verdict
+
+        unrolled = walk.prefix(len(walk.edges))
+        with suppress(OutOfWork):
+            self._stepper.follow(unrolled, walk.moves(loop.start) * _ROUNDS_TO_BOUND)
+        growth = self._describe_growth(loop) if found.trace.loop_start is not None else ""
+        bound = self._passed_bound(list(unrolled.steps()), is_certain=bool(growth))
+        if not bound:
+            return self._verdict
+        if not growth:
+            return self._revised(found, bound)
+        if loop.rounds is None:
+            trace = replace(found.trace, remark=f"Each time round, {growth}.")
+            return self._revised(replace(found, trace=trace), bound)
+
+        reason = (
+            f"beyond the bound {bound}, a fair loop that would violate it repeats {loop.rounds} times, but there is no "
+            "proof that it repeats forever; see this run, or use --bounded to check the bounded model alone"
+        )
+        remark = f"Steps {loop.start + 1} to {len(walk.edges)} can be repeated. The first time round, {growth}."
+        trace = replace(found.trace, loop_start=None, remark=remark)
+        revised = self._revised(found, bound)
+        return replace(revised, outcome=Outcome.UNKNOWN, cause=Cause.HORIZON, reason=reason, trace=trace)
+
+    def _confirmed(self, walk: Walk, steps: list[Step], loop_start: int | None) -> Verdict | None:
+        """Return the verdict that a run proves, if it does so with larger parameters in the bounds as well.
+
+        A model may use such a parameter elsewhere, as in ``range(self.terms)``, and then relies on the bound.
+        """
+        lifted = self._stepper.model
+        initial = walk.vertices[0].state
+        raised = with_own_bounds_raised(lifted, 2 * len(steps))
+        with suppress(ReplayError, ModelFault):
+            if raised is not lifted:
+                self._judge(replay(raised, embed_state(lifted, raised, initial), steps, loop_start))
+            return self._judge(replay(lifted, initial, steps, loop_start))
+        return None
+
+    def _judge(self, trace: Trace) -> Verdict:
+        """Return the verdict for a counterexample; raise ``ReplayError`` if the run is none."""
+        selection = select_properties(trace.model, [self._verdict.property])
+        builder = VerdictBuilder(self._verdict.engine, self._model, finds_shortest=False)
+        if trace.fault is not None and selection.errors:
+            return builder.model_error(NO_MODEL_ERROR, trace.fault, trace)
+        if trace.fault is None and selection.states:
+            return refutation.confirm_violation(builder, selection.states[0], trace)
+        if trace.fault is None and selection.temporal:
+            prop, formula = selection.temporal[0]
+            return temporal.confirm_violation(self._verdict, trace, prop, resolve_atoms(trace.model, formula))
+        raise ReplayError(f"the run does not refute {self._verdict.property}")
+
+    def _passed_bound(self, steps: list[tuple[State, Step]], is_certain: bool = False) -> str:
+        """Return the first bound that a run passes, or "". ``is_certain``: it passes one later, if not here."""
+        passed = first_passed_bound(self._stepper.model, steps)
+        if passed is None and not is_certain and not self._model.counting:
+            return ""
+        limits = self._verdict.limits
+        spreads = [limit for limit in limits if limit.kind is LimitKind.SPREAD]
+        return passed or describe_bounds(spreads if passed is None and spreads else limits)
+
+    def _describe_growth(self, loop: Loop) -> str:
+        model = self._stepper.model
+        changes = dict(growing_variables(model, loop.walk.vertices[loop.start].state, loop.walk.last.state))
+        stored = {name: amount for name, amount in changes.items() if name not in model.networks}
+        shown = stored or {f"a number in {name}": amount for name, amount in changes.items()}
+        clauses = [f"{name} {'grows' if amount > 0 else 'falls'} by {abs(amount)}" for name, amount in shown.items()]
+        return join_with_and(clauses) if clauses else ""
+
+    def _revised(self, found: Verdict, bound: str) -> Verdict:
+        return replace(
+            self._verdict,
+            outcome=found.outcome,
+            trace=found.trace,
+            position=found.position,
+            reason=f"{found.reason.removesuffix('.')}. This run passes the bound {bound}.",
+            beyond=bound,
+            is_shortest=False,
+            vacuous=None,
+            certificate=None,
+        )

@@ -1,0 +1,121 @@
+"""Proves that a loop repeats forever: from the state ``s + k * growth``, it leads to ``s + (k + 1) * growth``.
+
+The interpreter executes the loop on linear numbers. One execution covers all k up to the first at which a comparison
+changes its answer, and the next execution starts there. It also evaluates the formula's atoms and every guard, so the
+run violates the formula and is fair if its first round says so.
+"""
+
+from collections.abc import Collection, Sequence
+from enum import Enum, auto
+from itertools import combinations
+
+from conclave.base.errors import ModelFault
+from conclave.checking.beyond.linear_numbers import NotLinear, Validity, coefficients, linear
+from conclave.checking.beyond.stepper import Move, Stepper, Vertex
+from conclave.counterexamples.confirm import Observer
+from conclave.language.data.types import BagType, Plain, Type
+from conclave.language.formulas.formula import Formula
+from conclave.language.model import Model, State
+from conclave.language.steps import Step
+from conclave.liveness.ltl.lasso_check import ObservedRun, starved_groups
+from conclave.runs.growth import numbers_in, numbers_of, with_numbers
+from conclave.runs.pumping import parts_of
+
+_MAX_EXECUTIONS = 24
+
+
+class Repetition(Enum):
+    FOREVER = auto()
+    ENDS = auto()
+    """In some round, a step is disabled or an atom differs; or the loop becomes unfair."""
+    UNDECIDED = auto()
+
+
+class _LoopObserver(Observer):
+    """It does not share the model's cache, since a cached guard would not note its comparisons."""
+
+    def __init__(self, stepper: Stepper, growing: Collection[str]) -> None:
+        super().__init__(stepper.model, growing)
+        self.interpreter = stepper.interpreter
+        self._enabled = {}
+
+
+def is_fair(stepper: Stepper, loop: Sequence[tuple[State, Step]], formula: Formula, growing: Collection[str]) -> bool:
+    """Return whether a loop is fair. ``growing``: see ``Observer``."""
+    observer = _LoopObserver(stepper, growing)
+    positions = tuple(observer.observe(state, step, formula) for state, step in loop)
+    return not starved_groups(ObservedRun(positions, 0, None), observer.kinds)
+
+
+def prove_repetition(
+    stepper: Stepper,
+    entry: State,
+    moves: Sequence[Move],
+    *,
+    growth: Sequence[int],
+    formula: Formula,
+    growing: Collection[str],
+) -> Repetition:
+    """Decide whether ``moves`` repeat forever from ``entry``, fairly and with the same atoms in each round."""
+    model = stepper.model
+    observer = Observer(model)
+    numbers = list(zip(numbers_of(model, entry), growth, strict=True))
+
+    def state_in_round(k: int, validity: Validity) -> State:
+        return with_numbers(model, entry, [linear(start + slope * k, slope, validity) for start, slope in numbers])
+
+    first = 0
+    patterns = set()
+    try:
+        for _ in range(_MAX_EXECUTIONS):
+            validity = Validity()
+            executed = _execute(stepper, state_in_round(first, validity), moves)
+            if executed is None:
+                return Repetition.ENDS
+            loop, last = executed
+            positions = [observer.observe_atoms(state, step, formula) for state, step in loop]
+            patterns.add(tuple((position.atoms, position.steps) for position in positions))
+            if len(patterns) > 1:
+                return Repetition.ENDS
+            if last != state_in_round(first + 1, validity):
+                return Repetition.UNDECIDED
+
+            _compare_messages(model, [state for state, _ in loop], validity)
+            # Fairness depends only on the rounds that never end. Its guards may show that these begin later.
+            is_owed_nothing = validity.rounds is None and is_fair(stepper, loop, formula, growing)
+            if validity.rounds is None:
+                return Repetition.FOREVER if is_owed_nothing else Repetition.ENDS
+            first += validity.rounds
+    except (NotLinear, ModelFault):
+        return Repetition.UNDECIDED
+    return Repetition.UNDECIDED
+
+
+def _execute(stepper: Stepper, state: State, moves: Sequence[Move]) -> tuple[list[tuple[State, Step]], State] | None:
+    """Return each step with the state before it, and the last state; None if a step is disabled."""
+    loop = []
+    for move in moves:
+        step = stepper.interpreter.step_of(Vertex(state), move)
+        outcome = None if step is None else stepper.interpreter.perform(state, step)
+        if outcome is None:
+            return None
+        if outcome.state is None:
+            raise NotLinear
+        loop.append((state, outcome.step))
+        state = outcome.state
+    return loop, state
+
+
+def _compare_messages(model: Model, states: Sequence[State], validity: Validity) -> None:
+    """Limit ``validity`` to the rounds in which the numbers in messages and bags keep their order."""
+    numbers = set[tuple[int, int]]()
+    for state in states:
+        for (name, typ), value in zip(model.variables.items(), state, strict=True):
+            if name in model.networks or _has_bag(typ, value):
+                numbers.update(map(coefficients, numbers_in(typ, value)))
+    for left, right in combinations([linear(start, slope, validity) for start, slope in numbers], 2):
+        _ = left < right, left > right
+
+
+def _has_bag(typ: Type, value: Plain) -> bool:
+    return isinstance(typ, BagType) or any(_has_bag(part, item) for part, item, _ in parts_of(typ, value))

@@ -1,0 +1,96 @@
+"""Builds the lifted copy of a model, and tells which bound a run of that copy passes."""
+
+import ast
+import linecache
+import re
+from collections.abc import Iterable, Mapping
+from contextlib import suppress
+
+from conclave.base.errors import Beyond, ConclaveError, Position
+from conclave.language.classes.bytecode import functions_of
+from conclave.language.classes.referenced_names import names_in
+from conclave.language.data.domains import Map, Set
+from conclave.language.data.lifted_bounds import LIFTED, UNBOUNDED, range_size_name
+from conclave.language.data.sizes import (
+    INT_SIZE,
+    NEGATIVE_INT_SIZE,
+    all_declarations,
+    nested_declarations,
+    open_sizes,
+    resized,
+)
+from conclave.language.diagnostics.source_positions import exception_position, is_environment_file
+from conclave.language.model import Model, State
+from conclave.language.steps import Step
+from conclave.runs.interpreter import Interpreter
+
+_NUMBER_BITS = (12, 10, 8, 6, 4, 3)
+"""Widths of numbers that are tried in turn, since several may have to fit into one message."""
+_EXTRA_CAPACITY = 8
+_EXTRA_VALUES = 16
+"""What a range gains if the model enumerates it."""
+
+
+def lift(model: Model, ranges: Mapping[str, int]) -> Model | None:
+    """Return a copy without bounds, in which ``ranges`` are extended; None if its types would be too large."""
+    sizes = open_sizes(model)
+    for extra in (_EXTRA_CAPACITY, 0):
+        capacities = {size.name: value + extra for size, value in sizes.items() if size.keyword}
+        for bits in _NUMBER_BITS:
+            room = 1 << bits
+            ints = {
+                size.name: value + room for size, value in sizes.items() if size.name in (INT_SIZE, NEGATIVE_INT_SIZE)
+            }
+            with suppress(ConclaveError):
+                return resized(model, {**capacities, **ints, **ranges, LIFTED: room})
+    return None
+
+
+def extensible_ranges(lifted: Model) -> dict[str, int]:
+    """Return the ranges that may be extended if a number leaves them, each with the size that does so.
+
+    The nodes and the choices of a rule are part of the algorithm, so their ranges stay.
+    """
+    cls = type(lifted)
+    declarations = [declaration for _, declaration in all_declarations(cls)]
+    keys = [d.domain if isinstance(d, Map) else d.of for d in declarations if isinstance(d, Map | Set)]
+    names = {name for function in functions_of(cls.__mro__[:-1]) for name in names_in(function.__code__)}
+    enumerated = {id(part) for key in keys for _, part in nested_declarations(key)}
+    choices = {getattr(parameter.type, "size_name", "") for rule in lifted.rules for parameter in rule.parameters}
+
+    ranges = {}
+    for declaration in declarations:
+        name = range_size_name(lifted, declaration)
+        is_given = declaration.position is not None and is_environment_file(declaration.position.file)
+        if not is_given and declaration.name != "Node" and name not in choices:
+            is_enumerated = id(declaration) in enumerated or declaration.name in names
+            ranges[name] = _EXTRA_VALUES if is_enumerated else UNBOUNDED
+    return ranges
+
+
+def first_passed_bound(lifted: Model, steps: Iterable[tuple[State, Step]]) -> str | None:
+    """Return the condition of the first ``within`` that is false in a run, or None."""
+    interpreter = Interpreter(lifted)
+    for state, step in steps:
+        try:
+            with suppress(AssertionError):
+                interpreter.execute_strictly(state, step)
+        except Beyond as beyond:
+            return _condition_at(lifted, exception_position(beyond))
+    return None
+
+
+def _condition_at(model: Model, position: Position | None) -> str:
+    """Return the condition of the ``within`` at a position, with the values of parameters; "" without the source."""
+    if position is None:
+        return ""
+
+    def without_self(match: re.Match[str]) -> str:
+        return str(model.parameters.get(match[1], match[1]))
+
+    with suppress(SyntaxError):
+        for node in ast.walk(ast.parse("".join(linecache.getlines(position.file)))):
+            match node:
+                case ast.Expr(ast.Call(args=[condition]), lineno=position.line):
+                    return re.sub(r"\bself\.(\w+)", without_self, ast.unparse(condition))
+    return ""

@@ -1,0 +1,148 @@
+"""Numbers of the form ``start + slope * k``, with which the interpreter executes all rounds k of a loop at once.
+
+A comparison answers for k = 0, and notes the first k for which its answer would differ. Up to that k, the model's
+Python takes the same path. Any operation whose result is not linear in k raises ``NotLinear``.
+"""
+
+from __future__ import annotations
+
+import operator
+import sys
+from collections.abc import Callable
+from dataclasses import dataclass
+from typing import Any, NoReturn
+
+from conclave.language.data.lifted_bounds import Ceiling
+
+_BOOKKEEPERS = ("conclave.language.data.types", "conclave.runs.interpreter", "conclave.counterexamples.confirm")
+"""The modules that may see a plain value, to sort messages and tell them apart. A proof compares these itself."""
+
+
+class NotLinear(BaseException):
+    """It is no ``Exception``, which the interpreter would take for a model error."""
+
+
+@dataclass
+class Validity:
+    """The number of rounds in which all comparisons so far keep their answers; None if they do so forever."""
+
+    rounds: int | None = None
+
+
+class Linear:
+    """It is no subclass of ``int``, whose value Python would read without asking, as in ``range(term)``."""
+
+    def __init__(self, start: int, slope: int, validity: Validity) -> None:
+        self.start = start
+        self.slope = slope
+        self._validity = validity
+
+    @property  # type: ignore[misc]
+    def __class__(self) -> Any:
+        return int
+
+    def _new(self, start: int, slope: int) -> Any:
+        return linear(start, slope, self._validity)
+
+    def __add__(self, other: Any) -> Any:
+        start, slope = coefficients(other)
+        return self._new(self.start + start, self.slope + slope)
+
+    def __sub__(self, other: Any) -> Any:
+        return self + -other
+
+    def __rsub__(self, other: Any) -> Any:
+        return -self + other
+
+    def __neg__(self) -> Any:
+        return self * -1
+
+    def __abs__(self) -> Any:
+        return -self if self < 0 else self
+
+    def __mul__(self, other: Any) -> Any:
+        factor = _constant(other)
+        return self._new(self.start * factor, self.slope * factor)
+
+    def __divmod__(self, other: Any) -> tuple[Any, int]:
+        divisor = _constant(other)
+        if self.slope % divisor:
+            raise NotLinear
+        return self._new(self.start // divisor, self.slope // divisor), self.start % divisor
+
+    def __floordiv__(self, other: Any) -> Any:
+        return divmod(self, other)[0]
+
+    def __mod__(self, other: Any) -> int:
+        return divmod(self, other)[1]
+
+    __radd__ = __add__
+    __rmul__ = __mul__
+
+    def _compare(self, relation: Callable[[int, int], bool], other: Any) -> bool:
+        if type(other) is Ceiling:
+            return relation(0, other)
+
+        gap, slope = coefficients(self - other)
+        answer = relation(gap, 0)
+        if slope:
+            crossing = -gap // slope
+            for k in (crossing, crossing + 1):
+                if k > 0 and relation(gap + slope * k, 0) != answer:
+                    self._validity.rounds = min(k, self._validity.rounds or k)
+        return answer
+
+    def __eq__(self, other: object) -> bool:
+        return isinstance(other, int | float) and self._compare(operator.eq, other)
+
+    def __lt__(self, other: Any) -> bool:
+        return self._compare(operator.lt, other)
+
+    def __le__(self, other: Any) -> bool:
+        return self._compare(operator.le, other)
+
+    def __gt__(self, other: Any) -> bool:
+        return self._compare(operator.gt, other)
+
+    def __ge__(self, other: Any) -> bool:
+        return self._compare(operator.ge, other)
+
+    def __bool__(self) -> bool:
+        return self != 0
+
+    def __int__(self) -> int:
+        if sys._getframe(1).f_globals.get("__name__") not in _BOOKKEEPERS:
+            raise NotLinear
+        return self.start
+
+    __hash__ = __int__
+
+    def __deepcopy__(self, memo: object) -> Linear:
+        return self
+
+    def _refuse(self, *_: object) -> NoReturn:
+        raise NotLinear
+
+    __index__ = __pow__ = __rpow__ = __truediv__ = __rtruediv__ = __rfloordiv__ = __rmod__ = __invert__ = _refuse
+    __and__ = __rand__ = __or__ = __ror__ = __xor__ = __rxor__ = __getattr__ = __rdivmod__ = __pos__ = _refuse
+    __lshift__ = __rlshift__ = __rshift__ = __rrshift__ = __round__ = _refuse
+
+
+def linear(start: int, slope: int, validity: Validity) -> Any:
+    return Linear(start, slope, validity) if slope else start
+
+
+def coefficients(number: Any) -> tuple[int, int]:
+    """Return the start and the slope of a linear or plain integer."""
+    if type(number) is Linear:
+        return number.start, number.slope
+    if not isinstance(number, int):
+        raise NotLinear
+    return number, 0
+
+
+def _constant(number: Any) -> int:
+    start, slope = coefficients(number)
+    if slope:
+        raise NotLinear
+    return start

@@ -1,0 +1,135 @@
+"""The step after every engine: runs of the model without its bounds test each "holds up to the horizon"."""
+
+from collections.abc import Collection
+from contextlib import suppress
+from dataclasses import replace
+from random import Random
+
+from conclave.base.errors import ModelFault
+from conclave.checking.beyond.bad_states import BadStateSearch
+from conclave.checking.beyond.findings import ESCAPE_NOTES, Findings
+from conclave.checking.beyond.lifting import extensible_ranges, lift
+from conclave.checking.beyond.loops import LoopSearch
+from conclave.checking.beyond.schedules import Scheduler
+from conclave.checking.beyond.stepper import OutOfWork, RangeTooSmall, Stepper, Walk, Work
+from conclave.language.formulas.formula import is_ctl
+from conclave.language.model import Model
+from conclave.language.properties import NO_MODEL_ERROR
+from conclave.liveness.resolve import resolve_atoms
+from conclave.runs.property_selection import select_properties
+from conclave.runs.random_states import random_initial_state
+from conclave.runs.step_properties import Refinement
+from conclave.runs.verdict import Run, Verdict
+from conclave.runs.widened_model import embed_state, has_within
+
+_WORK = 24_000
+"""The steps that the search may execute."""
+_WORK_FOR_COUNTERS = 8_000
+"""Likewise if only spreads bound the model. The engine has then covered the runs in which counters grow together."""
+_STATES_PER_STEP = 500
+"""A long search pays for a further step with so many states."""
+_REPORT_WORK = 10_000
+"""The steps for shortening a counterexample, and for finding a way out of its loop."""
+_MAX_WALKS = 400
+_WALK_LENGTHS = (15, 30, 60, 120)
+
+
+def look_beyond(result: Run, names: Collection[str]) -> Run:
+    """Return ``result`` with other verdicts for those of the named properties that fail beyond the horizon."""
+    states = 0 if result.figures is None else result.figures.representatives or result.figures.states
+    work = Work((_WORK if has_within(result.model) else _WORK_FOR_COUNTERS) + states // _STATES_PER_STEP)
+    ranges: dict[str, int] = {}
+    lifted = lift(result.model, ranges)
+    if lifted is None:
+        return result
+
+    extensible = extensible_ranges(lifted)
+    while True:
+        try:
+            search = _Search(result.model, Stepper(lifted, work, extensible), names)
+            search.run()
+        except OutOfWork:  # The model has more steps in one state than the search may take.
+            return result
+        except RangeTooSmall as error:
+            name = error.args[0]
+            wider = {**ranges, name: extensible.pop(name)}
+            if extended := lift(result.model, wider):
+                lifted = extended
+                ranges = wider
+        else:
+            extensible.clear()
+            verdicts = tuple(search.revise(verdict) for verdict in result.verdicts)
+            return replace(result, verdicts=verdicts, notes=(*result.notes, *search.notes))
+
+
+class _Search:
+    """Shares the work among random walks and the searches for loops. State properties are checked on all walks."""
+
+    def __init__(self, model: Model, stepper: Stepper, names: Collection[str]) -> None:
+        self._model = model
+        self._stepper = stepper
+        self._random = Random(0)
+        self.notes: tuple[str, ...] = ()
+
+        selection = select_properties(stepper.model, list(names))
+        # The abstract model of a refinement keeps its own bounds.
+        states = [p for p in selection.states if not p.is_witness and not isinstance(p.function, Refinement)]
+        if selection.errors:
+            states.append(NO_MODEL_ERROR)
+        self._safety = {prop.name: BadStateSearch(stepper, prop) for prop in states}
+        self._liveness = {
+            prop.name: LoopSearch(stepper, resolve_atoms(stepper.model, formula), self._random)
+            for prop, formula in selection.temporal
+            if not is_ctl(formula)
+        }
+
+    def run(self) -> None:
+        work = self._stepper.work
+        spent: dict[LoopSearch | None, float] = dict.fromkeys([None, *self._liveness.values()], 0)
+        with suppress(OutOfWork):
+            for _ in range(_MAX_WALKS):
+                safety = [search for search in self._safety.values() if search.found is None]
+                waiting = [search for search in spent if (not search.is_done if search else safety)]
+                if not waiting:
+                    return
+
+                turn = min(waiting, key=spent.__getitem__)
+                before = work.steps
+                walk = self._walk(turn)
+                for search in safety:
+                    search.inspect(walk)
+                spent[turn] += before - work.steps
+
+    def _walk(self, search: LoopSearch | None) -> Walk:
+        stepper = self._stepper
+        stepper.work.spend(5)
+        initial = embed_state(self._model, stepper.model, random_initial_state(self._model, self._random))
+        walk = Walk([stepper.vertex(initial)])
+        if search is None:
+            Scheduler(stepper, self._random).wander(walk, self._random.choice(_WALK_LENGTHS))
+        else:
+            with suppress(ModelFault):  # A predicate need not be defined beyond the bounds.
+                search.attempt(walk)
+        return walk
+
+    def revise(self, verdict: Verdict) -> Verdict:
+        """Return the verdict that the search has found for the same property, or else ``verdict``."""
+        work = self._stepper.work
+        work.steps = _REPORT_WORK
+        findings = Findings(self._model, self._stepper, verdict)
+        safety = self._safety.get(verdict.property)
+        if safety is not None and safety.found is not None:
+            safety.shorten()
+            return findings.of_bad_state(safety.found)
+
+        liveness = self._liveness.get(verdict.property)
+        if liveness is None or liveness.found is None:
+            return verdict
+        liveness.shorten()
+        work.steps = _REPORT_WORK
+        revised = findings.of_loop(liveness.found)
+        work.steps = _REPORT_WORK
+        has_loop = revised.beyond and revised.trace and revised.trace.loop_start not in (None, len(revised.trace))
+        if has_loop and not self.notes and liveness.can_escape(liveness.found):
+            self.notes = tuple(note.format(verdict.property) for note in ESCAPE_NOTES)
+        return revised

@@ -1,0 +1,207 @@
+"""Searches for a fair run that violates an LTL formula, and returns to the same state with other numbers."""
+
+from collections.abc import Iterator
+from contextlib import suppress
+from dataclasses import dataclass
+from random import Random
+
+from conclave.base.errors import ModelFault
+from conclave.checking.beyond.induction import Repetition, is_fair, prove_repetition
+from conclave.checking.beyond.schedules import Scheduler
+from conclave.checking.beyond.stepper import LOOK_UP, OutOfWork, Stepper, Vertex, Walk
+from conclave.language.formulas.formula import Formula, atoms_of, steps_of
+from conclave.liveness.graph.step_names import parse_step_names
+from conclave.liveness.horizon.obligations import ProgressObligation, progress_obligations
+from conclave.liveness.ltl.lasso_check import ObservedRun, Position, evaluate
+from conclave.runs.absolute_counters import loop_growth
+from conclave.runs.growth import growth_between
+
+_MANY_ROUNDS = 40
+"""A loop that repeats so often without a proof makes the verdict unknown."""
+_MIN_ROUNDS = 4
+"""So many rounds suffice if the numbers then leave the room of the lifted model."""
+_PROOF_WORK = 6000
+"""The steps that a search gains when it first finds a fair loop."""
+_PREFIX_LENGTHS = (0, 0, 3, 8, 20)
+_ESCAPE_WALKS = 30
+_ESCAPE_STEPS = 50
+
+
+@dataclass(frozen=True)
+class Loop:
+    """A walk whose steps from ``start`` on repeat. ``rounds``: how often they did, if there is no proof."""
+
+    walk: Walk
+    start: int
+    rounds: int | None = None
+
+
+class LoopSearch:
+    """The search for one formula. ``found`` is the best loop so far."""
+
+    def __init__(self, stepper: Stepper, formula: Formula, random: Random) -> None:
+        self._stepper = stepper
+        self._formula = formula
+        self._random = random
+        self._atoms = atoms_of(formula)
+        self._step_names = {name: list(parse_step_names(stepper.model, name)) for name in steps_of(formula)}
+        self._obligations = progress_obligations(formula) or [ProgressObligation()]
+        self._bonus = _PROOF_WORK
+        self.found: Loop | None = None
+
+    @property
+    def is_done(self) -> bool:
+        return self.found is not None and self.found.rounds is None
+
+    def attempt(self, walk: Walk, has_prefix: bool = True) -> None:
+        """Extend a walk that avoids the formula's goals, and examine its loops."""
+        stepper = self._stepper
+        random = self._random
+        obligation = random.choice(self._obligations)
+        never = () if obligation.is_anywhere else _about_states(obligation.met)
+        avoided = random.choice((never, _about_states((*obligation.met, *obligation.goals))))
+        if has_prefix:
+            Scheduler(stepper, random, never).wander(walk, random.choice(_PREFIX_LENGTHS))
+
+        ends = [len(walk.edges)]
+        repetitions = 0
+        for end in Scheduler(stepper, random, avoided).rounds(walk):
+            shape = stepper.shape(walk.last)
+            starts = [start for start in reversed(ends) if stepper.shape(walk.vertices[start]) == shape]
+            repetitions += bool(starts)
+            if any(self._examine(walk, start) for start in starts) or repetitions > 4:
+                return
+            ends.append(end)
+
+    def shorten(self) -> None:
+        """Look for a shorter loop, in the walk that was found and in a few others."""
+        assert self.found is not None
+        with suppress(OutOfWork, ModelFault):
+            for _ in range(_ESCAPE_WALKS):
+                best = self.found
+                any(self._examine(best.walk.prefix(end), start) for start, end in self._returns(best.walk))
+                self.attempt(best.walk.prefix(0), has_prefix=False)
+
+    def _returns(self, walk: Walk) -> Iterator[tuple[int, int]]:
+        shapes = [self._stepper.shape(vertex) for vertex in walk.vertices[:-1]]
+        return ((start, end) for end, shape in enumerate(shapes) for start in range(end) if shapes[start] == shape)
+
+    def can_escape(self, loop: Loop) -> bool:
+        """Return whether some run without faults leads from the loop to a goal that the loop misses."""
+        stepper = self._stepper
+        inside = loop.walk.vertices[loop.start :]
+        goals = [goal for obligation in self._obligations for goal in _about_states(obligation.goals)]
+        with suppress(OutOfWork, ModelFault):
+            missed = [goal for goal in goals if not any(stepper.holds(goal, vertex) for vertex in inside)]
+            for _ in range(_ESCAPE_WALKS):
+                walk = Walk([self._random.choice(inside)])
+                Scheduler(stepper, self._random).wander(walk, _ESCAPE_STEPS, has_faults=False)
+                if any(stepper.holds(goal, vertex) for vertex in walk.vertices for goal in missed):
+                    return True
+        return False
+
+    def _examine(self, walk: Walk, start: int) -> bool:
+        """Note the loop from ``start`` to the end of the walk if it is a better one. Return whether it is proved."""
+        stepper = self._stepper
+        length = len(walk.edges)
+        if self.found is not None and self.is_done and length >= len(self.found.walk.edges):
+            return False
+        if self._starves_an_action(walk, start) or not self._violates(walk, start):
+            return False
+
+        if start == length:
+            fair = {rule.name for rule in stepper.model.rules if rule.is_fair}
+            if any(step.rule in fair for step in stepper.interpreter.enabled_steps(walk.last.state)):
+                return False
+            self.found = Loop(walk.prefix(length), start)
+            return True
+
+        if self._count_rounds(walk, start, 2) < 2:
+            return False
+        growing = {}
+        if stepper.model.counting:
+            stepper.work.spend(20 * length)
+            growing = loop_growth(walk.trace(stepper.model, start))
+        if not is_fair(stepper, list(walk.steps())[start:], self._formula, growing):
+            return False
+
+        stepper.work.steps += self._bonus
+        self._bonus = 0
+        entry = walk.vertices[start].state
+        growth = growth_between(stepper.model, entry, walk.last.state)
+        moves = walk.moves(start)
+        repetition = prove_repetition(stepper, entry, moves, growth=growth, formula=self._formula, growing=growing)
+        if repetition is Repetition.FOREVER:
+            self.found = Loop(walk.prefix(length), start)
+        elif repetition is Repetition.UNDECIDED and self.found is None:
+            self.found = self._unproved(walk.prefix(length), start, growing)
+        return repetition is Repetition.FOREVER
+
+    def _unproved(self, walk: Walk, start: int, growing: dict[str, int]) -> Loop | None:
+        """Return the loop if it repeats many times, and its last round does not show that it will end."""
+        stepper = self._stepper
+        moves = walk.moves(start)
+        rounds = self._count_rounds(walk, start, _MANY_ROUNDS)
+        ahead = Walk([walk.last])
+        stepper.follow(ahead, moves * (rounds + 1))
+        lacks_room = moves[len(ahead.edges) % len(moves)] in ahead.last.errors
+        if rounds < (_MIN_ROUNDS if lacks_room else _MANY_ROUNDS):
+            return None
+
+        end = rounds * len(moves)
+        last_round = list(ahead.steps())[end - len(moves) : end]
+        entry = last_round[0][0]
+        growth = growth_between(stepper.model, entry, ahead.vertices[end].state)
+        repetition = prove_repetition(stepper, entry, moves, growth=growth, formula=self._formula, growing=growing)
+        if repetition is Repetition.ENDS or not is_fair(stepper, last_round, self._formula, growing):
+            return None
+        return Loop(walk, start, rounds)
+
+    def _count_rounds(self, walk: Walk, start: int, limit: int) -> int:
+        """Return how often, up to ``limit``, the loop repeats with the same shape and the same atoms."""
+        stepper = self._stepper
+        atoms = list(map(self._true_atoms, walk.vertices[start:]))
+        vertex = walk.last
+        for rounds in range(limit):
+            again = Walk([vertex])
+            if not stepper.follow(again, walk.moves(start)) or stepper.shape(again.last) != stepper.shape(vertex):
+                return rounds
+            if list(map(self._true_atoms, again.vertices)) != atoms:
+                return rounds
+            vertex = again.last
+        return limit
+
+    def _starves_an_action(self, walk: Walk, start: int) -> bool:
+        """A quick test for the usual reason why a loop is unfair: a step is always enabled, and its rule idle."""
+        stepper = self._stepper
+        taken = {move.action.rule.name for move in walk.moves(start)}
+        for move, edge in list(walk.last.edges.items()):
+            rule = move.action.rule
+            if edge is None or not rule.is_fair or rule.name in taken or rule.fairness_group(edge.step.arguments):
+                continue
+            if all(stepper.take(vertex, move) for vertex in walk.vertices[start:]):
+                return True
+        return False
+
+    def _violates(self, walk: Walk, start: int) -> bool:
+        self._stepper.work.spend(LOOK_UP * len(walk.vertices) * (10 + len(walk.vertices) / 4))
+        names = [
+            frozenset(
+                name
+                for name, patterns in self._step_names.items()
+                if any(pattern.matches(edge.step.rule, edge.step.arguments) for pattern in patterns)
+            )
+            for edge in walk.edges
+        ]
+        if start == len(walk.edges):
+            names.append(frozenset())
+        pairs = zip(walk.vertices, names, strict=False)
+        positions = [Position(None, self._true_atoms(vertex), step, frozenset(), frozenset()) for vertex, step in pairs]
+        return not evaluate(ObservedRun(tuple(positions), start, None), self._formula)[0]
+
+    def _true_atoms(self, vertex: Vertex) -> frozenset[str]:
+        return frozenset(name for name, atom in self._atoms.items() if self._stepper.holds(atom, vertex))
+
+
+def _about_states(goals: tuple[Formula, ...]) -> tuple[Formula, ...]:
+    return tuple(goal for goal in dict.fromkeys(goals) if not steps_of(goal))

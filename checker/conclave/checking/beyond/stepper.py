@@ -1,0 +1,209 @@
+"""Takes steps in a lifted model, remembers their results, and counts the work."""
+
+from collections.abc import Container, Iterator, Sequence
+from dataclasses import dataclass, field
+from itertools import product
+from typing import NamedTuple
+
+from conclave.base.deadline import check_deadlines
+from conclave.base.errors import ModelFault
+from conclave.counterexamples.confirm import Observer
+from conclave.language.data.types import OutOfRange, Plain
+from conclave.language.formulas.formula import Atom, Formula
+from conclave.language.model import Model, Rule, State
+from conclave.language.steps import Argument, Step
+from conclave.runs.growth import shape_of
+from conclave.runs.interpreter import Interpreter
+from conclave.runs.replay import replay
+from conclave.runs.trace import Trace
+
+LOOK_UP = 0.03
+"""The work of using a known result, in executed steps."""
+_SUCCESSOR = 3
+"""The further work of a step that is enabled."""
+
+
+class OutOfWork(Exception):
+    """The steps of a ``Work`` are used up."""
+
+
+class RangeTooSmall(Exception):
+    """A number has left a range that can be extended. The argument is the name of its size."""
+
+
+@dataclass
+class Work:
+    """The number of steps that may still be executed. It replaces a clock, so that verdicts can be repeated."""
+
+    steps: float
+
+    def spend(self, steps: float) -> None:
+        self.steps -= steps
+        if self.steps < 0:
+            raise OutOfWork
+
+
+@dataclass(frozen=True, eq=False)
+class Action:
+    """A step without its message, so that it can be repeated with other numbers. ``link``: its receiver and sender."""
+
+    rule: Rule
+    link: tuple[Plain, ...]
+    choices: tuple[Argument, ...]
+
+
+class Move(NamedTuple):
+    """An action, and which of the deliverable messages it takes."""
+
+    action: Action
+    rank: int
+
+
+@dataclass(eq=False)
+class Vertex:
+    """A state, with what is known about it."""
+
+    state: State
+    edges: dict[Move, "Edge | None"] = field(default_factory=dict)
+    deliveries: dict[str, dict[tuple[Plain, ...], list[tuple[Argument, ...]]]] = field(default_factory=dict)
+    truth: dict[int, bool] = field(default_factory=dict)
+    errors: dict[Move, tuple[Step, ModelFault]] = field(default_factory=dict)
+    shape: State | None = None
+
+
+class Edge(NamedTuple):
+    move: Move
+    step: Step
+    target: Vertex
+
+
+@dataclass
+class Walk:
+    """A finite run. ``edges[k]`` leads from ``vertices[k]`` to the next vertex."""
+
+    vertices: list[Vertex]
+    edges: list[Edge] = field(default_factory=list)
+
+    @property
+    def last(self) -> Vertex:
+        return self.vertices[-1]
+
+    def add(self, edge: Edge) -> None:
+        self.edges.append(edge)
+        self.vertices.append(edge.target)
+
+    def prefix(self, length: int) -> "Walk":
+        return Walk(self.vertices[: length + 1], self.edges[:length])
+
+    def moves(self, start: int = 0) -> list[Move]:
+        return [edge.move for edge in self.edges[start:]]
+
+    def steps(self) -> Iterator[tuple[State, Step]]:
+        return ((vertex.state, edge.step) for vertex, edge in zip(self.vertices, self.edges, strict=False))
+
+    def trace(self, model: Model, loop_start: int | None = None) -> Trace:
+        return replay(model, self.vertices[0].state, [edge.step for edge in self.edges], loop_start)
+
+
+class MeteredInterpreter(Interpreter):
+    def __init__(self, model: Model, work: Work) -> None:
+        super().__init__(model)
+        self._work = work
+
+    def obstacle(self, state: State, step: Step) -> Exception | None:
+        check_deadlines()
+        obstacle = super().obstacle(state, step)
+        self._work.spend(1 if obstacle else 1 + _SUCCESSOR)
+        return obstacle
+
+    def candidates(self, vertex: Vertex, action: Action) -> Sequence[tuple[Argument, ...]]:
+        """Return the receiver, the sender and the message of each step of an action, enabled or not."""
+        rule = action.rule
+        if rule.network is None:
+            return [()]
+        if rule.name not in vertex.deliveries:
+            links = vertex.deliveries[rule.name] = {}
+            for (target, source), messages in self._deliverable(rule, vertex.state):
+                links[target.value, source.value] = [(target, source, message) for message in messages]
+            self._work.spend(sum(map(len, links.values())) / 3)
+        return vertex.deliveries[rule.name].get(action.link, ())
+
+    def step_of(self, vertex: Vertex, move: Move) -> Step | None:
+        heads = self.candidates(vertex, move.action)
+        if move.rank >= len(heads):
+            return None
+        return Step(move.action.rule.name, (*heads[move.rank], *move.action.choices))
+
+
+class Stepper:
+    """The part of a lifted model's state graph that walks have seen. ``extensible``: see ``RangeTooSmall``."""
+
+    def __init__(self, model: Model, work: Work, extensible: Container[str]) -> None:
+        self.model = model
+        self.work = work
+        self.extensible = extensible
+        self.interpreter = MeteredInterpreter(model, work)
+        self.actions = [action for rule in model.rules for action in self._actions_of(rule)]
+        self._observer = Observer(model)
+        self._vertices: dict[State, Vertex] = {}
+
+    def _actions_of(self, rule: Rule) -> Iterator[Action]:
+        links: list[tuple[Plain, ...]] = [()]
+        if rule.network is not None:
+            links = list(product(self.model.networks[rule.network].type.keys, repeat=2))
+        ranges = [[Argument(p.name, p.type, value) for value in p.values()] for p in rule.parameters]
+        for choices in product(*ranges):
+            self.work.spend(LOOK_UP * len(links))
+            yield from (Action(rule, link, choices) for link in links)
+
+    def vertex(self, state: State) -> Vertex:
+        return self._vertices.setdefault(state, Vertex(state))
+
+    def shape(self, vertex: Vertex) -> State:
+        if vertex.shape is None:
+            self.work.spend(2)
+            vertex.shape = shape_of(self.model, vertex.state)
+        return vertex.shape
+
+    def moves(self, vertex: Vertex, action: Action) -> list[Move]:
+        self.work.spend(LOOK_UP)
+        return [Move(action, rank) for rank in range(len(self.interpreter.candidates(vertex, action)))]
+
+    def take(self, vertex: Vertex, move: Move) -> Edge | None:
+        """Return the edge of a move; None if it is disabled or ends in a model error."""
+        self.work.spend(LOOK_UP)
+        if move not in vertex.edges:
+            vertex.edges[move] = self._execute(vertex, move)
+        return vertex.edges[move]
+
+    def _execute(self, vertex: Vertex, move: Move) -> Edge | None:
+        step = self.interpreter.step_of(vertex, move)
+        outcome = None if step is None else self.interpreter.perform(vertex.state, step)
+        if outcome is None:
+            return None
+        if outcome.state is not None:
+            return Edge(move, outcome.step, self.vertex(outcome.state))
+
+        error = outcome.fault
+        assert error is not None
+        if isinstance(error, OutOfRange) and error.number > error.type.most and error.type.size_name in self.extensible:
+            raise RangeTooSmall(error.type.size_name)
+        vertex.errors[move] = outcome.step, error
+        return None
+
+    def follow(self, walk: Walk, moves: Sequence[Move]) -> bool:
+        """Extend a walk by ``moves``, and return whether all of them were enabled."""
+        for move in moves:
+            edge = self.take(walk.last, move)
+            if edge is None:
+                return False
+            walk.add(edge)
+        return True
+
+    def holds(self, formula: Formula, vertex: Vertex) -> bool:
+        """Evaluate a propositional formula, which must outlive the stepper. May raise ``ModelFault``."""
+        self.work.spend(LOOK_UP)
+        if id(formula) not in vertex.truth:
+            self.work.spend(1 if isinstance(formula, Atom) else 2)
+            vertex.truth[id(formula)] = self._observer.holds(formula, vertex.state)
+        return vertex.truth[id(formula)]
