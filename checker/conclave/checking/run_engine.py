@@ -2,6 +2,8 @@
 
 from dataclasses import replace
 
+from conclave.runs.limits import LimitKind
+from conclave.runs.verdict import Verdict
 from conclave.base.deadline import Cause, Deadline, GaveUp, interruptible, time_limit
 from conclave.base.errors import UsageError
 from conclave.base.stack import call_on_large_stack
@@ -62,7 +64,7 @@ def _look_beyond(request: Request, result: Run) -> Run:
     """Test what holds up to the horizon on runs beyond it. Only a model with rules of its own can be lifted."""
     if request.is_bounded or request.is_beside_explorer or not subject_of(result.model).has_editable_rules:
         return result
-    names = [v.property for v in result.verdicts if v.horizon and v.outcome is Outcome.HOLDS and not v.has_witness]
+    names = [verdict.property for verdict in result.verdicts if _ends_at_horizon(verdict)]
     if not names:
         return result
 
@@ -77,11 +79,18 @@ def _look_beyond(request: Request, result: Run) -> Run:
         reason = f"no violation up to the horizon, but the runs beyond it did not finish; {remedy_for(problem.cause)}"
         verdicts = tuple(
             replace(v, outcome=Outcome.UNKNOWN, cause=problem.cause, reason=reason, vacuous=None)
-            if v.property in names
+            if v.property in names and v.outcome is Outcome.HOLDS
             else v
             for v in result.verdicts
         )
         return replace(result, verdicts=verdicts, interrupted=result.interrupted or limit.is_interrupted)
+
+
+def _ends_at_horizon(verdict: Verdict) -> bool:
+    """Return whether a property holds up to the horizon, or is unknown because runs reach a ``within`` in vain."""
+    if verdict.cause is Cause.HORIZON and verdict.trace is not None:
+        return any(limit.kind is LimitKind.WITHIN for limit in verdict.limits)
+    return verdict.outcome is Outcome.HOLDS and bool(verdict.horizon) and not verdict.has_witness
 
 
 def _add_hints(request: Request, result: Run) -> Run:

@@ -1,0 +1,209 @@
+"""Generated drafts with terms, whose verdicts beyond the horizon are known by construction."""
+
+from itertools import product
+from runpy import run_path
+
+import pytest
+
+from conclave.checking.run_engine import run_engine
+from conclave.checking.serialization import from_bytes, to_bytes
+from conclave.checking.verdicts.simplification import simplify_traces
+from conclave.runs.request import Request
+from conclave.runs.verdict import Outcome
+from tests.random_cases import some
+
+HOLDS, VIOLATED, UNKNOWN = Outcome.HOLDS, Outcome.VIOLATED, Outcome.UNKNOWN
+
+HEAD = """
+from conclave import *
+
+class Draft(Election):
+    n = Param(2)
+    terms = Param(3)
+    Term = {term}
+    leads = Map(Election.Node, bool)
+
+    def is_leader(self, i):
+        return self.leads[i]
+"""
+
+DUEL = """
+    highest = Var(Term)
+    ballot = Map(Election.Node, Optional(Term))
+
+    @rule(i=Election.Node)
+    def prepare(self, i):
+        when(self.ballot[i] is None and not any(self.leads.values()))
+        within(self.highest < {bound})
+        self.highest = {higher}
+        self.ballot[i] = self.highest
+
+    @rule(i=Election.Node)
+    def commit(self, i):
+        when(self.ballot[i] is not None)
+        self.leads[i] = self.ballot[i] == self.highest or {wins}
+        self.ballot[i] = None
+
+    @rule(fair={fair!r})
+    def appoint(self):
+        when(not self.leads[0] and {appoints})
+        self.leads[0] = True
+"""
+
+VOTE = """
+    Message = Record(is_vote=bool, term=Term)
+    term = Map(Election.Node, Term)
+    net = Network(Election.Node, carries=Message, order={order})
+
+    @rule(i=Election.Node)
+    def time_out(self, i):
+        when(not any(self.leads.values()))
+        within(self.term[i] < {bound})
+        self.term[i] += 1
+        self.net.send(i, 1 - i, self.Message(is_vote=False, term=self.term[i]))
+
+    @receive(net, fair={fair!r})
+    def on_message(self, i, sender, message):
+        if {wins} or (message.is_vote and message.term == self.term[i]):
+            self.leads[i] = True
+        elif message.term > self.term[i]:
+            self.term[i] = message.term
+            self.net.send(i, sender, self.Message(is_vote=True, term=message.term))
+"""
+
+CLIMB = """
+    term = Map(Election.Node, Term)
+    {declaration}
+
+    @rule(i=Election.Node)
+    def climb(self, i):
+        within({condition})
+        self.term[i] += 1
+        {statement}
+
+    @invariant
+    def claim(self):
+        return {claim}
+"""
+
+TERMS = [("int", "3"), ("Range(4)", "3"), ("Range(lambda m: m.terms + 1)", "self.terms"), ("int", "self.terms")]
+DEFAULTS = {
+    "term": "int",
+    "bound": "3",
+    "higher": "self.highest + 1",
+    "wins": "False",
+    "appoints": "False",
+    "fair": "weak",
+    "declaration": "",
+    "statement": "",
+    "claim": "True",
+    "condition": "self.term[i] < 3",
+}
+
+
+@pytest.fixture
+def draft(tmp_path):
+    def write(body, **blanks):
+        path = tmp_path / "draft.py"
+        path.write_text((HEAD + body).format(**DEFAULTS | blanks))
+        return run_path(str(path))["Draft"]()
+
+    return write
+
+
+def verdict_of(model, name, engine="explorer", **request):
+    """Return a verdict as a report gets it from another process."""
+    run = run_engine(Request(model, properties=[name], **request), engine)
+    return simplify_traces(from_bytes(to_bytes(run), lambda: model)).verdict(name)
+
+
+@pytest.mark.parametrize(("term", "bound"), TERMS)
+def test_a_duel_never_ends(draft, term, bound):
+    model = draft(DUEL, term=term, bound=bound)
+    verdict = verdict_of(model, "termination")
+    assert (verdict.outcome, verdict.beyond) == (VIOLATED, "highest < 3")
+    assert "Each time round, highest grows by 2" in str(verdict.trace)
+    assert verdict_of(model, "termination", is_bounded=True).outcome is HOLDS
+
+
+@pytest.mark.parametrize(("terms", "order", "fair"), some(list(product(TERMS, ["FIFO", "ANY"], ["weak", "strong"])), 6))
+def test_votes_may_be_split_forever(draft, terms, order, fair):
+    model = draft(VOTE, term=terms[0], bound=terms[1], order=order, fair=fair)
+    run = run_engine(Request(model, properties=["termination"]))
+    assert run.verdict("termination").outcome is VIOLATED
+    assert any("some run escapes" in note for note in run.notes)
+
+
+ENDINGS = [
+    (DUEL, {"wins": "self.highest > {}"}),
+    (DUEL, {"wins": "self.ballot[i] == {}"}),
+    (DUEL, {"appoints": "self.highest > {}"}),
+    (DUEL, {"appoints": "self.highest > {} and self.ballot[0] is None", "fair": "strong"}),
+    (VOTE, {"wins": "message.term >= {}", "order": "ANY"}),
+]
+
+
+@pytest.mark.parametrize(("ending", "last"), some(list(product(ENDINGS, [7, 300, 10**6])), 8))
+def test_a_loop_that_ends_however_late_is_no_counterexample(draft, ending, last):
+    body, blanks = ending
+    model = draft(body, **{name: text.format(last) for name, text in blanks.items()})
+    assert verdict_of(model, "termination").outcome is HOLDS
+
+
+@pytest.mark.parametrize(
+    "blanks",
+    [
+        {"appoints": "20 < self.highest < 500"},
+        {"higher": "(self.highest // 2 + 1) * 2 + i", "bound": "6"},
+        {"wins": "self.highest % 5 == 7"},
+        {"bound": "70"},
+    ],
+)
+def test_a_loop_is_proved_although_its_rounds_differ(draft, blanks):
+    assert verdict_of(draft(DUEL, **blanks), "termination").outcome is VIOLATED
+
+
+@pytest.mark.parametrize("blanks", [{"higher": "2 * self.highest + 1"}, {"wins": "self.highest * self.highest > 90000"}])
+def test_a_loop_without_a_proof_is_unknown(draft, blanks):
+    verdict = verdict_of(draft(DUEL, **blanks), "termination")
+    assert (verdict.outcome, verdict.beyond) == (UNKNOWN, "highest < 3")
+    assert "can be repeated" in str(verdict.trace)
+
+
+@pytest.mark.parametrize(("terms", "gap"), some(list(product(TERMS, [4, 6, 12])), 6))
+def test_an_invariant_fails_beyond_the_bound(draft, terms, gap):
+    claim = f"self.term[0] - self.term[1] < {gap}"
+    verdict = verdict_of(draft(CLIMB, term=terms[0], condition=f"self.term[i] < {terms[1]}", claim=claim), "claim")
+    assert (verdict.outcome, verdict.beyond) == (VIOLATED, "term[i] < 3")
+    assert verdict.trace.names == ["climb(i=0)"] * gap
+
+
+@pytest.mark.parametrize("engine", ["auto", "induction", "bdd"])
+def test_every_engine_is_followed_by_the_look(draft, engine):
+    verdict = verdict_of(draft(CLIMB, term="Range(4)", claim="self.term[0] < 5"), "claim", engine)
+    assert (verdict.outcome, verdict.certificate) == (VIOLATED, None)
+
+
+def test_an_invariant_fails_beyond_a_spread(draft):
+    model = draft(CLIMB, term="Counter(spread=2)", condition="True", claim="self.term[0] - self.term[1] < 5")
+    assert verdict_of(model, "claim").trace.names == ["climb(i=0)"] * 5
+
+
+def test_a_range_of_keys_is_extended(draft):
+    blanks = {"declaration": "seen = Map(Term, bool)", "statement": "self.seen[self.term[i]] = True"}
+    model = draft(CLIMB, term="Range(4)", claim="sum(self.seen.values()) < 5", **blanks)
+    assert len(verdict_of(model, "claim").trace) == 5
+
+
+def test_an_assertion_fails_beyond_the_bound(draft):
+    verdict = verdict_of(draft(CLIMB, statement="assert self.term[i] < 5"), "no model error")
+    assert (verdict.outcome, len(verdict.trace)) == (Outcome.MODEL_ERROR, 5)
+
+
+@pytest.mark.parametrize(
+    "claim",
+    ["self.term[0] <= self.terms", "any(self.term[0] == t for t in range(self.terms + 1))", "self.term[0] in self.Term"],
+)
+def test_a_claim_that_grows_with_the_bound_holds(draft, claim):
+    model = draft(CLIMB, term=TERMS[2][0], condition="self.term[i] < self.terms", claim=claim)
+    assert verdict_of(model, "claim").outcome is HOLDS
