@@ -82,7 +82,7 @@ def outcomes(run: Run) -> set[Outcome]:
 
 def test_nothing_is_refuted_by_the_bound() -> None:
     assert outcomes(run_engine(Request(RunsOut(n=2)))) == {Outcome.VIOLATED}
-    run = run_engine(Request(Outbidding(n=2)))
+    run = run_engine(Request(Outbidding(n=2), is_bounded=True))
     assert outcomes(run) == {Outcome.HOLDS, Outcome.UNKNOWN}
     # with n=2, one of two nodes made the last bid, and the other would go on
     assert run.verdict("ends").horizon == "highest < 3, reached in 2 states"

@@ -2,8 +2,6 @@
 
 from dataclasses import replace
 
-from conclave.runs.limits import LimitKind
-from conclave.runs.verdict import Verdict
 from conclave.base.deadline import Cause, Deadline, GaveUp, interruptible, time_limit
 from conclave.base.errors import UsageError
 from conclave.base.stack import call_on_large_stack
@@ -14,9 +12,10 @@ from conclave.language.diagnostics.warnings import sorted_warnings, warnings_of
 from conclave.language.properties import NO_MODEL_ERROR
 from conclave.runs.covering import withdraw_uncovered
 from conclave.runs.engine_names import EXPLORER
+from conclave.runs.limits import LimitKind
 from conclave.runs.request import Request
 from conclave.runs.subject import subject_of
-from conclave.runs.verdict import Outcome, Run, Stop
+from conclave.runs.verdict import Outcome, Run, Stop, Verdict
 
 _GRACE_SECONDS = 2.0
 """Time for looking beyond the horizon if an engine has used up the time limit on other properties."""

@@ -20,7 +20,9 @@ def test_a_comparison_notes_the_first_round_with_another_answer(relation):
         assert validity.rounds == next(changes, None)
 
 
-@pytest.mark.parametrize("text", ["3 - x", "x + x - 1", "-2 * x", "x * 6 // 3", "(x * 4 + 3) % -2", "abs(x)", "max(x, 2)"])
+@pytest.mark.parametrize(
+    "text", ["3 - x", "x + x - 1", "-2 * x", "x * 6 // 3", "(x * 4 + 3) % -2", "abs(x)", "max(x, 2)"]
+)
 def test_arithmetic_is_right_in_all_valid_rounds(text):
     for a, b in LINES:
         validity = Validity()

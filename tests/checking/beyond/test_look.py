@@ -122,7 +122,7 @@ def test_a_duel_never_ends(draft, term, bound):
     model = draft(DUEL, term=term, bound=bound)
     verdict = verdict_of(model, "termination")
     assert (verdict.outcome, verdict.beyond) == (VIOLATED, "highest < 3")
-    assert "Each time round, highest grows by 2" in str(verdict.trace)
+    assert "Each time round, highest grows by 2" in verdict.trace.remark
     assert verdict_of(model, "termination", is_bounded=True).outcome is HOLDS
 
 
@@ -163,11 +163,13 @@ def test_a_loop_is_proved_although_its_rounds_differ(draft, blanks):
     assert verdict_of(draft(DUEL, **blanks), "termination").outcome is VIOLATED
 
 
-@pytest.mark.parametrize("blanks", [{"higher": "2 * self.highest + 1"}, {"wins": "self.highest * self.highest > 90000"}])
+@pytest.mark.parametrize(
+    "blanks", [{"higher": "2 * self.highest + 1"}, {"wins": "self.highest * self.highest > 90000"}]
+)
 def test_a_loop_without_a_proof_is_unknown(draft, blanks):
     verdict = verdict_of(draft(DUEL, **blanks), "termination")
     assert (verdict.outcome, verdict.beyond) == (UNKNOWN, "highest < 3")
-    assert "can be repeated" in str(verdict.trace)
+    assert "can be repeated" in verdict.trace.remark
 
 
 @pytest.mark.parametrize(("terms", "gap"), some(list(product(TERMS, [4, 6, 12])), 6))
@@ -202,7 +204,11 @@ def test_an_assertion_fails_beyond_the_bound(draft):
 
 @pytest.mark.parametrize(
     "claim",
-    ["self.term[0] <= self.terms", "any(self.term[0] == t for t in range(self.terms + 1))", "self.term[0] in self.Term"],
+    [
+        "self.term[0] <= self.terms",
+        "any(self.term[0] == t for t in range(self.terms + 1))",
+        "self.term[0] in self.Term",
+    ],
 )
 def test_a_claim_that_grows_with_the_bound_holds(draft, claim):
     model = draft(CLIMB, term=TERMS[2][0], condition="self.term[i] < self.terms", claim=claim)

@@ -98,7 +98,7 @@ class Waiting(Ways):
 
 
 def test_a_step_across_the_horizon_is_fair_like_any_other() -> None:
-    assert run_engine(Request(Waiting())).verdict("comes to 1").outcome is HOLDS
+    assert run_engine(Request(Waiting(), is_bounded=True)).verdict("comes to 1").outcome is HOLDS
 
 
 class Ticking(Election):

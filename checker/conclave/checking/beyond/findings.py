@@ -3,7 +3,6 @@
 from contextlib import suppress
 from dataclasses import replace
 
-from conclave.runs.limits import LimitKind, describe_bounds
 from conclave.base.deadline import Cause
 from conclave.base.errors import ModelFault
 from conclave.checking.beyond.bad_states import failed_assertion
@@ -17,6 +16,7 @@ from conclave.language.steps import Step
 from conclave.liveness.resolve import resolve_atoms
 from conclave.runs import refutation
 from conclave.runs.growth import growing_variables
+from conclave.runs.limits import LimitKind, describe_bounds
 from conclave.runs.property_selection import select_properties
 from conclave.runs.replay import ReplayError, replay
 from conclave.runs.trace import Trace

@@ -18,7 +18,7 @@ from conclave.language.formulas.formula import Formula
 from conclave.language.model import Model, State
 from conclave.language.steps import Step
 from conclave.liveness.ltl.lasso_check import ObservedRun, starved_groups
-from conclave.runs.growth import numbers_in, numbers_of, with_numbers
+from conclave.runs.growth import numbers_in, numbers_of, shape_of, with_numbers
 from conclave.runs.pumping import parts_of
 
 _MAX_EXECUTIONS = 24
@@ -27,7 +27,7 @@ _MAX_EXECUTIONS = 24
 class Repetition(Enum):
     FOREVER = auto()
     ENDS = auto()
-    """In some round, a step is disabled or an atom differs; or the loop becomes unfair."""
+    """In some round, a step is disabled, or an atom or the last shape differs; or the loop becomes unfair."""
     UNDECIDED = auto()
 
 
@@ -75,7 +75,7 @@ def prove_repetition(
             loop, last = executed
             positions = [observer.observe_atoms(state, step, formula) for state, step in loop]
             patterns.add(tuple((position.atoms, position.steps) for position in positions))
-            if len(patterns) > 1:
+            if len(patterns) > 1 or shape_of(model, last) != shape_of(model, entry):
                 return Repetition.ENDS
             if last != state_in_round(first + 1, validity):
                 return Repetition.UNDECIDED

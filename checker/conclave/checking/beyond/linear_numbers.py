@@ -73,7 +73,7 @@ class Linear:
     def __floordiv__(self, other: Any) -> Any:
         return divmod(self, other)[0]
 
-    def __mod__(self, other: Any) -> int:
+    def __mod__(self, other: Any) -> Any:
         return divmod(self, other)[1]
 
     __radd__ = __add__

@@ -22,7 +22,7 @@ from conclave.runs.step_properties import Refinement
 from conclave.runs.verdict import Run, Verdict
 from conclave.runs.widened_model import embed_state, has_within
 
-_WORK = 24_000
+_WORK = 20_000
 """The steps that the search may execute."""
 _WORK_FOR_COUNTERS = 8_000
 """Likewise if only spreads bound the model. The engine has then covered the runs in which counters grow together."""
