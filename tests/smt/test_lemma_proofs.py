@@ -104,7 +104,7 @@ def test_a_loop_that_a_model_error_ends_is_reported_as_that() -> None:
 
 def test_a_verdict_names_what_it_leaves_open() -> None:
     assert proved(ending_models.Talks())["arrives"].scope.endswith("runs without a full link or queue")
-    assert proved(ending_models.Counts())["arrives"].horizon == "counters are at most 7 apart"
+    assert proved(ending_models.Counts())["arrives"].horizon == "Time is at most 3 ahead of the lowest"
     assert proved(ending_models.Climb())["arrives"].scope.endswith("by induction")
 
 

@@ -1,12 +1,15 @@
 """Verifies a certificate file against the model that it names."""
 
+from dataclasses import replace
 from pathlib import Path
 
+from conclave.base.deadline import Deadline
 from conclave.base.errors import UsageError
 from conclave.bdd.proof import TITLE as DIAGRAMS
 from conclave.checking.engines.bdd.engine import require_bdd_library
 from conclave.checking.engines.symbolic.lemma_verdicts import check_lemma_certificate
 from conclave.checking.loading.find_model import find_model
+from conclave.checking.run_engine import dispatch
 from conclave.checking.verdicts.certificates import SIZE_PREFIX
 from conclave.compiler.compile import compile_model
 from conclave.every_n.certificate import FORM_2_TITLE, TERMINATION_TITLE, TITLE
@@ -16,10 +19,14 @@ from conclave.language.data.sizes import open_sizes, resized
 from conclave.language.model import Model
 from conclave.language.parameter_text import instantiate, parse_parameters
 from conclave.language.properties import NO_MODEL_ERROR, Property, Scope, TemporalProperty
+from conclave.runs.covering import find_gap
+from conclave.runs.limits import describe_bounds
 from conclave.runs.property_selection import select_properties
+from conclave.runs.request import Request
 from conclave.smt.certificate import TITLE as INVARIANT
 from conclave.smt.certificate import CertificateSubject, parse_subject
 from conclave.smt.certificate_check import verify
+from conclave.smt.effort import INDUCTION
 from conclave.smt.encoding import Encoding
 from conclave.smt.goal import SafetyGoal
 from conclave.smt.lemmas.certificate import TITLE as SIGNALS
@@ -49,25 +56,48 @@ def check_certificate(
     origin = parse_subject(text, title)
     model = _rebuild_model(origin, name or origin.model)
 
+    budget = Limits(seconds)
+    check = _check_proof(text, title, origin, model, budget)
+    return origin, _require_coverage(check, model, budget) if check.accepted else check
+
+
+def _check_proof(text: str, title: str, origin: CertificateSubject, model: Model, budget: Limits) -> CertificateCheck:
     if title == INVARIANT:
-        return origin, verify(text, _goal(origin, model), Limits(seconds))
+        return verify(text, _goal(origin, model), budget)
     if title == SIGNALS:
         selection = select_properties(model, [origin.property])
-        return origin, check_lemma_certificate(text, model, selection, origin, Limits(seconds))
+        return check_lemma_certificate(text, model, selection, origin, budget)
     if title == DIAGRAMS:
         require_bdd_library()
         from conclave.checking.engines.bdd.verdicts import check_bdd_certificate
 
-        return origin, check_bdd_certificate(text, model, origin, Limits(seconds))
+        return check_bdd_certificate(text, model, origin, budget)
 
     with session():
         if title == TERMINATION_TITLE:
             prop = _termination_property(origin, model)
-            return origin, TerminationProver(model).check(text, prop, Limits(seconds))
+            return TerminationProver(model).check(text, prop, budget)
         invariant = _state_property(origin, model)
         if invariant is NO_MODEL_ERROR or invariant.scope is not Scope.ALWAYS or not invariant.is_plain:
             raise UsageError(f"no certificate for every number of nodes is about {invariant.name}")
-        return origin, InvariantProver(model).check(text, invariant.function, Limits(seconds))
+        return InvariantProver(model).check(text, invariant.function, budget)
+
+
+def _require_coverage(check: CertificateCheck, model: Model, budget: Limits) -> CertificateCheck:
+    """Refuse a valid proof that leaves out runs of the model. Otherwise add its limits to the reason."""
+    gap = find_gap(check.limits)
+    if gap is not None and not gap.is_of_engine:  # the file does not show that the open sizes suffice
+        request = Request(
+            model, properties=[NO_MODEL_ERROR.name], deadline=Deadline(budget.remaining), finds_sizes=False
+        )
+        gap = find_gap(check.limits, dispatch(request, INDUCTION).verdicts)
+    if gap is not None:
+        return CertificateCheck(False, f"the proof covers only {gap.text}, and the model may have others")
+
+    parts = [check.reason, *(f"about {limit.text}" for limit in check.limits if not limit.is_horizon)]
+    if bounds := describe_bounds(check.limits):
+        parts.append(f"up to the horizon: {bounds}")
+    return replace(check, reason="; ".join(parts))
 
 
 def _rebuild_model(origin: CertificateSubject, name: str) -> Model:

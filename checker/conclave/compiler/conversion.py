@@ -43,6 +43,10 @@ CheckCallback = Callable[[Expr, str], None]
 """Receives a condition that a conversion requires, and the message for its violation."""
 
 
+def describe_spread(counter_type: types.CounterType) -> str:
+    return f"{counter_type} is at most {counter_type.spread} ahead of the lowest"
+
+
 class SpreadExceeded(str):
     """The message for a counter that exceeds its spread. This is a bound of the model, not a model error.
 
@@ -52,7 +56,7 @@ class SpreadExceeded(str):
     truncated: Expr
 
     def __new__(cls, counter_type: types.CounterType, truncated: Expr) -> SpreadExceeded:
-        self = super().__new__(cls, f"{counter_type} is at most {counter_type.spread} ahead of the lowest")
+        self = super().__new__(cls, describe_spread(counter_type))
         self.truncated = truncated
         return self
 

@@ -94,7 +94,7 @@ def _counters_at_heads(evaluator: Evaluator, networks: Sequence[str]) -> Iterato
         for queue in _queues(evaluator, network):
             has_head = terms.lt(terms.int(0), terms.length(queue))
             head = unpack(terms, evaluator.model.networks[network].carries, terms.item(queue, terms.int(0)))
-            for kind, present, number in _counters_of(cells, head):
+            for kind, present, number in counters_of(cells, head):
                 yield _Occurrence(kind, terms.false, terms.and_(has_head, present), number)
 
 
@@ -120,8 +120,8 @@ def _link_normalizer(evaluator: Evaluator, network: str, shifts: Mapping[Counter
     carries = evaluator.model.networks[network].carries
     packed = _fresh_int(terms, 0, carries.bits)
     message = unpack(terms, carries, packed)
-    counters = [_Occurrence(kind, terms.false, has, number) for kind, has, number in _counters_of(cells, message)]
-    shifted = pack(terms, Value(carries, _map_counters(cells, message, partial(_shift, terms, shifts))))
+    counters = [_Occurrence(kind, terms.false, has, number) for kind, has, number in counters_of(cells, message)]
+    shifted = pack(terms, Value(carries, change_counters(cells, message, partial(_shift, terms, shifts))))
 
     minima = _minima_by_kind(terms, list(shifts), counters)
     return LinkNormalizer(_queues(evaluator, network), packed, minima, shifted)
@@ -134,7 +134,7 @@ def _occurrences(
     for variable in counting:
         whole = evaluator.context.load(cells.places[variable.name])
         for is_dead, value in _per_node(evaluator.terms, whole, dead.get(variable.name)):
-            for counter, present, number in _counters_of(cells, value):
+            for counter, present, number in counters_of(cells, value):
                 yield _Occurrence(counter, is_dead, present, number)
 
 
@@ -167,9 +167,9 @@ def _shift_variables(
         place = cells.places[variable.name]
         leaves: list[Expr] = []
         for is_dead, value in _per_node(terms, context.load(place), dead.get(variable.name)):
-            shifted = _map_counters(cells, value, shift)
+            shifted = change_counters(cells, value, shift)
             if is_dead is not terms.false:
-                zeroed = _map_counters(cells, value, lambda *_: terms.int(0))
+                zeroed = change_counters(cells, value, lambda *_: terms.int(0))
                 shifted = tuple(map(partial(terms.ite, is_dead), zeroed, shifted))
             leaves += shifted
 
@@ -220,7 +220,7 @@ def _per_node(terms: Terms, value: Value, dead: list[Expr] | None) -> Iterator[t
     yield from zip(dead, map_values(value), strict=True)
 
 
-def _counters_of(cells: Cells, value: Value) -> Sequence[tuple[CounterType, Expr, Expr]]:
+def counters_of(cells: Cells, value: Value) -> Sequence[tuple[CounterType, Expr, Expr]]:
     """Return the kind, presence condition and value of every counter that may occur in a value."""
     value_type = value.type
     if isinstance(value_type, CounterType):
@@ -230,7 +230,7 @@ def _counters_of(cells: Cells, value: Value) -> Sequence[tuple[CounterType, Expr
         result = cells.counters[value] = [
             (counter, cells.terms.and_(has_part, present), number)
             for part, has_part in _cached_parts(cells, value)
-            for counter, present, number in _counters_of(cells, part)
+            for counter, present, number in counters_of(cells, part)
         ]
     return result
 
@@ -261,7 +261,7 @@ def _parts_of(terms: Terms, value: Value) -> Iterator[tuple[Value, Expr]]:
             yield unpack(terms, value_type.element_type, item), terms.lt(terms.int(k), terms.length(value.leaf))
 
 
-def _map_counters(cells: Cells, value: Value, change: Callable[[CounterType, Expr], Expr]) -> tuple[Expr, ...]:
+def change_counters(cells: Cells, value: Value, change: Callable[[CounterType, Expr], Expr]) -> tuple[Expr, ...]:
     """Return the leaves with ``change`` applied to each counter. Bags stay sorted, since the shift is uniform."""
     value_type = value.type
     terms = cells.terms
@@ -270,7 +270,7 @@ def _map_counters(cells: Cells, value: Value, change: Callable[[CounterType, Exp
     if isinstance(value_type, CounterType):
         return (change(value_type, value.leaf),)
 
-    parts = [(Value(part.type, _map_counters(cells, part, change)), has) for part, has in _cached_parts(cells, value)]
+    parts = [(Value(part.type, change_counters(cells, part, change)), has) for part, has in _cached_parts(cells, value)]
     if isinstance(value_type, types.RecordType | types.MapType):
         return tuple(leaf for part, _ in parts for leaf in part.leaves)
     if isinstance(value_type, types.BagType):

@@ -160,13 +160,13 @@ def _counter_operator(evaluator: Evaluator, op: str, a: Any, b: Any, node: Node)
     """Unbounded counters (see ``Counter``) allow only a difference and an increment."""
     terms = evaluator.terms
     if op == "-" and is_counter(a) and is_counter(b):
-        return integer(terms.sub(*comparable_pair(evaluator, a, b, node)))
+        return integer(terms.counter_distance(*comparable_pair(evaluator, a, b, node)))
     if op == "+" and is_counter(a) != is_counter(b):
         counter, addend = (a, b) if is_counter(a) else (b, a)
         counter = evaluator.not_none(counter, "None where a number is needed", node)
         increment = evaluator.number(addend, node)
         if increment.low >= 0:
-            total = terms.add(counter.leaf, increment)
+            total = terms.increase_counter(counter.leaf, increment)
             return Value(counter.type.with_spread(total.high), (total,))
 
     kind = next(value.type for value in (a, b) if is_counter(value))

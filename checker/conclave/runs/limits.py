@@ -36,6 +36,7 @@ class Limit:
         return self.kind in (LimitKind.WITHIN, LimitKind.SPREAD, LimitKind.LAST_TICK)
 
 
+WITHOUT_FULL_LINKS = Limit(LimitKind.CAPACITY, "runs without a full link or queue")
 WITHOUT_MODEL_ERRORS = Limit(LimitKind.MODEL_ERRORS, "runs without a model error")
 
 

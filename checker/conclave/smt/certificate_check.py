@@ -22,7 +22,7 @@ from conclave.smt.certificate import application, first_unmet, instance_name, in
 from conclave.smt.goal import SafetyGoal
 from conclave.smt.limits import Limits
 from conclave.smt.numbers import Term
-from conclave.smt.script import ProofScript, Refused, certificate_check
+from conclave.smt.script import CertificateCheck, ProofScript, Refused, certificate_check
 from conclave.smt.smtlib import NotSmtLib, commands, defined_name, symbol, tokenize
 from conclave.smt.solvers import session
 from conclave.smt.variables import flatten, literal, state_vector
@@ -33,7 +33,7 @@ _MAX_EXTRA_BITS = 8
 
 
 @certificate_check
-def verify(text: str, goal: SafetyGoal, limits: Limits) -> str:
+def verify(text: str, goal: SafetyGoal, limits: Limits) -> CertificateCheck:
     """Check a certificate against the property of the model that it names."""
     with session(), interruptible(limits):
         comparison = _ModelComparison(read_certificate(text), goal, limits)
@@ -41,7 +41,7 @@ def verify(text: str, goal: SafetyGoal, limits: Limits) -> str:
             raise Refused(f"{unmet} fails: the invariant does not prove the property")
         comparison.check_definitions()
         script = invariant_script(goal, [comparison.invariant])
-    return script.check_with_cvc5(limits)
+    return CertificateCheck(True, script.check_with_cvc5(limits), goal.encoding.system.horizon)
 
 
 class _ModelComparison:

@@ -13,6 +13,7 @@ import z3
 from conclave.base.deadline import Deadline, GaveUp, deadline_scope
 from conclave.base.numerals import plural
 from conclave.base.subprocess_worker import SubprocessWorker
+from conclave.runs.limits import Limit
 from conclave.smt.external_solvers import Cvc5
 from conclave.smt.smtlib import NotSmtLib, commands
 
@@ -107,8 +108,11 @@ class ProofScript:
 
 @dataclass(frozen=True)
 class CertificateCheck:
+    """Whether a certificate is accepted, why, and what its proof leaves out."""
+
     accepted: bool
     reason: str
+    limits: tuple[Limit, ...] = ()
 
 
 class Refused(Exception):
@@ -119,18 +123,19 @@ class Undecided(Refused):
     """cvc5 has neither proved nor refuted an obligation."""
 
 
-def certificate_check(verify: Callable[P, str]) -> Callable[P, CertificateCheck]:
-    """Wrap a verifier that returns a summary or raises, so that it returns a ``CertificateCheck``."""
+def certificate_check(verify: Callable[P, str | CertificateCheck]) -> Callable[P, CertificateCheck]:
+    """Wrap a verifier that may return a mere summary or raise, so that it returns a ``CertificateCheck``."""
 
     @wraps(verify)
     def check(*arguments: P.args, **keywords: P.kwargs) -> CertificateCheck:
         try:
-            return CertificateCheck(True, verify(*arguments, **keywords))
+            result = verify(*arguments, **keywords)
         except Refused as refusal:
             return CertificateCheck(False, str(refusal))
         except (NotSmtLib, z3.Z3Exception) as error:
             return CertificateCheck(False, f"the certificate cannot be read: {error}")
         except GaveUp as error:
             return CertificateCheck(False, f"Z3 did not decide all obligations: {error}")
+        return CertificateCheck(True, result) if isinstance(result, str) else result
 
     return check

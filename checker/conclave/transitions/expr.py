@@ -517,6 +517,13 @@ class Terms:
         """Return an upper bound on a queue's length. A subclass may return more than the capacity."""
         return self.shape(queue)[1]
 
+    def counter_distance(self, a: Expr, b: Expr) -> Expr:
+        """Subtract two unbounded counters. A subclass can observe this, and ``increase_counter``."""
+        return self.sub(a, b)
+
+    def increase_counter(self, counter: Expr, increment: Expr) -> Expr:
+        return self.add(counter, increment)
+
     def quantifying(self) -> AbstractContextManager[None]:
         """Mark a block that reads slots only for ``any`` or ``all``, or for the compiler's handling of counters."""
         return nullcontext()

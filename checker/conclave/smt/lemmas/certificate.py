@@ -6,29 +6,23 @@ derived from the model again, as Z3 terms, and share no code with the SAT querie
 
 import json
 from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import replace
 
 import z3
 
 from conclave.base.deadline import interruptible
-from conclave.runs.limits import describe_bounds
 from conclave.smt.bit_blasting import SystemCircuit
 from conclave.smt.certificate import CertificateSubject, header, step_names
 from conclave.smt.encoding import Substitution
 from conclave.smt.lemmas.claims import Claim, ProofSystem
-from conclave.smt.lemmas.prover import LemmaProof, OpenErrors
+from conclave.smt.lemmas.prover import LemmaProof, OpenErrors, proof_limits
 from conclave.smt.lemmas.signals import guess_signals
 from conclave.smt.limits import Limits
 from conclave.smt.numbers import Term
-from conclave.smt.script import Obligation, ProofScript, Refused, certificate_check
+from conclave.smt.script import CertificateCheck, Obligation, ProofScript, Refused, certificate_check
 from conclave.smt.smtlib import sort_of, symbol
 
 TITLE = "; Conclave certificate, form 1: lemmas and stabilizing signals"
-
-_SCOPES = {
-    OpenErrors.NONE: "",
-    OpenErrors.FULL_LINK: "; about runs without a full link or queue",
-    OpenErrors.ANY: "; about runs without a model error",
-}
 
 
 def certificate_text(subject: ProofSystem, claim: Claim, proof: LemmaProof, origin: CertificateSubject) -> str:
@@ -38,19 +32,18 @@ def certificate_text(subject: ProofSystem, claim: Claim, proof: LemmaProof, orig
 
 
 @certificate_check
-def verify(text: str, subject: ProofSystem, claim: Claim, limits: Limits) -> str:
+def verify(text: str, subject: ProofSystem, claim: Claim, limits: Limits) -> CertificateCheck:
     """Check that the lemmas and signals which a certificate names prove the claim."""
     with interruptible(limits):
         proof = _read_proof(text)
+        if proof.open_errors is OpenErrors.FULL_LINK and subject.has_open_capacity:
+            proof = replace(proof, open_errors=OpenErrors.ANY)  # so the caller has to show that the sizes suffice
         obligations = Obligations(subject, claim, proof)
         if unmet := next(obligations.unmet(limits), None):
             raise Refused(f"the obligation fails: {unmet}")
         script = obligations.script()
 
-    summary = script.check_with_cvc5(limits) + _SCOPES[proof.open_errors]
-    if subject.horizon:
-        summary += f"; up to the horizon: {describe_bounds(subject.horizon)}"
-    return summary
+    return CertificateCheck(True, script.check_with_cvc5(limits), proof_limits(subject, proof.open_errors))
 
 
 def _read_proof(text: str) -> LemmaProof:
@@ -94,8 +87,10 @@ class Obligations:
         subject = self._subject
         encoding = self._encoding
         names = step_names(encoding)
+        catch_ups = range(len(subject.system.instances), len(encoding.instances))
         steps = {
-            k: self._define(f"step {k}", encoding.relation(encoding.instances[k], self._after)) for k in subject.steps
+            k: self._define(f"step {k}", encoding.relation(encoding.instances[k], self._after))
+            for k in (*subject.steps, *catch_ups)
         }
 
         _require_known("lemma", proof.lemmas, subject.lemmas)

@@ -15,13 +15,12 @@ to a state with neither. Then any fair steps from p lead to q.
 
 A step that ``within`` cuts off does not prevent an end, since the bound may be all that stops an endless loop.
 
-Counters are not normalized, since then every step would change all of them. Each obligation is about one step from any
-state, and neither lemmas nor signals can observe a shift of all counters. So the proof covers every run in which the
-counters are at most ``counter_limit`` apart, however large they get. No signal depends on a counter, so that limit ends
-no loop, and a step beyond it does prevent an end.
+Nor does a step beyond the limit of the counters (``counters.py``) if a rule, lemma or property uses their distances,
+which can tie a signal to that limit. If they use only the order, such a step prevents an end: no lemma could exclude
+it. In both cases the proof covers every run within the model's spread.
 
 A step with a model error has no successor, and prevents an end. So the invariant must exclude model errors as well, or
-the verdict must say which it leaves open.
+the verdict must say which it leaves open. The overflow of an open size is no model error, and must be excluded.
 """
 
 from collections.abc import Sequence
@@ -33,8 +32,9 @@ import z3
 
 from conclave.base.errors import ModelMistake
 from conclave.compiler.compile import compile_model
+from conclave.compiler.conversion import describe_spread
 from conclave.language.data.counters import counter_types
-from conclave.language.data.sizes import open_sizes
+from conclave.language.data.sizes import INT_SIZE, NEGATIVE_INT_SIZE, open_sizes
 from conclave.language.formulas.final_conditions import excusing_steps, final_condition, witness_condition
 from conclave.language.formulas.formula import Formula, atoms_of
 from conclave.language.formulas.negation_normal_form import Literal, to_nnf
@@ -47,6 +47,7 @@ from conclave.runs.limits import Limit, LimitKind
 from conclave.runs.property_selection import state_properties
 from conclave.smt.encoding import Encoding
 from conclave.smt.lasso_search import StepMatcher
+from conclave.smt.lemmas.counters import AbsoluteCounters, CounterTerms, counter_limit
 from conclave.smt.numbers import Term
 from conclave.transitions.expr import Expr
 from conclave.transitions.state_formulas import StateFormulas
@@ -76,22 +77,19 @@ class ProofSystem:
     def __init__(self, model: Model, properties: Sequence[Property], targets: Sequence[str]) -> None:
         self.model = model
         self._targets = targets
-        self.counter_limit: int | None = None
-        if model.counting:
-            spread = max(kind.spread for kind in counter_types(model))
-            self.counter_limit = (1 << (spread + 1).bit_length()) - 1
-            model = absolute_model(model, self.counter_limit)
-
-        self.system = compile_model(model, list(properties))
+        limit = counter_limit(model) if model.counting else 0
+        self._terms = CounterTerms(limit)
+        self.system = compile_model(absolute_model(model, limit) if limit else model, list(properties), self._terms)
+        self._counters = AbsoluteCounters(model, self.system)
         self.predicates = dict(zip((prop.name for prop in properties), self.system.predicates, strict=True))
 
     @cached_property
     def encoding(self) -> Encoding:
-        return Encoding(self.system)
+        return Encoding(self._counters.with_catching_up())
 
     @cached_property
     def steps(self) -> dict[int, Instance]:
-        """The instances that have a successor, by index."""
+        """The instances of the model that have a successor, by index."""
         rules = self.system.rules
         return {k: step for k, step in enumerate(self.system.instances) if rules[step.rule] not in HORIZONS}
 
@@ -99,8 +97,7 @@ class ProofSystem:
     def horizon(self) -> tuple[Limit, ...]:
         """The bounds up to which a proof holds."""
         bounds = [limit for limit in self.system.horizon if limit.kind is not LimitKind.SPREAD]
-        if self.counter_limit is not None:
-            bounds.append(Limit(LimitKind.SPREAD, f"counters are at most {self.counter_limit} apart"))
+        bounds += [Limit(LimitKind.SPREAD, describe_spread(kind)) for kind in counter_types(self.model)]
         return tuple(bounds)
 
     @cached_property
@@ -121,9 +118,11 @@ class ProofSystem:
         return {name: self._holds(predicate) for name, predicate in predicates.items() if not predicate.is_always_true}
 
     def state_claim(self, prop: Property) -> Claim:
-        blocking = [step.instance for step in self.encoding.instances if prop.scope not in step.checked_scopes]
+        own = self.encoding.instances[: len(self.system.instances)]
+        blocking = [step.instance for step in own if prop.scope not in step.checked_scopes]
         is_asked = z3.Not(self._any([part for step in blocking for part in (step.guard, step.error)]))
-        return Claim(prop.name, z3.And(is_asked, z3.Not(self._holds(self.predicates[prop.name]))))
+        is_violated = z3.And(is_asked, z3.Not(self._holds(self.predicates[prop.name])))
+        return Claim(prop.name, z3.Or(is_violated, self._is_uncovered))
 
     def temporal_claim(self, name: str, formula: Formula, matches: StepMatcher) -> Claim:
         """Return the claim of an LTL formula with resolved atoms."""
@@ -141,8 +140,8 @@ class ProofSystem:
             for index, step in self.steps.items()
             if not any(matches(text, self.system.rules[step.rule].name, step.arguments) for text in excused)
         )
-        bad = z3.Or(z3.And(self._may_end, z3.Not(ends_well)), truth(formulas.error))
-        return Claim(name, bad, finite=finite, fulfilled=fulfilled)
+        bad = z3.Or(z3.And(self._may_end(), z3.Not(ends_well)), truth(formulas.error))
+        return Claim(name, z3.Or(bad, self._is_uncovered), finite=finite, fulfilled=fulfilled)
 
     def reachability_claim(self, name: str, premise: Formula, goal: Formula) -> Claim:
         """Return the claim of ``AG(premise -> EF goal)``, for propositional formulas with resolved atoms."""
@@ -154,34 +153,49 @@ class ProofSystem:
 
         fair = {k: encoding.instances[k] for k, step in self.steps.items() if self.system.rules[step.rule].is_fair}
         strays = [z3.And(step.enabled, encoding.after(is_lost, step)) for step in fair.values()]
-        bad = z3.Or(z3.And(is_owed, z3.Or(self._may_end, *strays)), encoding.translator.truth(formulas.error))
-        return Claim(name, bad, finite=frozenset(fair), fulfilled=z3.Not(is_owed))
+        bad = z3.Or(z3.And(is_owed, z3.Or(self._may_end(), *strays)), encoding.translator.truth(formulas.error))
+        return Claim(name, z3.Or(bad, self._is_uncovered), finite=frozenset(fair), fulfilled=z3.Not(is_owed))
 
     @cached_property
     def error(self) -> Term:
         """The condition that some step has a model error."""
         return self.encoding.error
 
+    @property
+    def has_open_capacity(self) -> bool:
+        """Whether a size other than that of ``int`` is open. Any link or queue may be full just because of it."""
+        return any(size.name not in (INT_SIZE, NEGATIVE_INT_SIZE) for size in open_sizes(self.model))
+
     @cached_property
     def grave_error(self) -> Term:
-        """The same, apart from a full link or queue. If a capacity is open, its value must not decide anything."""
-        if any(size.keyword for size in open_sizes(self.model)):
+        """The same, apart from a full link or queue. The value of an open size must not decide anything."""
+        if self.has_open_capacity:
             return self.error
 
         terms = self.system.terms
         errors = []
         for step in self.steps.values():
-            room = (check for check in step.checks if check.capacity_of is not None)
-            is_full = terms.or_(*(terms.and_(check.path, check.guard, terms.not_(check.holds)) for check in room))
+            failures = {check: terms.and_(check.path, check.guard, terms.not_(check.holds)) for check in step.checks}
+            is_full = terms.or_(*(fails for check, fails in failures.items() if check.capacity_of is not None))
             errors.append(terms.and_(step.error, terms.not_(is_full)))
+            if open_sizes(self.model):  # a step may get to a full queue only because an int has overflowed
+                errors += [fails for check, fails in failures.items() if check.capacity_of is None]
         return self._any(errors)
 
     @cached_property
+    def _is_uncovered(self) -> Term:
+        return self._any([self._counters.cannot_catch_up])
+
     def _may_end(self) -> Term:
+        """Return the condition that a run may end. The atoms of the property must have been compiled."""
         system = self.system
         fair = [step for step in self.steps.values() if system.rules[step.rule].is_fair]
         reasons = [part for step in fair for part in (step.guard, step.error)]
-        if all(limit.kind is LimitKind.SPREAD for limit in system.horizon):
+
+        _ = self.lemmas  # compiling them shows how they use counters
+        if self._terms.uses_distances or any(limit.kind is not LimitKind.SPREAD for limit in system.horizon):
+            reasons.append(self._counters.is_shifted)
+        else:
             reasons += [step.condition for step in system.cut_off if system.rules[step.block.rule].is_fair]
         return z3.Not(self._any(reasons))
 

@@ -6,6 +6,8 @@ from enum import Enum, auto
 from functools import cached_property
 
 from conclave.base.numerals import plural
+from conclave.language.data.sizes import describe_sizes
+from conclave.runs.limits import WITHOUT_FULL_LINKS, WITHOUT_MODEL_ERRORS, Limit, LimitKind
 from conclave.smt.bit_blasting import SystemCircuit
 from conclave.smt.certificate import step_names
 from conclave.smt.circuit import FALSE, TRUE, Literal
@@ -36,6 +38,17 @@ class LemmaProof:
     lemmas: tuple[str, ...]
     levels: tuple[tuple[str, ...], ...]
     open_errors: OpenErrors
+
+
+def proof_limits(subject: ProofSystem, open_errors: OpenErrors) -> tuple[Limit, ...]:
+    """Return all that a proof leaves out."""
+    if open_errors is OpenErrors.NONE:
+        return subject.horizon
+    if open_errors is OpenErrors.FULL_LINK:
+        return (*subject.horizon, WITHOUT_FULL_LINKS)
+    if sizes := describe_sizes(subject.model):
+        return (*subject.horizon, Limit(LimitKind.OPEN_SIZE, f"runs without a model error, with {', '.join(sizes)}"))
+    return (*subject.horizon, WITHOUT_MODEL_ERRORS)
 
 
 Result = tuple[Claim, LemmaProof | str]

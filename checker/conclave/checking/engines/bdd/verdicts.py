@@ -308,4 +308,8 @@ def check_bdd_certificate(text: str, model: Model, origin: CertificateSubject, l
     if subject.refused or (chosen.errors and subject.may_overflow):
         return CertificateCheck(False, f"such a proof does not show {origin.property}")
     with interruptible(limits):
-        return verify(text, subject, proof, limits)
+        check = verify(text, subject, proof, limits)
+
+    # For absolute counters and for temporal properties, the obligations exclude the horizon.
+    may_meet_horizon = subject.counter_limit is None and not any(prop.runs for prop in subject.properties.values())
+    return replace(check, limits=subject.system.horizon if may_meet_horizon else ())

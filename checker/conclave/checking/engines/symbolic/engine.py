@@ -16,6 +16,7 @@ from conclave.base.errors import UsageError
 from conclave.base.numerals import plural
 from conclave.base.shared_work import sharing_work
 from conclave.checking.engine import Engine, PortfolioRole, timed_run
+from conclave.checking.verdicts.certificates import save_certificate, write_certificate
 from conclave.checking.verdicts.states import inapplicable_properties
 from conclave.checking.verdicts.unknown import compilation_stopped
 from conclave.compiler.compile import compile_model
@@ -385,8 +386,6 @@ def _attach_certificate(
     path: Path, request: Request, engines: SymbolicEngines, prop: Property, verdict: Verdict, result: SymbolicResult
 ) -> tuple[Verdict, str]:
     """Write the certificate if there is one. Return the updated verdict and a note for the user."""
-    from conclave.checking.verdicts.certificates import write_certificate
-
     goal = partial(engines.goal, engines.system.predicates[0], prop.scope)
     missing = write_certificate(path, request.name, request.model, prop, goal=goal, result=result)
     if missing:
@@ -504,8 +503,11 @@ class InductionEngine(SymbolicEngine):
             del others[NO_MODEL_ERROR.name]
         others = {name: v for name, v in others.items() if v.outcome is not Outcome.UNKNOWN or name not in proved}
 
-        notes = [f"the certificate is in {v.certificate}" for v in verdicts.values() if v.certificate is not None]
-        if certificate is not None and not notes:
+        notes = []
+        if certificate is not None and any(verdict.certificate for verdict in verdicts.values()):
+            save_certificate(certificate, check.certificate_text)
+            notes.append(f"the certificate is in {certificate}")
+        elif certificate is not None:
             notes.append(f"no certificate is written: {chosen.temporal[0][0].name} is not proved")
         merged = {**others, **verdicts, **others}  # the state properties come first
         return timed_run(request, model, merged.values(), notes, interrupted=interrupted, left_out=left_out)
@@ -542,7 +544,7 @@ def _given_errors(verdict: Verdict, errors: Verdict | None, is_conditional: bool
         reason = f"the proof is about runs without a model error, and the model {problem} one"
         return replace(verdict, outcome=Outcome.UNKNOWN, reason=reason, certificate=None)
 
-    if errors is not None and errors.horizon != verdict.horizon:
+    if errors is not None and not {*errors.limits} <= {*verdict.limits}:
         return verdict
     (caveat,) = verdict.extent.restrictions
     extent = replace(verdict.extent, limits=tuple(limit for limit in verdict.limits if limit.is_horizon))

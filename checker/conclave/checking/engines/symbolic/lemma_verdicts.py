@@ -11,7 +11,7 @@ from pathlib import Path
 from conclave.audit.random_runs import RandomRunAudit
 from conclave.base.deadline import Cause, GaveUp, Interrupted, interruptible
 from conclave.base.numerals import plural
-from conclave.checking.verdicts.certificates import save_certificate, subject_with_sizes
+from conclave.checking.verdicts.certificates import subject_with_sizes
 from conclave.checking.verdicts.states import inapplicable_properties
 from conclave.checking.verdicts.temporal import formula_errors
 from conclave.checking.verdicts.unknown import compilation_stop, stopped_by
@@ -21,7 +21,6 @@ from conclave.language.model import Model
 from conclave.language.properties import Property, TemporalProperty
 from conclave.liveness.graph.step_names import matches_step_name, parse_step_names
 from conclave.liveness.resolve import resolve_atoms
-from conclave.runs.limits import WITHOUT_MODEL_ERRORS, Limit, LimitKind
 from conclave.runs.property_selection import PropertySelection
 from conclave.runs.request import Request
 from conclave.runs.scope_text import Extent, Method
@@ -30,22 +29,17 @@ from conclave.smt.certificate import CertificateSubject
 from conclave.smt.effort import INDUCTION
 from conclave.smt.lemmas.certificate import certificate_text, verify
 from conclave.smt.lemmas.claims import Claim, ProofSystem
-from conclave.smt.lemmas.prover import LemmaProof, LemmaProver, OpenErrors
+from conclave.smt.lemmas.prover import LemmaProof, LemmaProver, OpenErrors, proof_limits
 from conclave.smt.limits import Limits
 from conclave.smt.script import CertificateCheck
 from conclave.smt.solvers import session
-
-_RUNS = {
-    OpenErrors.NONE: (),
-    OpenErrors.FULL_LINK: (Limit(LimitKind.CAPACITY, "runs without a full link or queue"),),
-    OpenErrors.ANY: (WITHOUT_MODEL_ERRORS,),
-}
 
 
 class LemmaCheck:
     """Tries to prove the plain state properties and the temporal properties of a request.
 
     conditional: the proofs that stand only if the model has no error. An error can end a loop, or hide a bad state.
+    certificate_text: the last proof, if a certificate is wanted. The caller saves it once the verdict stands.
     """
 
     def __init__(self, request: Request, certificate: Path | None = None) -> None:
@@ -56,6 +50,7 @@ class LemmaCheck:
         self._properties: dict[str, Property | TemporalProperty] = {prop.name: prop for prop in self._states}
         self._properties |= {prop.name: prop for prop in self._formulas}
         self.conditional: set[str] = set()
+        self.certificate_text = ""
 
     def verdicts(self, seconds: float | None, tolerated: OpenErrors) -> Iterator[Verdict]:
         """Yield a verdict for each property that applies, as soon as it is known."""
@@ -95,7 +90,7 @@ class LemmaCheck:
         if proof.open_errors is OpenErrors.ANY:
             self.conditional.add(claim.name)
 
-        limits = (*subject.horizon, *_RUNS[proof.open_errors])
+        limits = proof_limits(subject, proof.open_errors)
         extent = Extent(Method.SYMBOLIC, details=("by induction",), limits=limits)
         builder = VerdictBuilder(INDUCTION, request.model, extent)
 
@@ -109,7 +104,7 @@ class LemmaCheck:
 
         if self._certificate is not None:
             origin = subject_with_sizes(request.name, request.model, prop.name)
-            save_certificate(self._certificate, certificate_text(subject, claim, proof, origin))
+            self.certificate_text = certificate_text(subject, claim, proof, origin)
         return builder.build(prop, Outcome.HOLDS, reason, vacuous=vacuous, certificate=self._certificate)
 
 
