@@ -25,9 +25,18 @@ from conclave.every_n.translation.formulas import has_quantifier, open_quantifie
 from conclave.every_n.translation.signature import Term
 from conclave.every_n.translation.transitions import TranslatedRules
 from conclave.every_n.validation.errors import NotValidated
+from conclave.runs.limits import Limit
 from conclave.smt.certificate import CertificateSubject, header
 from conclave.smt.limits import Limits
-from conclave.smt.script import QUANTIFIERS, Obligation, ProofScript, Refused, certificate_check, echoed
+from conclave.smt.script import (
+    QUANTIFIERS,
+    CertificateCheck,
+    Obligation,
+    ProofScript,
+    Refused,
+    certificate_check,
+    echoed,
+)
 from conclave.smt.smtlib import NotSmtLib, commands, defined_name, symbol, tokenize
 
 TITLE = "; Conclave certificate, form 3: lemmas for every number of nodes"
@@ -135,6 +144,15 @@ def verify(
 
     note = "" if is_current else "; an earlier version wrote the file, so only its lemmas were read"
     return ProofScript(expected.preamble, cores).check_with_cvc5(limits, QUANTIFIERS) + note
+
+
+@certificate_check
+def with_limits(check: CertificateCheck, find: Callable[[], tuple[Limit, ...]], budget: Limits) -> CertificateCheck:
+    """Add to an accepted certificate what its proof leaves out."""
+    if not check.accepted:
+        return check
+    with interruptible(budget):
+        return replace(check, limits=find())
 
 
 def _lemma_sources(text: str) -> list[str]:

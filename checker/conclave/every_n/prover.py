@@ -7,7 +7,8 @@ from typing import Any
 import z3
 
 from conclave.base.errors import ModelMistake, Position
-from conclave.every_n.certificate import certificate_text, verify
+from conclave.every_n.certificate import certificate_text, verify, with_limits
+from conclave.every_n.coverage import Coverage
 from conclave.every_n.invariants.goals import history_lemma, translate_goal, translate_lemmas, translate_predicate
 from conclave.every_n.invariants.lemma_text import describe_lemma
 from conclave.every_n.invariants.lemmas import CandidateLemmas, Lemma
@@ -27,6 +28,7 @@ from conclave.language.diagnostics.source_positions import position_of
 from conclave.language.lemmas import lemmas_for
 from conclave.language.model import Model
 from conclave.language.properties import Scope
+from conclave.runs.limits import Limit
 from conclave.runs.property_selection import state_properties
 from conclave.smt.certificate import CertificateSubject
 from conclave.smt.limits import Limits
@@ -142,7 +144,12 @@ class InvariantProver:
     def check(self, text: str, function: Callable[[Any], bool], limits: Limits) -> CertificateCheck:
         """Check that a certificate proves the property, and validate its formulas against the model."""
         goal = self._goal(function)
-        return verify(text, self._rules, goal=goal, limits=limits, validate=partial(self._validate, function, goal))
+        check = verify(text, self._rules, goal=goal, limits=limits, validate=partial(self._validate, function, goal))
+        return with_limits(check, partial(self.limits, function), limits)
+
+    def limits(self, function: Callable[[Any], bool]) -> tuple[Limit, ...]:
+        """Return what a proof of the property leaves out."""
+        return Coverage(self._model, self._rules, self._stated_lemmas(function)).limits()
 
     def _goal(self, function: Callable[[Any], bool]) -> Lemma:
         return translate_goal(self._rules.vocabulary, function)

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable
+from dataclasses import replace
 from pathlib import Path
 from typing import TYPE_CHECKING
 
@@ -13,10 +14,13 @@ from conclave.language.model import Model
 from conclave.language.parameter_text import shown_parameters
 from conclave.language.properties import Property
 from conclave.runs.request import Request
+from conclave.runs.verdict import Outcome, Verdict
 
 if TYPE_CHECKING:
     from conclave.smt.certificate import CertificateSubject
     from conclave.smt.goal import SafetyGoal, SymbolicResult
+
+CertificateWriter = Callable[["CertificateSubject"], str]
 
 SIZE_PREFIX = "size:"
 """Marks an open size among the parameters of a certificate."""
@@ -30,7 +34,6 @@ def write_certificate(
     name: the name under which the model can be loaded.
     goal: builds the proof goal. That may be slow, so it is called only if there is a certificate.
     """
-    from conclave.runs.verdict import Outcome
     from conclave.smt.certificate import certificate
 
     if result.outcome is not Outcome.HOLDS:
@@ -57,21 +60,18 @@ def parameters_except_n(model: Model) -> dict[str, str]:
 
 
 def write_every_n_certificate(
-    path: Path | None, request: Request, subject: str, render: Callable[[CertificateSubject], str]
-) -> list[str]:
-    """Write the certificate of an every-n proof, unless ``path`` is None. Return notes for the user."""
+    path: Path, request: Request, verdict: Verdict, render: CertificateWriter
+) -> tuple[Verdict, str]:
+    """Write the certificate of an every-n proof. Return the updated verdict and a note for the user."""
     from conclave.smt.certificate import CertificateSubject
     from conclave.smt.smtlib import NotSmtLib
 
-    if path is None:
-        return []
-
     settings = (f"{name}={value}" for name, value in parameters_except_n(request.model).items())
     try:
-        save_certificate(path, render(CertificateSubject(request.name, tuple(settings), subject)))
+        save_certificate(path, render(CertificateSubject(request.name, tuple(settings), verdict.property)))
     except NotSmtLib as problem:
-        return [f"no certificate is written: {problem}"]
-    return [f"the certificate is in {path}"]
+        return verdict, f"no certificate is written: {problem}"
+    return replace(verdict, certificate=path), f"the certificate is in {path}"
 
 
 def save_certificate(path: Path, text: str) -> None:

@@ -130,6 +130,19 @@ class TerminationConditions:
         disabled = [self._disabled(step) for step in self._rules.steps if self._has_exact_guard(step)]
         return EndConditions(disabled, self.prevents_end)
 
+    def horizon_conditions(self) -> Iterator[VerificationCondition]:
+        """Yield that no run ends in a wrong state because a bound cuts off the steps that prevent an end."""
+        steps = [step for step in self._rules.steps if self.prevents_end(self._declared[step.name])]
+        # A prompt step stops time even if it is cut off, so a running timer prevents no end.
+        free = [step for step in steps if not step.bounds and self._declared[step.name].function is not tick]
+        disabled = [self._disabled(step) for step in free if self._has_exact_guard(step)]
+
+        for step in steps:
+            for bound in step.bounds:
+                problem = f"within({bound.source.text}) may cut off step {step.name} before the property holds"
+                is_cut_off = [step.guard, bound.is_exceeded, z3.Not(self.holds_at_end), *disabled]
+                yield VerificationCondition(f"{step.name} at the horizon", problem, is_cut_off)
+
     def prevents_end(self, rule: Rule) -> bool:
         """Return whether a run cannot end while ``rule`` is enabled."""
         return rule.is_fair
@@ -258,6 +271,9 @@ class QuiescenceConditions(TerminationConditions):
 
     def is_assumed_finite(self, name: str) -> bool:
         return True  # runs need not end
+
+    def horizon_conditions(self) -> Iterator[VerificationCondition]:
+        return iter(())  # a state in which a step is cut off is not asked
 
     def prevents_end(self, rule: Rule) -> bool:
         return not is_checked_if_enabled(rule, self._scope)

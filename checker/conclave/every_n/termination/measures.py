@@ -11,15 +11,16 @@ import z3
 
 from conclave.base.errors import ModelMistake
 from conclave.every_n.translation.formulas import subterms
-from conclave.every_n.translation.signature import ScalarKind, Term, as_term, is_term
+from conclave.every_n.translation.signature import ScalarKind, Term, as_bool, as_term, is_term
 from conclave.every_n.translation.symbolic_values import SELF
-from conclave.every_n.translation.transitions import GuardedTransition, TranslatedRules
+from conclave.every_n.translation.transitions import GuardedTransition, TranslatedRules, is_built_in
 from conclave.every_n.translation.translator import RuleTranslator
 from conclave.every_n.translation.vocabulary import StateVariable
 from conclave.language.classes.marks import MEASURE, mark_of, marked_names
 from conclave.language.diagnostics.source_positions import position_of
 from conclave.language.faults.fault_bounds import budget_parameter
 from conclave.language.model import Model
+from conclave.language.rules import RuleKind
 
 TRANSIENT_FAULT_FLAGS = ("paused", "hung", "suspected")
 """Variables that a fault sets for a node, and that a later step of the environment clears."""
@@ -101,10 +102,26 @@ def _fault_measures(model: Model, rules: TranslatedRules) -> Iterator[Measure]:
     for name in (*budgets, *TRANSIENT_FAULT_FLAGS):
         variable = rules.vocabulary.variables.get(name)
         node = rules.vocabulary.node_kind
-        if isinstance(variable, StateVariable) and variable.leaves[0].name in rules.leaves:
-            keys = [rules.vocabulary.variable(f"{name} {k}", node) for k, _ in enumerate(variable.leaves[0].keys)]
-            value = variable.leaves[0](*keys)
-            yield Measure(name.replace("_", " "), [(key, node) for key in keys], value, _reader(name, len(keys)))
+        if not isinstance(variable, StateVariable) or variable.leaves[0].name not in rules.leaves:
+            continue
+        if name not in budgets and not _is_fault_flag(model, rules, variable):
+            continue
+        keys = [rules.vocabulary.variable(f"{name} {k}", node) for k, _ in enumerate(variable.leaves[0].keys)]
+        value = variable.leaves[0](*keys)
+        yield Measure(name.replace("_", " "), [(key, node) for key in keys], value, _reader(name, len(keys)))
+
+
+def _is_fault_flag(model: Model, rules: TranslatedRules, variable: StateVariable) -> bool:
+    """Return whether a variable is a flag of the environment. One of the model's own may just have such a name."""
+    if is_built_in(variable.declared.position):
+        return True
+
+    leaf = variable.leaves[0]
+    is_per_node = len(leaf.keys) <= 2 and all(key is rules.vocabulary.node_kind for key in leaf.keys)
+    is_flag = variable.kind is leaf.value and leaf.value.sort == z3.BoolSort() and not leaf.is_set
+    faults = {rule.name for rule in model.rules if rule.kind is RuleKind.FAULT}
+    writes = (write for step in rules.steps if step.name not in faults for write in step.writes.get(leaf.name, ()))
+    return is_per_node and is_flag and all(as_bool(write.value) is False for write in writes)
 
 
 def _reader(name: str, keys: int) -> Callable[..., Any]:

@@ -6,7 +6,8 @@ from functools import cached_property, partial
 from typing import TYPE_CHECKING, cast
 
 from conclave.base.errors import ModelMistake
-from conclave.every_n.certificate import certificate_text, verify
+from conclave.every_n.certificate import certificate_text, verify, with_limits
+from conclave.every_n.coverage import Coverage
 from conclave.every_n.invariants.goals import description_of, history_lemma, translate_lemmas, translate_predicate
 from conclave.every_n.invariants.lemma_selection import LemmaSelector
 from conclave.every_n.invariants.lemmas import Lemma
@@ -33,6 +34,7 @@ from conclave.language.model import Model
 from conclave.language.params import PerNodeParameter
 from conclave.language.properties import LeftOut, Property, TemporalProperty
 from conclave.liveness.resolve import resolve_atoms
+from conclave.runs.limits import Limit
 from conclave.smt.certificate import CertificateSubject
 from conclave.smt.limits import Limits
 from conclave.smt.script import CertificateCheck
@@ -50,6 +52,7 @@ class TerminationProof:
     discharged: Sequence[tuple[VerificationCondition, Sequence[Lemma]]]
     lemmas: Proof
     end_lemmas: Sequence[EndLemma]
+    limits: tuple[Limit, ...]
 
 
 class NotProved(Exception):
@@ -82,8 +85,7 @@ class TerminationProver:
 
     def prove(self, name: str, conditions: TerminationConditions) -> TerminationProof:
         """Prove the property called ``name``. Raises ``NotProved``."""
-        lemmas = [part for method in lemmas_for(self._model, name) for part in self._stated[method]]
-        lemmas += self._history_lemmas
+        lemmas = self._lemmas(name)
         end_lemmas = self._end_lemmas(name)
         discharged = [self._discharge(vc, lemmas) for vc in conditions.conditions(end_lemmas)]
 
@@ -95,7 +97,21 @@ class TerminationProver:
             assumed = () if result.step.is_first else lemmas
             raise self._failure(problem, result.violation, assumed)
         earlier.update(result)
-        return TerminationProof(conditions, discharged, result, end_lemmas)
+        return TerminationProof(conditions, discharged, result, end_lemmas, self._limits(name, conditions))
+
+    def _lemmas(self, name: str) -> list[Lemma]:
+        stated = [part for method in lemmas_for(self._model, name) for part in self._stated[method]]
+        return [*stated, *self._history_lemmas]
+
+    def _limits(self, name: str, conditions: TerminationConditions) -> tuple[Limit, ...]:
+        """Return what the proof leaves out. Raises ``NotProved`` if only a bound may end the runs."""
+        coverage = Coverage(self._model, self._rules, self._lemmas(name))
+        limits = coverage.limits(uses_lemmas_for_types=True)
+        if any(limit.is_horizon for limit in limits):
+            for vc in conditions.horizon_conditions():
+                if not coverage.is_unreachable(vc.formulas):
+                    raise NotProved(f"{vc.problem}, and beyond that bound a value may leave its type")
+        return limits
 
     def _end_lemmas(self, name: str) -> list[EndLemma]:
         lemmas = []
@@ -160,7 +176,11 @@ class TerminationProver:
                 required.append(vc)
 
         validate = partial(self._validate, conditions)
-        return verify(text, self._rules, goal=None, limits=limits, extra=required, validate=validate)
+        check = verify(text, self._rules, goal=None, limits=limits, extra=required, validate=validate)
+        try:
+            return with_limits(check, partial(self._limits, prop.name, conditions), limits)
+        except NotProved as gap:
+            return CertificateCheck(False, str(gap))
 
     @cached_property
     def _validator(self) -> Validator:

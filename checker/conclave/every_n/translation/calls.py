@@ -21,8 +21,19 @@ from conclave.every_n.translation.operators import equal, is_boolean, is_sequenc
 from conclave.every_n.translation.records import RecordKind, SetLiteral, as_tuple, parts_of, substitute
 from conclave.every_n.translation.reductions import length
 from conclave.every_n.translation.sets import as_collection
-from conclave.every_n.translation.signature import COPIES, FALSE, NIL, TRUE, Leaf, ScalarKind, Term, as_term, is_term
-from conclave.every_n.translation.symbolic_state import TranslatorState
+from conclave.every_n.translation.signature import (
+    COPIES,
+    FALSE,
+    NIL,
+    TRUE,
+    Leaf,
+    ScalarKind,
+    Term,
+    as_bool,
+    as_term,
+    is_term,
+)
+from conclave.every_n.translation.symbolic_state import Bound, TranslatorState
 from conclave.every_n.translation.symbolic_values import Closure, Method, Place, SymbolicCollection, Untranslatable
 from conclave.every_n.translation.vocabulary import StateVariable
 from conclave.every_n.translation.writes import LoopVariable, Write, value_after
@@ -339,6 +350,13 @@ def _when(ctx: RuleTranslator, condition: core.Expression) -> None:
     ctx.require(guard)
 
 
+def _within(ctx: RuleTranslator, condition: core.Expression) -> None:
+    """Only record the bound, since a proof need not end at the horizon. See ``coverage.py``."""
+    is_exceeded = ctx.on_path(z3.Not(as_term(ctx.value(condition))))
+    if as_bool(is_exceeded) is not False:
+        ctx.bounds.append(Bound(condition, is_exceeded))
+
+
 def _for_effects(ctx: RuleTranslator, value: core.Expression) -> None:
     ctx.value(value)
 
@@ -391,7 +409,7 @@ def _text(ctx: RuleTranslator, values: core.Expression, formats: core.Expression
 
 BUILTINS: dict[str, Callable[..., Any]] = {
     "when": _when,
-    "within": _for_effects,  # a proof need not end at the horizon
+    "within": _within,
     "len": _len,
     "abs": _abs,
     "int": lambda ctx, value: number(ctx.value(value)),

@@ -3,7 +3,7 @@
 from collections.abc import Iterator, Sequence
 from contextlib import contextmanager
 from dataclasses import replace
-from typing import Any
+from typing import Any, NamedTuple
 
 import z3
 
@@ -22,6 +22,13 @@ RLIMIT = 100_000
 """Z3's resource limit for side conditions such as range checks."""
 
 
+class Bound(NamedTuple):
+    """A call of ``within``: its argument, and the condition under which it cuts off the step."""
+
+    source: core.Expression
+    is_exceeded: Term
+
+
 class TranslatorState:
     """An arbitrary pre-state, and the effects of one step on it so far."""
 
@@ -35,6 +42,8 @@ class TranslatorState:
         self.filters: tuple[Term, ...] = ()  # the conditions of the enclosing comprehensions
         self.accesses: list[Access] = []
         self.branches: list[Branch] = []
+        self.bounds: list[Bound] = []
+        self.second_files: list[Term] = []  # the conditions under which a client with a file creates another one
         self.arrays: dict[int, tuple[Term, ScalarKind]] = {}  # sets that were read, each with the type of its elements
         self.is_read_only = False
         self.is_disabled = False  # the step is never enabled
@@ -106,6 +115,10 @@ class TranslatorState:
         ranges = (loop.in_range for loop in self.loop_vars)
         reached = z3.And(self.enabled, *ranges, *self.filters, self.path, *conditions)
         self.branches.append(Branch(reached, node.position, node, is_code))
+
+    def on_path(self, *conditions: Term) -> Term:
+        """State that ``conditions`` hold on this path, in some iteration of the enclosing loops."""
+        return z3.And(*(loop.in_range for loop in self.loop_vars), self.path, *conditions)
 
     def require(self, condition: Term) -> None:
         """Add to the guard that ``condition`` holds on this path, in every iteration of the enclosing loops."""

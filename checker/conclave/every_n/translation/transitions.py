@@ -33,6 +33,7 @@ from conclave.every_n.translation.signature import (
     as_term,
     is_term,
 )
+from conclave.every_n.translation.symbolic_state import Bound
 from conclave.every_n.translation.symbolic_values import REMEDY, SELF, ForEach, Untranslatable
 from conclave.every_n.translation.term_views import view_of
 from conclave.every_n.translation.translator import RuleTranslator
@@ -62,6 +63,7 @@ class GuardedTransition:
     ``is_first``: it is the initialization, whose pre-state is arbitrary.
     ``requirements``: the conjuncts of the guard, with their source positions.
     ``narrow_guard``: the guard, restricted to the arguments that the rule really takes.
+    ``bounds``, ``second_files``: see ``TranslatorState``.
     """
 
     name: str
@@ -74,6 +76,8 @@ class GuardedTransition:
     requirements: Sequence[tuple[Term, Position | None]] = ()
     branches: Sequence[Branch] = ()
     narrow_guard: Term = FALSE
+    bounds: Sequence[Bound] = ()
+    second_files: Sequence[Term] = ()
 
     def changes(self, formula: Term) -> bool:
         """Return whether the step writes a function that ``formula`` mentions."""
@@ -284,6 +288,7 @@ def translate_rule(vocabulary: Vocabulary, rule: Rule, leaves: Mapping[str, Leaf
             _perform(translator, rule, arguments)
 
     step = GuardedTransition(rule.name, translator.enabled, dict(translator.writes), leaves, arguments)
+    step = replace(step, bounds=translator.bounds, second_files=translator.second_files)
     branches = (*translator.branches, Branch(translator.enabled, rule.position, rule.name))
     narrow_guard = step.guard
     for choice in choices:

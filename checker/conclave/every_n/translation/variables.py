@@ -14,6 +14,7 @@ from conclave.every_n.translation.signature import COPIES, FALSE, TRUE, KindMism
 from conclave.every_n.translation.symbolic_state import TranslatorState
 from conclave.every_n.translation.symbolic_values import Place, SymbolicCollection, Untranslatable
 from conclave.every_n.translation.writes import Keys, LoopVariable, Write, value_after
+from conclave.language import coordination
 
 THROUGH_SELF = "change the variable itself: self.x[i].field = ..., self.x[i].add(...)"
 
@@ -193,10 +194,21 @@ def queue_elements(ctx: TranslatorState, queue: Place) -> SymbolicCollection:
 def append_to_queue(ctx: TranslatorState, queue: Place, value: Any) -> None:
     """Append an element. Appending to a full queue is a model error."""
     size = as_term(queue_length(ctx, queue))
+    if queue.leaf.variable == "files" and issubclass(ctx.vocabulary.cls, coordination.Coordination):
+        _record_second_file(ctx, queue, size, value)
     ctx.require(size < queue.leaf.value.high - 1)
     for leaf, part in zip(queue.leaves[1:], parts_of(queue.kind, value), strict=True):
         ctx.write(leaf, Write(ctx.path, (*queue.keys, size), part))
     ctx.write(queue.leaf, Write(ctx.path, queue.keys, size + 1))
+
+
+def _record_second_file(ctx: TranslatorState, files: Place, size: Term, client: Any) -> None:
+    """Record when the client has a file already. The service's own assertions, which demand room, are left out."""
+    owners = files.leaves[1]
+    place = ctx.vocabulary.variable("place of a file", files.leaf.value)
+    owner = ctx.value_after(owners, (*files.keys, place), ctx.writes.get(owners.name, ()))
+    guards = [guard for guard, at in ctx.requirements if at is None or at.file != coordination.__file__]
+    ctx.second_files.append(ctx.on_path(*guards, place >= 0, place < size, parts_of(files.kind, client)[0] == owner))
 
 
 def delete_from_queue(ctx: TranslatorState, queue: Place, at: Term) -> None:

@@ -14,17 +14,16 @@ from conclave.checking.engine import Engine, PortfolioRole, timed_run
 from conclave.checking.engines.every_n.small_instances import small_counterexamples, small_violations
 from conclave.checking.engines.every_n.termination import TerminationVerdicts
 from conclave.checking.engines.symbolic.engine import CERTIFICATE, cores_for_proofs, has_fitting_lemmas
-from conclave.checking.verdicts.certificates import parameters_except_n, write_every_n_certificate
+from conclave.checking.verdicts.certificates import CertificateWriter, parameters_except_n, write_every_n_certificate
 from conclave.checking.verdicts.unknown import stopped_by
 from conclave.language.classes.marks import MEASURE, marked_names
-from conclave.language.coordination import FILES
-from conclave.language.data.sizes import open_sizes
 from conclave.language.formulas.formula import Formula, is_ctl
 from conclave.language.lemmas import check_lemma_targets, has_dedicated_lemma
 from conclave.language.model import Model
 from conclave.language.properties import Property, Scope, TemporalProperty
+from conclave.runs.covering import withdraw_uncovered
 from conclave.runs.engine_names import EVERY_N
-from conclave.runs.limits import Limit, LimitKind
+from conclave.runs.limits import WITHOUT_MODEL_ERRORS
 from conclave.runs.property_selection import state_properties, temporal_properties
 from conclave.runs.request import Request
 from conclave.runs.scope_text import Extent, Method
@@ -110,7 +109,7 @@ class EveryNEngine(Engine):
         return timed_run(request, model, verdicts, ())
 
     def _builder(self, model: Model) -> VerdictBuilder:
-        return VerdictBuilder(self.name, model, proof_extent(model))
+        return VerdictBuilder(self.name, model, Extent(Method.EVERY_N, limits=(WITHOUT_MODEL_ERRORS,)))
 
     def _check(self, request: Request, termination: TerminationVerdicts | None = None) -> Run:
         from conclave.every_n.prover import InvariantProver, with_all_obstacles
@@ -130,13 +129,14 @@ class EveryNEngine(Engine):
         builder = self._builder(request.model)
         verdicts: list[Verdict] = []
         notes: list[str] = []
+        certificates: dict[str, CertificateWriter] = {}
         interrupted = False
         try:
             with interruptible(request.deadline), session():
                 if invariants:
                     prover = InvariantProver(request.model)
                     for invariant in invariants:
-                        verdict, proof_notes = _prove_invariant(prover, invariant, builder, request)
+                        verdict, proof_notes = _prove_invariant(prover, invariant, builder, request, certificates)
                         verdicts.append(verdict)
                         notes += proof_notes
 
@@ -145,6 +145,7 @@ class EveryNEngine(Engine):
                     verdict, proof_notes = termination.decide(prop)
                     verdicts.append(verdict)
                     notes += proof_notes
+                certificates |= termination.certificates
         except ModelMistake as mistake:
             if request.is_beside_explorer:
                 raise
@@ -158,12 +159,24 @@ class EveryNEngine(Engine):
             undecided = [*invariants, *liveness][len(verdicts) :]
             verdicts += [builder.unknown(prop, stop) for prop in undecided]
 
+        verdicts = list(withdraw_uncovered(verdicts))
         if not request.is_beside_explorer:
             if any(verdict.cause is Cause.INCONCLUSIVE for verdict in verdicts):
                 _check_predicates(request)
             if not interrupted:
                 verdicts = _refute_unproved(request, verdicts)
         verdicts = _test_proofs(request, verdicts)
+
+        path = request.option(CERTIFICATE)
+        if path is not None:
+            (verdict,) = verdicts
+            note = f"no certificate is written: {verdict.property} is not proved"
+            if verdict.outcome is Outcome.HOLDS:
+                with session():
+                    verdicts[0], note = write_every_n_certificate(
+                        path, request, verdict, certificates[verdict.property]
+                    )
+            notes.append(note)
 
         given = request.model.parameters.get("n")
         if given != getattr(request.model.declared_parameters.get("n"), "default", given):
@@ -184,11 +197,6 @@ def translation_error(model: Model) -> str | None:
     except ConclaveError as problem:
         return str(problem).partition("\n")[0]
     return None
-
-
-def proof_extent(model: Model) -> Extent:
-    files = " in which no client has a second file" if FILES in open_sizes(model) else ""
-    return Extent(Method.EVERY_N, limits=(Limit(LimitKind.MODEL_ERRORS, f"runs without a model error{files}"),))
 
 
 def _is_promising(request: Request) -> bool:
@@ -248,7 +256,7 @@ def _test_proofs(request: Request, verdicts: list[Verdict]) -> list[Verdict]:
 
     def refuted(verdict: Verdict) -> Verdict:
         problem = f"the proof failed its test: {verdict.property} is violated with n={violated[verdict.property]}"
-        return replace(verdict, outcome=Outcome.UNKNOWN, certificate=None, reason=f"{problem}. {BUG_NOTICE}")
+        return replace(verdict, outcome=Outcome.UNKNOWN, reason=f"{problem}. {BUG_NOTICE}")
 
     return [refuted(v) if v.property in violated else v for v in verdicts]
 
@@ -280,15 +288,18 @@ def _describe_gap(prover: InvariantProver, prop: Property, gap: ProofGap) -> str
 
 
 def _prove_invariant(
-    prover: InvariantProver, prop: Property, builder: VerdictBuilder, request: Request
+    prover: InvariantProver,
+    prop: Property,
+    builder: VerdictBuilder,
+    request: Request,
+    certificates: dict[str, CertificateWriter],
 ) -> tuple[Verdict, list[str]]:
-    """Return the verdict on an invariant, and notes on the lemmas that its proof uses."""
+    """Return the verdict on an invariant, and notes on the lemmas that its proof uses. Add to ``certificates``."""
     from conclave.every_n.invariants.proof import ProofGap
     from conclave.every_n.prover import LemmasNeeded
     from conclave.every_n.validation.errors import NotCovered, TranslationMismatch
 
     started = time.perf_counter()
-    path = request.option(CERTIFICATE)
 
     try:
         proof = prover.prove(prop.function)
@@ -312,5 +323,5 @@ def _prove_invariant(
 
     notes = [f"the proof of {prop.name} uses the lemma: {lemma}" for lemma in prover.describe_lemmas(proof)]
     notes.append(f"for {prop.name}, {validated}")
-    notes += write_every_n_certificate(path, request, prop.name, partial(prover.certificate, proof))
-    return builder.build(prop, Outcome.HOLDS, certificate=path, **evidence), notes
+    certificates[prop.name] = partial(prover.certificate, proof)
+    return builder.limited_by(prover.limits(prop.function)).build(prop, Outcome.HOLDS, **evidence), notes

@@ -8,8 +8,7 @@ from typing import TYPE_CHECKING
 
 from conclave.base.deadline import Cause
 from conclave.base.errors import ModelMistake, Position
-from conclave.checking.engines.symbolic.engine import CERTIFICATE
-from conclave.checking.verdicts.certificates import write_every_n_certificate
+from conclave.checking.verdicts.certificates import CertificateWriter
 from conclave.language.classes.marks import MEASURE, marked_names
 from conclave.language.lemmas import has_dedicated_lemma
 from conclave.language.properties import Property, TemporalProperty, forgets_nothing
@@ -27,6 +26,7 @@ class TerminationVerdicts:
     """Decides properties by proving termination. ``bug_notice`` is appended if a proof fails its validation."""
 
     def __init__(self, request: Request, builder: VerdictBuilder, bug_notice: str) -> None:
+        self.certificates: dict[str, CertificateWriter] = {}
         self._request = request
         self._builder = builder
         self._bug_notice = bug_notice
@@ -80,6 +80,5 @@ class TerminationVerdicts:
         seconds = time.perf_counter() - started
         notes = [f"the proof of {prop.name} uses the {part}" for part in termination.describe(proof)]
         notes.append(f"for {prop.name}, {validated}")
-        path = self._request.option(CERTIFICATE)
-        notes += write_every_n_certificate(path, self._request, prop.name, partial(termination.certificate, proof))
-        return self._builder.build(prop, Outcome.HOLDS, certificate=path, seconds=seconds), notes
+        self.certificates[prop.name] = partial(termination.certificate, proof)
+        return self._builder.limited_by(proof.limits).build(prop, Outcome.HOLDS, seconds=seconds), notes

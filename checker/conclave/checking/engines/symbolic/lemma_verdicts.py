@@ -21,6 +21,7 @@ from conclave.language.model import Model
 from conclave.language.properties import Property, TemporalProperty
 from conclave.liveness.graph.step_names import matches_step_name, parse_step_names
 from conclave.liveness.resolve import resolve_atoms
+from conclave.runs.covering import find_gap
 from conclave.runs.property_selection import PropertySelection
 from conclave.runs.request import Request
 from conclave.runs.scope_text import Extent, Method
@@ -71,7 +72,9 @@ class LemmaCheck:
                     if isinstance(result, str):
                         verdict = self._unknown(claim.name, Stop(Cause.INCONCLUSIVE, f"no proof found: {result}"))
                     else:
-                        audit.confirm([claim.name], request.deadline.elapsed)
+                        # Random runs pass the open sizes, of which a conditional proof says nothing.
+                        is_testable = find_gap(proof_limits(subject, result.open_errors)) is None
+                        audit.confirm([claim.name] if is_testable else [], request.deadline.elapsed)
                         verdict = self._holds(subject, claim, result)
                     del pending[claim.name]
                     yield replace(verdict, seconds=time.perf_counter() - started)
