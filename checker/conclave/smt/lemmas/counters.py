@@ -114,7 +114,7 @@ class AbsoluteCounters:
                 return number
             return terms.ite(terms.and_(is_dead, terms.eq(number, terms.int(0))), terms.int(1), number)
 
-        updates = {}
+        updates: dict[int, Expr] = {}
         for is_dead, cells, value in self._entries:
             if is_dead is not terms.false:
                 leaves = change_counters(self._cells, value, partial(raised, is_dead))
