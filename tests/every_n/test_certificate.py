@@ -78,7 +78,7 @@ def test_havoc_values_are_in_no_certificate() -> None:
 
 def test_cvc5_cross_checks_the_certificate(proof: Path) -> None:
     pytest.importorskip("cvc5")
-    assert check_certificate(proof)[1].reason.endswith("proved by Z3 and cvc5")
+    assert check_certificate(proof)[1].reason.endswith("proved by Z3 and cvc5; about runs without a model error")
 
 
 @pytest.mark.parametrize(

@@ -92,6 +92,23 @@ class Leap(Distance):
         return self.tries == 0
 
 
+class Chain(Distance):
+    """Only the order of counters is used, but they all differ."""
+
+    log = Fifo(Distance.Term, capacity=5)
+
+    @rule(i=Crashes.Node)
+    def retry(self, i):
+        when(i == 0 and len(self.log) < 5)
+        self.log.append(self.mine)
+        self.mine += 1
+
+    @lemma
+    def tied(self):
+        is_sorted = all(self.log[k] < self.log[k + 1] for k in range(4) if k + 1 < len(self.log))
+        return is_sorted and all(term < self.mine for term in self.log)
+
+
 class Reset(Distance):
     """A rule reads the distance, and no lemma does."""
 

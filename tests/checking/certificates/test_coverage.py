@@ -24,7 +24,8 @@ STORED = sorted(Path(__file__).with_name("false_claims").glob("*.smt2"))
 DISTANCES = Random(1).sample(range(9, 20), cases(4))
 DEAD = (models.Dead, models.DeadConstant, models.DeadInRecord)
 BOUNDED = (models.Bounded, models.BoundedInALoop, models.BoundedElsewhere)
-OTHERS = (models.OpenInt, models.OpenQueue, models.Distance, models.Sum, models.Leap, models.Reset, models.Files)
+COUNTING = (models.Distance, models.Sum, models.Leap, models.Chain, models.Reset)
+OTHERS = (*COUNTING, models.OpenInt, models.OpenQueue, models.Files)
 
 
 def decide(model: Model, name: str, engine: str, certificate: Path | None = None) -> Verdict:

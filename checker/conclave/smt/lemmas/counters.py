@@ -15,8 +15,9 @@ from functools import partial
 from conclave.compiler.context import Cells
 from conclave.compiler.normal_form import change_counters, counters_of
 from conclave.compiler.symbolic_values import Value
+from conclave.language.data import types
 from conclave.language.data.counters import counter_types, counters_in
-from conclave.language.data.types import CounterType, MapType, Type
+from conclave.language.data.types import CounterType, Type
 from conclave.language.faults.crashes import Crashes
 from conclave.language.model import Model
 from conclave.runs.horizon import HORIZON_BY_FAULT
@@ -30,10 +31,25 @@ _MAX_INCREMENTS = 3
 
 
 def counter_limit(model: Model) -> int:
-    """Return the largest value of a counter. There is room for a step even if all variables differ."""
+    """Return the largest value of a counter. There is room for a step even if all outside of links differ."""
     spread = max(kind.spread for kind in counter_types(model))
-    variables = sum(len(variable.type.leaves) for variable in model.counting if variable.name not in model.networks)
-    return (1 << max(spread + 1, variables + _MAX_INCREMENTS).bit_length()) - 1
+    stored = sum(_most_counters(var.type) for var in model.counting if var.name not in model.networks)
+    return (1 << max(spread + 1, stored + _MAX_INCREMENTS).bit_length()) - 1
+
+
+def _most_counters(value_type: Type) -> int:
+    """Return how many counters a value can hold."""
+    if isinstance(value_type, types.RecordType):
+        return sum(map(_most_counters, value_type.types))
+    if isinstance(value_type, types.MapType):
+        return len(value_type.keys) * _most_counters(value_type.element_type)
+    if isinstance(value_type, types.FifoType):
+        return value_type.capacity * _most_counters(value_type.element_type)
+    if isinstance(value_type, types.BagType):
+        return len(value_type.leaves) * _most_counters(value_type.element_type)
+    if isinstance(value_type, types.OptionalType):
+        return _most_counters(value_type.element_type)
+    return int(isinstance(value_type, CounterType))
 
 
 class CounterTerms(Terms):
@@ -142,7 +158,7 @@ class AbsoluteCounters:
                 yield self._terms.false, cells, self._value(value_type, cells)
                 continue
 
-            assert isinstance(value_type, MapType)
+            assert isinstance(value_type, types.MapType)
             width = len(value_type.element_type.leaves)
             for k, node in enumerate(value_type.keys):
                 own = cells[k * width : (k + 1) * width]
