@@ -63,7 +63,7 @@ class Watcher(Election):
         self.alarm = True
 
     def is_leader(self, i):
-        return False
+        return i == 0
 
     @invariant
     def is_calm(self):
@@ -122,22 +122,24 @@ def load(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Loader:
     return write_and_load
 
 
-def states_within(model: Model, depth: int) -> set[tuple[Any, ...]]:
-    """The states that so many steps reach, without the bookkeeping."""
+def states_of(model: Model) -> set[tuple[Any, ...]]:
+    """The reachable states without the bookkeeping; of a large model, those of the first levels."""
     interpreter = Interpreter(model)
-    level = set(interpreter.initial_states())
-    seen = set(level)
-    for _ in range(depth):
-        level = {step.state for state in level for step in interpreter.outcomes(state) if step.state is not None} - seen
-        seen |= level
     kept = [k for k, name in enumerate(model.variables) if name not in BOOKKEEPING]
-    return {tuple(state[k] for k in kept) for state in seen}
+    level = set(interpreter.initial_states())
+    seen = set()
+    found: set[tuple[Any, ...]] = set()
+    while level and len(found) < cases(1000):
+        seen |= level
+        found |= {tuple(state[k] for k in kept) for state in level}
+        level = {step.state for state in level for step in interpreter.outcomes(state) if step.state is not None} - seen
+    return found
 
 
-def assert_same_states(cls: type[Model], not_tried: Any, depth: int, **given: Any) -> None:
+def assert_same_states(cls: type[Model], not_tried: Any, **given: Any) -> None:
     """Force each fault on a model that refuses it."""
     values = switched_off(cls) | given
-    expected = states_within(fit_sizes(cls(**values)), depth)
+    expected = states_of(fit_sizes(cls(**values)))
     with pytest.MonkeyPatch.context() as patch:
         patch.setattr(UnreliableLinks, "check_environment", lambda model: None)
         for parameter, variable in BUDGETS.items():
@@ -145,7 +147,7 @@ def assert_same_states(cls: type[Model], not_tried: Any, depth: int, **given: An
 
         faults = {fault.name: fault for fault in faults_of(cls)}
         for name in not_tried:
-            assert states_within(fit_sizes(cls(**{**values, **faults[name].values})), depth) == expected, name
+            assert states_of(fit_sizes(cls(**{**values, **faults[name].values}))) == expected, name
 
 
 def _budget_of(parameter: str) -> Callable[[Model], Any]:
@@ -156,8 +158,8 @@ def _budget_of(parameter: str) -> Callable[[Model], Any]:
 def test_shipped_models_have_the_same_states_with_a_fault_that_is_not_tried(name: str) -> None:
     """The faults that a model of rules refuses are known before any row gets time."""
     cls = find_model(name)
-    n = max(2, cls.declared_parameters["n"].least or 0)
-    assert_same_states(cls, check_faults(name, n=n, seconds=0).not_tried, cases(40), n=n)
+    n = 3 if name in ("franklin", "hirschberg-sinclair") else 2  # a node needs two different neighbors
+    assert_same_states(cls, check_faults(name, n=n, seconds=0).not_tried, n=n)
 
 
 @pytest.mark.parametrize("name", some(["lamport", "raft"], 1))
@@ -176,7 +178,7 @@ def test_random_models_that_notice_a_fault_in_a_helper(load: Loader, seed: int) 
     cls = load(WATCHER.format(helpers=helpers, call=call))
 
     table = check_faults(cls, crashes=0, seconds=math.inf)
-    assert_same_states(cls, table.not_tried, 10)
+    assert_same_states(cls, table.not_tried)
     assert table.row("no fault").outcome is Outcome.HOLDS
     assert table.row(fault).outcome is Outcome.VIOLATED
 
