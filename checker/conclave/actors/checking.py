@@ -17,6 +17,7 @@ from conclave.actors.binding import rebind
 from conclave.actors.dead_handlers import handler_warnings
 from conclave.actors.endless import search_or_simulate
 from conclave.actors.growth import probe_growth
+from conclave.actors.last_tick import with_last_tick_named
 from conclave.actors.model import ActorSystem
 from conclave.actors.predicates import always_none_error
 from conclave.actors.replay import confirm
@@ -85,7 +86,7 @@ class ActorCheck:
                 confirm(verdict.trace)
 
         result = _with_findings(model, result, engine)
-        return _reword_reasons(self._audit(request, result))
+        return with_last_tick_named(_reword_reasons(self._audit(request, result)))
 
     def _check_eventual_agreement(self, request: Request, result: Run) -> Run:
         """If no state is quiescent, say so, and check ``recovery`` even without crashes."""

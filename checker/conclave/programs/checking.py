@@ -6,8 +6,10 @@ import time
 from collections.abc import Callable, Iterable
 from dataclasses import replace
 
+from conclave.actors.last_tick import UNFINISHED, ends_at_last_tick, withhold
 from conclave.actors.local import HiddenState
 from conclave.base.deadline import Cause, Deadline, GaveUp, cancel_alarm, check_deadlines, interruptible
+from conclave.base.errors import ModelMistake
 from conclave.base.numerals import format_count, plural
 from conclave.language.model import Model
 from conclave.language.parameter_text import shown_parameters
@@ -81,13 +83,17 @@ def search_alone(request: Request, search: Search) -> Run:
         return _undecided(request, Stop(Cause.UNSUPPORTED, _describe_obstacle(obstacle)))
 
 
+def needs_long_runs(request: Request, result: Run) -> bool:
+    return not request.is_bounded and any(map(ends_at_last_tick, result.verdicts))
+
+
 class RunThenProve:
     """The default for programs: live runs on one core, and the search on the other."""
 
     def __init__(self, request: Request, model: LiveSystem) -> None:
         self._request = request
         self._verdicts = _Verdicts(request, model, DEFAULT_SEED)
-        self._runs = RunsBeside(model, request.selection.states, request.memory // 2)
+        self._runs = RunsBeside(model, request)
         self._started = time.process_time()
         self._refuted_by_search: set[str] = set()
 
@@ -96,6 +102,8 @@ class RunThenProve:
             result = self._search(search)
             if self._leaves_much_open(result):
                 result = replace(result, interrupted=self._await_runs())
+            elif needs_long_runs(self._request, result) and not result.interrupted:
+                result = replace(result, interrupted=self._await_long_runs())
         finally:
             self._runs.stop()
 
@@ -103,7 +111,10 @@ class RunThenProve:
         self._confirm_findings(unless=(verdict.property for verdict in result.verdicts if _is_short(verdict)))
         if self._runs.mistake is not None and self._leaves_much_open(result) and not self._verdicts.found:
             raise self._runs.mistake
-        return self._merged(result)
+        result = self._merged(result)
+        if needs_long_runs(self._request, result) and (doubt := self._doubt_of_runs(result)):
+            return withhold(result, doubt)
+        return result
 
     # While the search goes on
 
@@ -162,11 +173,36 @@ class RunThenProve:
             deadline = Deadline(is_needless=lambda: self._runs.tally.processor_seconds > RUN_SECONDS)
 
         witnesses = {prop.name for prop in request.selection.states if prop.is_witness}
+        return self._wait(deadline, lambda: any(one.name not in witnesses for one in self._runs.findings))
+
+    def _await_long_runs(self) -> bool:
+        self._runs.prefer_long_runs()
+        return self._wait(self._request.deadline, lambda: self._runs.tally.has_long_runs)
+
+    def _doubt_of_runs(self, result: Run) -> Stop | None:
+        """Return why the live runs do not support what holds up to the last tick, if they do not."""
+        runs = self._runs
+        if runs.mistake is not None:
+            return Stop(Cause.UNSUPPORTED, f"a run beyond the last tick is refused: {_describe_obstacle(runs.mistake)}")
+
+        found = {finding.name for finding in runs.findings}
+        if any(verdict.property in found and verdict.trace is None for verdict in result.verdicts):
+            return Stop(Cause.INCONCLUSIVE, "a live run found a violation that did not repeat; try --engine simulate")
+        if runs.tally.has_long_runs:
+            return None
+        if result.interrupted:
+            return Stop(Cause.INTERRUPT, "interrupted")
+        if self._request.deadline.remaining == 0:
+            return UNFINISHED
+        return Stop(Cause.INCONCLUSIVE, "the runs beyond the last tick ended early; --engine simulate shows why")
+
+    def _wait(self, deadline: Deadline, is_done: Callable[[], bool]) -> bool:
+        """Return whether the user interrupted."""
         try:
             with interruptible(deadline):
-                while self._runs.is_running and witnesses.issuperset(one.name for one in self._runs.findings):
+                while self._runs.is_running and not is_done():
                     check_deadlines()
-                    _report_progress(request, self._runs.tally, ())
+                    _report_progress(self._request, self._runs.tally, ())
                     time.sleep(_POLL_SECONDS)
         except (GaveUp, KeyboardInterrupt):
             return deadline.remaining != 0
@@ -245,7 +281,7 @@ def _is_short(verdict: Verdict) -> bool:
     return verdict.trace is not None and verdict.is_shortest
 
 
-def _describe_obstacle(obstacle: HiddenState) -> str:
+def _describe_obstacle(obstacle: ModelMistake) -> str:
     place = f"{obstacle.position}: " if obstacle.position else ""
     return f"{place}{obstacle.problem}; {obstacle.remedy}"
 

@@ -22,7 +22,7 @@ class ProgramSystem(ProgramLinks):
     """A stopwatch counts down from the span of a local state; in absolute time, once from the horizon."""
 
     last_tick = Param(
-        0, "the last tick if programs need absolute time, as a bound (0: by their waits)", least=0, most=100_000
+        0, "the last tick if programs need absolute time, as a bound (0: by their durations)", least=0, most=100_000
     )
     tick_ms = Param(0, "milliseconds to which waits are rounded up (0: the tick that divides all)", least=0)
     fresh_values = Param(3, "random ids that a line draws before they repeat", least=1)

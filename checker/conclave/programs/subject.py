@@ -14,6 +14,7 @@ from conclave.actors.binder import Binder
 from conclave.actors.binding import rebind
 from conclave.actors.checking import ActorCheck, reject_unsupported
 from conclave.actors.config import ActorConfig
+from conclave.actors.last_tick import withholding_partial_results
 from conclave.actors.local import HiddenState
 from conclave.actors.sandbox import Retuned, without_collector
 from conclave.actors.subject import ActorSubject
@@ -22,9 +23,10 @@ from conclave.base.errors import ModelMistake
 from conclave.language.model import Model
 from conclave.programs.behavior import ProgramBehavior
 from conclave.programs.binder import ProgramBinder
-from conclave.programs.checking import RunThenProve, search_alone, simulate
+from conclave.programs.checking import RunThenProve, Search, needs_long_runs, search_alone, simulate
 from conclave.programs.config import ProgramConfig
 from conclave.programs.directory import private_path_notes
+from conclave.programs.horizon import search_far_enough
 from conclave.programs.idle_faults import reject_idle_faults, unnoticed_faults
 from conclave.programs.links import BOOKKEEPING
 from conclave.programs.live.behavior import OverBudget
@@ -84,13 +86,17 @@ class ProgramSubject(ActorSubject):
             engine = EXPLORER  # the proof of a reduction would run programs in unreachable states
         request = replace(request, threads=1)  # a process stays with the thread that began it
         check = ActorCheck(call, self.describe_assumptions, has_live_runs)
+        search: Search = partial(check.check, engine=engine)
+        if not request.is_bounded:
+            request = withholding_partial_results(request)
+            search = partial(search_far_enough, search=search)
 
         with interruptible(request.deadline):
             model = self.for_search()
         while True:
             try:
                 with without_collector():
-                    return reject_idle_faults(check.check(replace(request, model=model), engine))
+                    return reject_idle_faults(search(replace(request, model=model)))
             except Retuned:
                 with interruptible(request.deadline):
                     model = rebind(model)
@@ -136,7 +142,11 @@ class LiveSubject(ProgramSubject):
             with without_collector():
                 return simulate(request, self.model)
         if engine != AUTO or request.options:  # the options of the default engine are those of the search
-            return super()._check(request, engine, call)
+            result = super()._check(request, engine, call)
+            if not needs_long_runs(request, result):
+                return result
+            with without_collector():
+                return RunThenProve(request, self.model).check(lambda _: result)
 
         search = partial(self._search, engine=AUTO, call=call, has_live_runs=True)
         with without_collector():

@@ -6,11 +6,15 @@ from collections import defaultdict
 from collections.abc import Mapping
 from typing import Any, ClassVar, NoReturn
 
+from conclave.actors.last_tick import Duration, last_tick_for, longest_of
 from conclave.actors.sandbox import Retuned
 from conclave.base.errors import Position
+from conclave.programs.compared import ComparedDurations
 
 _HORIZON = range(12, 121)
-"""Limits of the default ``last_tick``."""
+"""Limits of the default ``last_tick``, as far as it follows from the waits."""
+MAX_EXTENDED_TICK = 150
+"""A search goes further only if ``last_tick`` is given."""
 
 
 class World:
@@ -22,6 +26,9 @@ class World:
     odds_against_preemption: ClassVar[int] = 1
     """How many options of a choice let a thread go on. With more, a random step is preempted later."""
 
+    follows_gaps: ClassVar[bool] = True
+    """Whether to note all comparisons of numbers, to find those that time will decide."""
+
     def __init__(self, values: Mapping[str, Any]) -> None:
         self._last_tick = values["last_tick"]
         self._given_tick = values["tick_ms"]
@@ -29,6 +36,8 @@ class World:
         self._longest = 0
         self.durations: set[int] = set()
         """The lengths of all waits so far."""
+        self.compared = ComparedDurations()
+        self._extended_tick = 0
         self.fresh_values: int = values["fresh_values"]
         self.memory = 0
         """The age up to which points in time are told apart."""
@@ -55,7 +64,21 @@ class World:
     def horizon(self) -> int:
         """The number of ticks that an absolute clock shows."""
         default = min(max(4 * self._longest // self.tick, _HORIZON[0]), _HORIZON[-1])
-        return 1 + int(self._last_tick or default)
+        return 1 + int(self._last_tick or max(default, self._extended_tick))
+
+    def longest_duration(self) -> Duration:
+        """Return the longest duration that a process has waited for, or has compared with in absolute time."""
+        return longest_of(self.compared.longest(), Duration(self._longest))
+
+    def needed_last_tick(self) -> int:
+        return last_tick_for(math.ceil(self.longest_duration().length / self.tick))
+
+    def extend_horizon(self) -> None:
+        """Retune if runs end too early, unless the last tick is given or would be too late for a search."""
+        needed = self.needed_last_tick()
+        if self.is_absolute and not self._last_tick and self.horizon <= needed <= MAX_EXTENDED_TICK:
+            self._extended_tick = needed
+            self._retune()
 
     def describe_assumptions(self) -> list[str]:
         parts = sorted(self.assumptions)

@@ -34,6 +34,7 @@ class LiveWorld(World):
 
     max_overshoots = math.inf
     odds_against_preemption = 3
+    follows_gaps = False
 
     def __init__(self, values: dict[str, Any]) -> None:
         super().__init__(values)
@@ -42,6 +43,10 @@ class LiveWorld(World):
 
     def note_import(self) -> None:
         """A run goes on, since it compares no states."""
+
+    def drop_last_tick(self) -> None:
+        """Let the runs of models that are bound from here on pass a last tick that is given."""
+        self._last_tick = 0
 
     @property
     def horizon(self) -> int:

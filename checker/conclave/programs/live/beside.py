@@ -5,13 +5,13 @@ The process is forked: it has the libraries that the programs' starts have impor
 
 from __future__ import annotations
 
+import mmap
 import os
 import pickle
 import signal
 import threading
 import time
 import warnings
-from collections.abc import Sequence
 from contextlib import suppress
 from typing import BinaryIO, NoReturn
 
@@ -19,9 +19,10 @@ from conclave.base.cores import usable_cores
 from conclave.base.deadline import without_deadlines
 from conclave.base.errors import ModelMistake
 from conclave.base.parent import end_with_parent
-from conclave.language.properties import Property
+from conclave.programs.live.behavior import LiveWorld
 from conclave.programs.live.binding import LiveSystem
 from conclave.programs.live.simulation import MAX_LENGTH, Finding, LiveSimulation, Tally
+from conclave.runs.request import Request
 
 SEED = 0
 _NICENESS = 5
@@ -32,11 +33,13 @@ _REPORT_SECONDS = 0.2
 class RunsBeside:
     """What the runs have found so far. A thread keeps the attributes up to date."""
 
-    def __init__(self, model: LiveSystem, properties: Sequence[Property], memory: int) -> None:
+    def __init__(self, model: LiveSystem, request: Request) -> None:
         self.findings: list[Finding] = []
         self.tally = Tally()
         self.mistake: ModelMistake | None = None
         """What has ended the runs: something that the virtual machine refuses."""
+        self._is_awaited = mmap.mmap(-1, 1)
+        """A flag that the child shares."""
 
         reading, writing = os.pipe()
         parent = os.getpid()
@@ -46,7 +49,7 @@ class RunsBeside:
             self._child = os.fork()
         if self._child == 0:
             os.close(reading)
-            _work(model, properties, os.fdopen(writing, "wb"), parent=parent, memory=memory)
+            _work(model, request, os.fdopen(writing, "wb"), parent=parent, is_awaited=self._is_awaited)
 
         os.close(writing)
         self._listener = threading.Thread(target=self._listen, args=(os.fdopen(reading, "rb"),), daemon=True)
@@ -55,6 +58,9 @@ class RunsBeside:
     @property
     def is_running(self) -> bool:
         return self._listener.is_alive()
+
+    def prefer_long_runs(self) -> None:
+        self._is_awaited[0] = True
 
     def stop(self) -> None:
         if self._child:
@@ -76,7 +82,7 @@ class RunsBeside:
                     self.mistake = ModelMistake(*message)
 
 
-def _work(model: LiveSystem, properties: Sequence[Property], pipe: BinaryIO, *, parent: int, memory: int) -> NoReturn:
+def _work(model: LiveSystem, request: Request, pipe: BinaryIO, *, parent: int, is_awaited: mmap.mmap) -> NoReturn:
     is_sending = threading.Lock()
 
     def send(message: object) -> None:
@@ -91,11 +97,16 @@ def _work(model: LiveSystem, properties: Sequence[Property], pipe: BinaryIO, *, 
 
     try:
         signal.signal(signal.SIGINT, signal.SIG_IGN)  # the parent handles Ctrl-C
-        end_with_parent(parent, memory)
+        end_with_parent(parent, request.memory // 2)
         if usable_cores() > 1:
             os.nice(_NICENESS)
+        world = model._constants.world
+        assert isinstance(world, LiveWorld)
+        if not request.is_bounded:
+            world.drop_last_tick()
         with without_deadlines():
-            simulation = LiveSimulation(model, properties, SEED, MAX_LENGTH)
+            simulation = LiveSimulation(model, request.selection.states, SEED, MAX_LENGTH)
+            simulation.is_awaited = lambda: bool(is_awaited[0])
             threading.Thread(target=report, args=(simulation,), daemon=True).start()
             for finding in filter(None, simulation.findings()):
                 send(finding)

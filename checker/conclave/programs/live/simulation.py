@@ -7,6 +7,8 @@ from collections.abc import Callable, Iterator, Sequence
 from contextlib import suppress
 from copy import deepcopy
 from dataclasses import dataclass, replace
+from functools import partial
+from itertools import takewhile
 from random import Random
 from typing import NamedTuple
 
@@ -19,7 +21,7 @@ from conclave.programs.live.behavior import LiveBehavior
 from conclave.programs.live.binding import LiveSystem
 from conclave.programs.live.run import Choice, LiveRun, Rules
 from conclave.programs.live.shrinking import shrink
-from conclave.programs.live.swarm import Swarm, possible_faults, run_plainly
+from conclave.programs.live.swarm import Swarm, possible_faults, run_plainly, run_with_long_fault
 from conclave.programs.world import World
 from conclave.runs.engine_names import SIMULATE
 from conclave.runs.refutation import confirm_violation
@@ -31,6 +33,8 @@ from conclave.runs.verdict import Verdict, VerdictBuilder
 LONG_RUN = 4000
 """The steps of the first long run. Each later one is twice as long, up to ``MAX_LENGTH``."""
 MAX_LENGTH = 30_000
+_LONG_FAULT = 1000
+"""The steps for which a long fault lasts if no other node takes over."""
 _FIRST_SPAN = 30
 _SHRINKING_STEPS = 500
 """For shorter runs that violate the same property; and as many again for leaving steps out."""
@@ -60,6 +64,8 @@ class Tally:
     max_seconds: float = 0.0
     """On the programs' own clock."""
     processor_seconds: float = 0.0
+    has_long_runs: bool = False
+    """Whether the long plain run and the runs with long faults have ended, and all their findings are out."""
 
     def __str__(self) -> str:
         seconds = self.max_seconds
@@ -87,6 +93,8 @@ class LiveSimulation:
         self._span = _FIRST_SPAN
         self.found: set[str] = set()
         self.tally = Tally()
+        self.is_awaited: Callable[[], bool] = bool
+        """Whether a verdict waits for the long runs, which then come first."""
         self._current: LiveRun | None = None
         self._started = time.process_time()
 
@@ -105,13 +113,24 @@ class LiveSimulation:
         length = min(LONG_RUN, self._max_length)
         if possible_faults(self._rules):
             yield lambda run: run_plainly(run, min(4 * _FIRST_SPAN, length))
-            yield from self._short_runs(LONG_RUN)
-        yield lambda run: run_plainly(run, length)
+            yield from takewhile(lambda _: not self.is_awaited(), self._short_runs(LONG_RUN))
+        yield from self._to_its_end(partial(run_plainly, length=length))
+        for fault in possible_faults(self._rules):
+            steps = min(_LONG_FAULT, length // 2)
+            yield from self._to_its_end(partial(run_with_long_fault, name=fault.name, length=steps))
+        self.tally.has_long_runs = True
 
         while True:
             yield from self._short_runs(length)
             length = min(2 * length, MAX_LENGTH, self._max_length)
             yield lambda run: Swarm(run, self._random, span=length // 3 + 1).run(length)  # noqa: B023
+
+    def _to_its_end(self, drive: Callable[[LiveRun], None]) -> Iterator[Callable[[LiveRun], None]]:
+        """A run stops at a violation or a witness, so it is repeated for the other properties."""
+        known = None
+        while known != len(self.found):
+            known = len(self.found)
+            yield drive
 
     def _short_runs(self, steps: int) -> Iterator[Callable[[LiveRun], None]]:
         end = self.tally.steps + self.tally.runs + max(steps, 1)

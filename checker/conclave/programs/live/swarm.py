@@ -6,6 +6,7 @@ With fixed weights, all runs are alike: a fault is spent early and ends soon. (A
 
 from __future__ import annotations
 
+from collections.abc import Callable
 from dataclasses import dataclass, replace
 from random import Random
 
@@ -61,6 +62,30 @@ def run_plainly(run: LiveRun, length: int) -> None:
     while len(run.steps) < length and not run.is_over and not run.violations:
         if not take_any_urgent(run) and not _idle(run):
             run.end()
+
+
+def run_with_long_fault(run: LiveRun, name: str, length: int) -> None:
+    """Strike the first leader, and end the fault only when another node leads, or after about ``length`` steps."""
+
+    def go_on(steps: int, is_done: Callable[[], object] = bool) -> None:
+        end = len(run.steps) + steps
+        while len(run.steps) < end and not run.violations:
+            if not take_any_urgent(run) and (is_done() or not _idle(run)):
+                return
+
+    go_on(length // 8, run.leaders)
+    leaders = set(run.leaders())
+    fault = run.rules.by_name[name]
+    steps = run.steps_of(fault)
+    if (place := fault.subject) is not None:
+        steps.sort(key=lambda step: step.arguments[place].value not in leaders)
+    if not any(run.take(step) for step in steps):
+        return
+
+    go_on(length, lambda: set(run.leaders()) - leaders)
+    for rule in filter(_is_recovery, run.rules.optional):
+        any(run.take(step) for step in run.steps_of(rule))
+    go_on(length // 8)
 
 
 def take_any_urgent(run: LiveRun) -> bool:
@@ -196,7 +221,7 @@ class Swarm:
         if recovery.name.startswith("restart") and random.random() < _AT_ONCE:
             return 0
 
-        durations = sorted(self._world.durations)
+        durations = sorted({*self._world.durations, self._world.longest_duration().length} - {0})
         if self._awaits_successor and durations:  # in case none comes
             return 1 + 2 * durations[-1] // self._world.tick
         if random.random() < 0.15 or not durations:

@@ -13,8 +13,11 @@ from conclave.actors import rewriting
 from conclave.actors.rewriting import HELD, HIDDEN
 from conclave.base.cache import cache_directory, read_cached, write_cached
 from conclave.language.diagnostics.source_positions import LIBRARY_DIRS
-from conclave.programs.machine import observed
+from conclave.programs.machine import arithmetic, observed
 from conclave.programs.machine.scheduler import is_users
+
+_IDLE_TIMERS = ("kubernetes/config/incluster_config.py",)
+"""Modules whose durations do not lengthen the runs. This one reads a token again each minute, which never changes."""
 
 
 def is_installed(file: str) -> bool:
@@ -51,13 +54,18 @@ def _installed_code(file: str, is_shared: bool) -> CodeType:
 
 @cache
 def _rewriter_version() -> bytes:
-    sources = b"".join(Path(file).read_bytes() for file in (rewriting.__file__, observed.__file__, __file__))
+    files = rewriting.__file__, observed.__file__, arithmetic.__file__, __file__
+    sources = b"".join(Path(file).read_bytes() for file in files)
     return hashlib.blake2b(sources + sys.version.encode()).digest()
 
 
 def _rewritten(file: str, source: bytes, is_shared: bool) -> CodeType:
-    tree = observed.observe(ast.parse(source, file), is_own=not is_shared and is_users(file))
+    is_own = not is_shared and is_users(file)
+    tree = observed.observe(ast.parse(source, file), is_own)
     tree = rewriting.rewrite(tree, is_shared)
+    # The durations of the standard library end in waits.
+    if (is_users(file) or "-packages" in file) and not file.endswith(_IDLE_TIMERS):
+        observed.observe_arithmetic(tree, file, is_own)
 
     # The code sets its marks itself, so that it runs in any namespace, such as that of runpy.
     marks: dict[str, ast.expr] = {f"{HIDDEN}rewritten": ast.Constant(True)}

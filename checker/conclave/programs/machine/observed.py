@@ -11,6 +11,7 @@ from copy import deepcopy
 from typing import Any
 
 from conclave.actors.rewriting import HIDDEN
+from conclave.programs.machine.arithmetic import observe_operator, operand
 from conclave.programs.machine.clock import as_number
 from conclave.programs.machine.scheduler import notice_exception
 from conclave.programs.machine.set_order import READER_NAMES, ordered, ordered_for, popping
@@ -18,7 +19,7 @@ from conclave.programs.machine.spinning import next_round
 
 OBSERVERS: dict[str, Any] = {
     HIDDEN + helper.__name__: helper
-    for helper in (as_number, next_round, notice_exception, ordered, ordered_for, popping)
+    for helper in (as_number, next_round, notice_exception, operand, ordered, ordered_for, popping)
 }
 """Built-in names of the observed code."""
 _SELECTORS = ("max", "min", "sorted")
@@ -35,6 +36,17 @@ def observe(tree: ast.Module, is_own: bool) -> ast.Module:
             # At the head of the body, the call is reached by ``continue``, too.
             node.body.insert(0, ast.copy_location(ast.Expr(_call("next_round", node)), node))
     return tree
+
+
+def observe_arithmetic(tree: ast.Module, file: str, is_own: bool) -> None:
+    """Change a module after ``rewrite``, which would take the new calls for waits. A library must import a clock."""
+    nodes = _nodes_of(tree)
+    imported = {node.name for node in nodes if isinstance(node, ast.alias)}
+    imported |= {node.module or "" for node in nodes if isinstance(node, ast.ImportFrom)}
+    if is_own or imported & {"time", "datetime"}:
+        for number, node in enumerate(nodes):
+            if isinstance(node, ast.BinOp | ast.Compare):
+                observe_operator(node, file, number, is_own)
 
 
 def _nodes_of(tree: ast.AST) -> list[ast.AST]:

@@ -119,6 +119,9 @@ class Machine:
         self.has_hashed_text = False
         self.last_reading: object = None
         """What the program's own code has last read from a clock in this step."""
+        self.operands: dict[Hashable, Any] = {}
+        self.last_age: Any = None
+        """The last operand of each operator, and the last difference of timestamps: see ``arithmetic.py``."""
         self.ties: dict[Hashable, bool] = {}
         """For each line that has drawn random numbers in this step, whether they tie with those of others."""
         self.spun: set[Hashable] = set()

@@ -38,6 +38,7 @@ class Step(NamedTuple):
     deadlines: tuple[int, ...]
     span: int | None
     durations: frozenset[int]
+    longest_compared: int
     has_unordered_rows: bool
 
 
@@ -71,6 +72,7 @@ def step(state: State, timing: Timing, counts_locks: bool, event: str, *argument
         deadlines=deadlines,
         span=span,
         durations=frozenset(clock.durations),
+        longest_compared=clock.longest_compared,
         has_unordered_rows=backend.has_unordered_rows,
     )
 

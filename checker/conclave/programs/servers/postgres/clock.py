@@ -16,7 +16,7 @@ _BLUR = 2 * 10**18
 _FAR = 365 * 86_400 * 10**6
 """A date that is further from now is a constant, such as 'epoch'."""
 _LONG_AGO = 30
-"""More ticks into the past, as for a lease that begins expired, do not lengthen the runs in absolute time."""
+"""More ticks into the past, as for a lease that begins expired, lengthen the runs only if they are compared."""
 _SAME_TICK = 10
 """Readings in one tick differ by less, and readings in different ticks by more."""
 _FRESH = 480
@@ -57,6 +57,11 @@ class Clock:
         """Whether a tie has ended in favor of the later reading. Until time passes, all others do."""
         self.durations: set[int] = set()
         """The milliseconds that the tick has to divide."""
+        self.longest_compared = 0
+        """The longest duration that an age has been compared with, in milliseconds."""
+        self._ages: set[int] = set()
+        self._cutoffs: dict[int, int] = {}
+        """For each timestamp that this step has moved far into the past, by how many milliseconds."""
 
         self._first = _FRESH
         if timing.is_absolute:
@@ -79,6 +84,7 @@ class Clock:
         milliseconds = _milliseconds(self.exact(interval))
         if milliseconds < -_LONG_AGO * self.timing.tick:
             self.durations.add(-milliseconds % self.timing.tick)
+            self._cutoffs[value + milliseconds * 1000] = -milliseconds
         else:
             self.durations.add(abs(milliseconds))
         return value if abs(value) == INFINITY else value + milliseconds * 1000
@@ -94,6 +100,7 @@ class Clock:
             return a - b + _BLUR  # the distance from a constant date only grows
         if _is_blurred(a) and _is_blurred(b):
             raise Forgotten(0)
+        self._ages.add(a - b)
         return a - b
 
     def compare(self, a: int, b: int) -> int:
@@ -109,6 +116,10 @@ class Clock:
         if abs(bound) > _FAR:
             return _sign(bound)
         self.durations.add(abs(_milliseconds(bound)) % self.timing.tick)
+        for one, other in ((a, b), (b, a)):
+            is_threshold = other in self._ages and one not in self._ages
+            compared = abs(_milliseconds(one)) if is_threshold else self._cutoffs.get(one, 0)
+            self.longest_compared = max(self.longest_compared, compared)
         if side and _milliseconds(bound) * side < 0:
             raise Forgotten(abs(_milliseconds(bound)))
 

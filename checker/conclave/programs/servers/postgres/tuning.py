@@ -2,6 +2,7 @@
 
 from typing import Any
 
+from conclave.programs.compared import STORE
 from conclave.programs.machine.clock import WALL
 from conclave.programs.machine.scheduler import Phrase
 from conclave.programs.servers.postgres.backend import Step, step
@@ -36,6 +37,7 @@ def take_step(process: Any, state: State | None, event: tuple[Any, ...]) -> Step
     assert result is not None
     for duration in sorted(result.durations - {0}, reverse=True):
         world.duration(duration)
+    world.compared.note(STORE, result.longest_compared / 1000)
     # One more tick tells the server that a timestamp is older than the memory.
     process.lasting_span = 0 if result.span is None else -(-result.span // world.tick) + 1
 

@@ -1,0 +1,75 @@
+"""Where runs in absolute time may end: beyond twice the longest duration, or no property holds.
+
+Twice, since a lease has to expire, and the lease of the successor too.
+"""
+
+import os
+from dataclasses import replace
+from typing import NamedTuple
+
+from conclave.base.deadline import Cause
+from conclave.base.errors import Position
+from conclave.runs.limits import Limit, LimitKind
+from conclave.runs.request import Request
+from conclave.runs.verdict import Outcome, Run, Stop, Verdict
+
+UNFINISHED = Stop(Cause.TIME, "out of time while looking beyond the last tick; give more with --seconds")
+
+
+class Duration(NamedTuple):
+    """Something that code waits for or compares with: in ticks for actors, in milliseconds for programs."""
+
+    length: int
+    position: Position | None = None
+
+
+def longest_of(*durations: Duration) -> Duration:
+    return max(durations, key=lambda duration: duration.length, default=Duration(0))
+
+
+def last_tick_for(ticks: int) -> int:
+    return 2 * ticks + 1
+
+
+def too_early(last_tick: int, duration: str, position: Position | None, remedy: str) -> Stop:
+    place = f" ({os.path.basename(position.file)}:{position.line})" if position else ""
+    problem = f"runs end at last_tick={last_tick}, before a duration of {duration}{place} has passed twice"
+    return Stop(Cause.HORIZON, f"{problem}; {remedy}, or accept this bound with --bounded")
+
+
+def _is_last_tick(limit: Limit) -> bool:
+    """The compiler knows this bound only as a ``within`` in the model of actors, or in that of programs."""
+    return limit.text == "last_tick" or limit.text.startswith("now <= ")
+
+
+def with_last_tick_named(result: Run) -> Run:
+    def named(verdict: Verdict) -> Verdict:
+        limits = (replace(one, kind=LimitKind.LAST_TICK) if _is_last_tick(one) else one for one in verdict.limits)
+        return replace(verdict, extent=replace(verdict.extent, limits=tuple(limits)))
+
+    return replace(result, verdicts=tuple(map(named, result.verdicts)))
+
+
+def ends_at_last_tick(verdict: Verdict) -> bool:
+    """Return whether a later last tick could change a verdict."""
+    is_open = verdict.cause is Cause.HORIZON or (verdict.outcome is Outcome.HOLDS and not verdict.has_witness)
+    return is_open and any(map(_is_last_tick, verdict.limits))
+
+
+def withhold(result: Run, stop: Stop) -> Run:
+    """Turn each "holds up to the last tick" into "unknown"."""
+
+    def withheld(verdict: Verdict) -> Verdict:
+        if verdict.outcome is not Outcome.HOLDS or not ends_at_last_tick(verdict):
+            return verdict
+        return replace(verdict, outcome=Outcome.UNKNOWN, cause=stop.cause, reason=stop.reason, vacuous=None)
+
+    return replace(result, verdicts=tuple(map(withheld, result.verdicts)))
+
+
+def withholding_partial_results(request: Request) -> Request:
+    """A partial result stands if the time ends, although nothing has looked beyond its last tick."""
+    report = request.on_partial_result
+    if report is None:
+        return request
+    return replace(request, on_partial_result=lambda result: report(withhold(result, UNFINISHED)))

@@ -1,0 +1,55 @@
+"""Moves the last tick of a search beyond the durations of its programs, or withholds "holds"."""
+
+import math
+from dataclasses import replace
+
+from conclave.actors.last_tick import ends_at_last_tick, too_early, withhold
+from conclave.programs.checking import Search
+from conclave.programs.model import ProgramSystem
+from conclave.programs.world import MAX_EXTENDED_TICK, World
+from conclave.runs.limits import Limit, LimitKind
+from conclave.runs.request import Request
+from conclave.runs.scope_text import describe_scope
+from conclave.runs.verdict import Outcome, Run, Stop, Verdict
+
+_LAST_TICK = Limit(LimitKind.LAST_TICK, "last_tick")
+_COARSE_TICKS = 10
+"""A tick that is advised divides the longest duration into so many parts."""
+
+
+def search_far_enough(request: Request, search: Search) -> Run:
+    """Raise ``Retuned`` if the search has to begin again with a later last tick."""
+    assert isinstance(request.model, ProgramSystem)
+    constants = request.model._constants
+    world = constants.world
+    world.extend_horizon()  # the warm-up has met most durations
+
+    result = search(request)
+    if world.is_absolute and constants.has_timed_views:
+        result = replace(result, verdicts=tuple(_limited(verdict, result) for verdict in result.verdicts))
+    if world.needed_last_tick() < world.horizon or not any(map(ends_at_last_tick, result.verdicts)):
+        return result
+
+    if not result.interrupted and request.deadline.remaining != 0:
+        world.extend_horizon()
+    return withhold(result, _too_early(world))
+
+
+def _limited(verdict: Verdict, result: Run) -> Verdict:
+    """A ``leader`` that reads the clock may change after the last tick, even if no step is cut off."""
+    if verdict.outcome is not Outcome.HOLDS or _LAST_TICK in verdict.limits:
+        return verdict
+    extent = replace(verdict.extent, limits=(*verdict.limits, _LAST_TICK))
+    return replace(verdict, extent=extent, scope=describe_scope(result.model, extent))
+
+
+def _too_early(world: World) -> Stop:
+    longest = world.longest_duration()
+    needed = world.needed_last_tick()
+    remedy = f"give last_tick={needed}"
+    if needed > MAX_EXTENDED_TICK:
+        tick = math.ceil(longest.length / _COARSE_TICKS / world.tick) * world.tick
+        coarser = f"round the waits up with tick_ms={tick}"
+        most = ProgramSystem.declared_parameters["last_tick"].most
+        remedy = coarser if most is not None and needed > most else f"{remedy}, {coarser}"
+    return too_early(world.horizon - 1, f"{longest.length / 1000:g} s", longest.position, remedy)
