@@ -91,7 +91,7 @@ def _with_random_runs(request: Request, result: Run, search: _Search) -> tuple[R
         if remaining is not None:  # half of the time stays for what follows
             seconds = min(seconds, remaining / 2)
         batch = replace(request, deadline=Deadline(seconds), options={"runs": runs, "steps": steps})
-        random = _simulate(replace(batch, on_partial_result=None), model, search)
+        random = simulate(replace(batch, on_partial_result=None), model, search)
 
         found = {v.property: v for v in random.verdicts if v.trace is not None and v.property in unknown}
         verdicts = tuple(found.get(v.property, v) for v in result.verdicts)
@@ -105,7 +105,7 @@ def _with_random_runs(request: Request, result: Run, search: _Search) -> tuple[R
     return result, (note,) if tried else ()
 
 
-def _simulate(request: Request, model: ActorSystem, search: _Search) -> Run:
+def simulate(request: Request, model: ActorSystem, search: _Search) -> Run:
     while True:
         numbering = model._tables.numbering
         numbering.deadline = request.deadline

@@ -13,6 +13,8 @@ from conclave.runs.limits import Limit, LimitKind
 from conclave.runs.request import Request
 from conclave.runs.verdict import Outcome, Run, Stop, Verdict
 
+MAX_EXTENDED_TICK = 150
+"""A search goes further only if ``last_tick`` is given."""
 UNFINISHED = Stop(Cause.TIME, "out of time while looking beyond the last tick; give more with --seconds")
 
 

@@ -11,6 +11,7 @@ from conclave.actors.actor import overrides
 from conclave.actors.binder import Binder
 from conclave.actors.binding import origin_of
 from conclave.actors.config import ActorConfig
+from conclave.actors.horizon import check_far_enough
 from conclave.actors.model import ActorSystem
 from conclave.actors.process import REQUEST_NUMBERS
 from conclave.language.data.sizes import with_large_sizes
@@ -43,7 +44,8 @@ class ActorSubject(Subject):
         return Binder()
 
     def check(self, request: Request, engine: str, call: EngineCall) -> Run:
-        return checking.ActorCheck(call, self.describe_assumptions).check(request, engine)
+        check = checking.ActorCheck(call, self.describe_assumptions).check
+        return check(request, engine) if request.is_bounded else check_far_enough(request, engine, check)
 
     def explain_growth(self, result: Run) -> Run:
         return checking.explain_growth(result)

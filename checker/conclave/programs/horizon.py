@@ -3,10 +3,10 @@
 import math
 from dataclasses import replace
 
-from conclave.actors.last_tick import ends_at_last_tick, too_early, withhold
+from conclave.actors.last_tick import MAX_EXTENDED_TICK, ends_at_last_tick, too_early, withhold
 from conclave.programs.checking import Search
 from conclave.programs.model import ProgramSystem
-from conclave.programs.world import MAX_EXTENDED_TICK, World
+from conclave.programs.world import World
 from conclave.runs.limits import Limit, LimitKind
 from conclave.runs.request import Request
 from conclave.runs.scope_text import describe_scope

@@ -6,15 +6,13 @@ from collections import defaultdict
 from collections.abc import Mapping
 from typing import Any, ClassVar, NoReturn
 
-from conclave.actors.last_tick import Duration, last_tick_for, longest_of
+from conclave.actors.last_tick import MAX_EXTENDED_TICK, Duration, last_tick_for, longest_of
 from conclave.actors.sandbox import Retuned
 from conclave.base.errors import Position
 from conclave.programs.compared import ComparedDurations
 
 _HORIZON = range(12, 121)
 """Limits of the default ``last_tick``, as far as it follows from the waits."""
-MAX_EXTENDED_TICK = 150
-"""A search goes further only if ``last_tick`` is given."""
 
 
 class World:

@@ -1,0 +1,65 @@
+"""Checks actors that read their clock up to a last tick beyond their durations, and takes long runs past that."""
+
+from collections.abc import Callable
+from dataclasses import replace
+
+from conclave.actors.binding import origin_of
+from conclave.actors.durations import longest_duration
+from conclave.actors.endless import simulate
+from conclave.actors.last_tick import (
+    MAX_EXTENDED_TICK,
+    UNFINISHED,
+    ends_at_last_tick,
+    last_tick_for,
+    too_early,
+    withhold,
+    withholding_partial_results,
+)
+from conclave.actors.model import ActorSystem
+from conclave.base.numerals import plural
+from conclave.runs.request import Request
+from conclave.runs.verdict import Run, Verdict
+
+_LONG_RUNS = {"runs": 4, "steps": 400}
+
+_Check = Callable[[Request, str], Run]
+
+
+def check_far_enough(request: Request, engine: str, check: _Check) -> Run:
+    request = withholding_partial_results(request)
+    result = check(request, engine)
+    while any(map(ends_at_last_tick, result.verdicts)):
+        model = result.model
+        assert isinstance(model, ActorSystem)
+        ticks, position = longest_duration(model._tables.behavior)
+        needed = last_tick_for(ticks)
+        if needed <= model.last_tick:
+            return _with_long_runs(request, result, check)
+        if "last_tick" in request.model.__given__ or needed > MAX_EXTENDED_TICK or result.interrupted:
+            stop = too_early(model.last_tick, plural(ticks, "tick"), position, f"give last_tick={needed}")
+            return withhold(result, stop)
+
+        further = check(replace(request, model=_ending_at(request, needed)), engine)
+        result = replace(further, parameters=result.parameters)
+    return result
+
+
+def _ending_at(request: Request, last_tick: int) -> ActorSystem:
+    model = request.model
+    given = {name: model.parameters[name] for name in model.__given__}
+    return origin_of(type(model)).root(**given | {"last_tick": last_tick})
+
+
+def _with_long_runs(request: Request, result: Run, check: _Check) -> Run:
+    """The source does not show every duration: one may come in a message, for example."""
+    model = _ending_at(request, _LONG_RUNS["steps"])
+    runs = simulate(replace(request, options=_LONG_RUNS, on_partial_result=None, on_verdict=None), model, check)
+    found = {verdict.property: verdict for verdict in runs.with_traces}
+
+    def merged(verdict: Verdict) -> Verdict:
+        if verdict.property in found and ends_at_last_tick(verdict):
+            return replace(found[verdict.property], beyond=verdict.horizon)
+        return verdict
+
+    result = replace(result, verdicts=tuple(map(merged, result.verdicts)), interrupted=runs.interrupted)
+    return withhold(result, UNFINISHED) if runs.interrupted or request.deadline.remaining == 0 else result
