@@ -155,3 +155,41 @@ def test_a_leader_changes_after_the_last_step(tmp_path):
     """
     path = write_program(tmp_path, "self.start = int(time.time())", members=members)
     assert list(check(path, n=2).violated) == ["uniqueness"]
+
+
+def reason_with_store(directory, main, library, server):
+    pytest.importorskip(library)
+    path = write_program(directory, main, f"import {library}", f"store = Party('store', actor={server})")
+    return check(path, n=1).verdict("no model error").reason
+
+
+@pytest.mark.parametrize(
+    "condition",
+    [
+        "extract(epoch from now() - at) > 7200",
+        large("at < now() - interval '2 hours'"),
+        large("now() - at > interval '2 hours'"),
+    ],
+)
+def test_a_duration_is_found_in_sql(tmp_path, monkeypatch, condition):
+    monkeypatch.setattr(simulation, "LONG_RUN", 10)
+    main = f"""
+    connection = pg8000.native.Connection("postgres")
+    connection.run("create table lease (at timestamptz)")
+    connection.run("insert into lease values (now()) returning at")
+    while not connection.run("select 1 from lease where {condition}"):
+        time.sleep(1)
+    """
+    assert "duration of 7200 s" in reason_with_store(tmp_path, main, "pg8000.native", "PostgresServer")
+
+
+@pytest.mark.full
+def test_a_duration_is_found_in_lua(tmp_path, monkeypatch):
+    monkeypatch.setattr(simulation, "LONG_RUN", 10)
+    main = """
+    is_over = redis.Redis().register_script("return ARGV[1] - ARGV[2] > 7200000")
+    start = int(time.time() * 1000)
+    while not is_over(args=[int(time.time() * 1000), start]):
+        time.sleep(1)
+    """
+    assert "duration of 7200 s" in reason_with_store(tmp_path, main, "redis", "RedisServer")

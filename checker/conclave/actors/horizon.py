@@ -40,6 +40,8 @@ def check_far_enough(request: Request, engine: str, check: _Check) -> Run:
             return withhold(result, stop)
 
         further = check(replace(request, model=_ending_at(request, needed)), engine)
+        if result.violated.keys() - further.violated.keys():
+            return withhold(replace(result, interrupted=further.interrupted), UNFINISHED)
         result = replace(further, parameters=result.parameters)
     return result
 

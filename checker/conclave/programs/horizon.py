@@ -30,7 +30,9 @@ def search_far_enough(request: Request, search: Search) -> Run:
     if world.needed_last_tick() < world.horizon or not any(map(ends_at_last_tick, result.verdicts)):
         return result
 
-    if not result.interrupted and request.deadline.remaining != 0:
+    # A second search may be cut short before it has found a violation again.
+    is_refuted = any(verdict.outcome in (Outcome.VIOLATED, Outcome.MODEL_ERROR) for verdict in result.verdicts)
+    if not is_refuted and not result.interrupted and request.deadline.remaining != 0:
         world.extend_horizon()
     return withhold(result, _too_early(world))
 

@@ -116,7 +116,7 @@ def _quantity(value: Any, machine: Machine) -> _Quantity | None:
         if base.__name__ == "Decimal" and base.__module__.endswith("decimal") and value.is_finite():
             return _quantity(float(value), machine)
         if base.__name__ == "timedelta" and base.__module__.endswith("datetime"):
-            return _Quantity(base.total_seconds(value), 1)
+            return _Quantity(value.total_seconds(), 1)
         if base.__name__ == "datetime" and base.__module__.endswith("datetime"):
             return _date(value, machine)
     return None
@@ -134,16 +134,22 @@ def _date(date: Any, machine: Machine) -> _Quantity:
     return _Quantity(stamp, 1, stamp - WALL - machine.now / 1000)
 
 
+def unit_of_wall_time(value: float) -> int | None:
+    """Return the count in a second with which a number is near the wall clock, if there is one."""
+    return next((unit for unit in UNITS if -_DAY <= value / unit - WALL <= NEVER), None)
+
+
 def _number(value: float, machine: Machine) -> _Quantity:
     if value < UPTIME / 2:
         return _Quantity(value)
 
     now = machine.now / 1000
+    if wall_unit := unit_of_wall_time(value):
+        return _Quantity(value, wall_unit, value / wall_unit - WALL - now)
+
     origin = UPTIME + traits.uptime_offset(machine)
     for unit in UNITS:
         seconds = value / unit
-        if -_DAY <= seconds - WALL <= now + NEVER:
-            return _Quantity(value, unit, seconds - WALL - now)
         if -1 <= seconds - origin <= now + _UPTIME_AHEAD and seconds != UPTIME:  # a million is rather a factor
             return _Quantity(value, unit, seconds - origin - now)
     return _Quantity(value)

@@ -6,8 +6,11 @@ from importlib import import_module
 from typing import Any
 
 from conclave.base.errors import ModelMistake
+from conclave.programs.compared import STORE
+from conclave.programs.machine.arithmetic import unit_of_wall_time
 from conclave.programs.servers.server import Connection, Server
 
+_NUMBER = re.compile(rb"\b\d+(?:\.\d+)?\b")
 _HEADER = re.compile(rb"[*$](\d+)\r\n")
 
 
@@ -81,6 +84,8 @@ class RedisServer(Server):
         return True
 
     def _execute(self, connection: Any, command: tuple[bytes, ...], attempt: str = "first") -> int | None:
+        if len(command) > 3 and command[0].lower().startswith(b"eval"):
+            _unwatched(self._note_durations, self._scripts.get(command[1], command[1]), command[3:])
         tables = self.keys, self.ttl, self._scripts, self._sessions
         data = _commands().Data(*(tuple(table.items()) for table in tables))
 
@@ -96,6 +101,15 @@ class RedisServer(Server):
             if receiver and reply:
                 self.write(receiver, reply)
         return result.timeout  # type: ignore[no-any-return]
+
+    def _note_durations(self, script: bytes, arguments: tuple[bytes, ...]) -> None:
+        """Lua does not show its operands. If a script gets a timestamp and compares, any number may be a duration."""
+        numbers = [float(word) for word in arguments if _NUMBER.fullmatch(word)]
+        unit = next(filter(None, map(unit_of_wall_time, numbers)), None)
+        if unit and re.search(rb"(?i)[<>]|byscore", script):
+            process: Any = self._runtime
+            for number in (*numbers, *map(float, _NUMBER.findall(script))):
+                process.world.compared.note(STORE, number / unit)
 
     def _choose_order(self, length: int) -> int:
         process: Any = self._runtime

@@ -39,6 +39,7 @@ class Step(NamedTuple):
     span: int | None
     durations: frozenset[int]
     longest_compared: int
+    compared_numbers: frozenset[tuple[float, float]]
     has_unordered_rows: bool
 
 
@@ -73,6 +74,7 @@ def step(state: State, timing: Timing, counts_locks: bool, event: str, *argument
         span=span,
         durations=frozenset(clock.durations),
         longest_compared=clock.longest_compared,
+        compared_numbers=frozenset(clock.compared_numbers),
         has_unordered_rows=backend.has_unordered_rows,
     )
 

@@ -59,6 +59,7 @@ class Clock:
         """The milliseconds that the tick has to divide."""
         self.longest_compared = 0
         """The longest duration that an age has been compared with, in milliseconds."""
+        self.compared_numbers: set[tuple[float, float]] = set()
         self._ages: set[int] = set()
         self._cutoffs: dict[int, int] = {}
         """For each timestamp that this step has moved far into the past, by how many milliseconds."""
@@ -130,6 +131,12 @@ class Clock:
                 return -_sign(difference)
             self.is_late = True
         return _sign(difference)
+
+    def compare_numbers(self, a: float, b: float) -> int:
+        """Return the sign of a difference. The numbers may be times, from a client or from ``extract``."""
+        if self.timing.is_absolute:
+            self.compared_numbers |= {(a, b), (b, a)}
+        return (a > b) - (a < b)
 
     def exact(self, interval: int) -> int:
         if _is_blurred(interval):

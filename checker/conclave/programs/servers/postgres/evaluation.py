@@ -47,6 +47,7 @@ class Evaluator:
         strict: dict[str, Callable[..., Any]] = {
             "convert": partial(convert, clock),
             "compare": clock.compare,
+            "compare_numbers": clock.compare_numbers,
             "shift": clock.shift,
             "subtract": clock.subtract,
             "exact": clock.exact,

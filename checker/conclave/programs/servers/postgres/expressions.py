@@ -263,6 +263,8 @@ class Translator:
         left, right = self._unified([left, right])
         if left.kind in (*TIMESTAMPS, "interval"):
             return Term(f"(compare({left.sql}, {right.sql}) {operator} 0)", "bool")
+        if left.kind in NUMBERS and operator in ("<", "<=", ">", ">="):
+            return Term(f"(compare_numbers({left.sql}, {right.sql}) {operator} 0)", "bool")
         return Term(f"({left.sql} {operator} {right.sql})", "bool")
 
     def _compute(self, left: Term, operator: str, right: Term) -> Term:

@@ -38,6 +38,9 @@ def take_step(process: Any, state: State | None, event: tuple[Any, ...]) -> Step
     for duration in sorted(result.durations - {0}, reverse=True):
         world.duration(duration)
     world.compared.note(STORE, result.longest_compared / 1000)
+    if world.follows_gaps:
+        for value, threshold in result.compared_numbers:
+            world.compared.note_gap(STORE, process.time, value, threshold, is_own=False)
     # One more tick tells the server that a timestamp is older than the memory.
     process.lasting_span = 0 if result.span is None else -(-result.span // world.tick) + 1
 
