@@ -20,9 +20,11 @@ from conclave.language.model import Model
 from conclave.language.parameter_text import instantiate, parse_parameters
 from conclave.language.properties import NO_MODEL_ERROR, Property, Scope, TemporalProperty
 from conclave.runs.covering import find_gap
-from conclave.runs.limits import describe_bounds
+from conclave.runs.engine_names import EXPLORER
+from conclave.runs.limits import LimitKind, describe_bounds
 from conclave.runs.property_selection import select_properties
 from conclave.runs.request import Request
+from conclave.runs.verdict import Outcome
 from conclave.smt.certificate import TITLE as INVARIANT
 from conclave.smt.certificate import CertificateSubject, parse_subject
 from conclave.smt.certificate_check import verify
@@ -33,6 +35,9 @@ from conclave.smt.lemmas.certificate import TITLE as SIGNALS
 from conclave.smt.limits import Limits
 from conclave.smt.script import CertificateCheck
 from conclave.smt.solvers import session
+
+_MAX_STATES = 5_000_000
+"""Limit of the search that makes up for the runs which a proof leaves out."""
 
 
 def check_certificate(
@@ -58,7 +63,7 @@ def check_certificate(
 
     budget = Limits(seconds)
     check = _check_proof(text, title, origin, model, budget)
-    return origin, _require_coverage(check, model, budget) if check.accepted else check
+    return origin, _require_coverage(check, model, origin.property, budget) if check.accepted else check
 
 
 def _check_proof(text: str, title: str, origin: CertificateSubject, model: Model, budget: Limits) -> CertificateCheck:
@@ -83,16 +88,23 @@ def _check_proof(text: str, title: str, origin: CertificateSubject, model: Model
         return InvariantProver(model).check(text, invariant.function, budget)
 
 
-def _require_coverage(check: CertificateCheck, model: Model, budget: Limits) -> CertificateCheck:
-    """Refuse a valid proof that leaves out runs of the model. Otherwise add its limits to the reason."""
+def _require_coverage(check: CertificateCheck, model: Model, name: str, budget: Limits) -> CertificateCheck:
+    """Refuse a valid proof that leaves out runs which no engine accounts for. Else add its limits to the reason."""
+    request = Request(model, properties=[name], deadline=Deadline(budget.remaining), is_bounded=True)
     gap = find_gap(check.limits)
     if gap is not None and not gap.is_of_engine:  # the file does not show that the open sizes suffice
-        request = Request(
-            model, properties=[NO_MODEL_ERROR.name], deadline=Deadline(budget.remaining), finds_sizes=False
-        )
-        gap = find_gap(check.limits, dispatch(request, INDUCTION).verdicts)
+        errors = dispatch(replace(request, properties=[NO_MODEL_ERROR.name], finds_sizes=False), INDUCTION)
+        gap = find_gap(check.limits, errors.verdicts)
+    elif gap is not None and gap.kind is LimitKind.SPREAD:
+        verdict = dispatch(replace(request, max_states=_MAX_STATES), EXPLORER).verdict(name)
+        if verdict.outcome is Outcome.HOLDS:
+            reason = f"{check.reason} for runs in which {gap.text}; the explorer has checked the others"
+            check = CertificateCheck(True, reason, verdict.limits)
+            gap = find_gap(check.limits)
+
     if gap is not None:
-        return CertificateCheck(False, f"the proof covers only {gap.text}, and the model may have others")
+        runs = f"runs in which {gap.text}" if gap.is_horizon else gap.text
+        return CertificateCheck(False, f"the proof covers only {runs}, and the model may have others")
 
     parts = [check.reason, *(f"about {limit.text}" for limit in check.limits if not limit.is_horizon)]
     if bounds := describe_bounds(check.limits):

@@ -81,7 +81,7 @@ def test_a_proof_for_one_file_of_each_client_is_withdrawn(tmp_path: Path) -> Non
 def test_a_stored_certificate_of_a_false_claim_is_refused(path: Path) -> None:
     _, check = check_certificate(path, f"{models.__file__}:{path.stem.partition('-')[0]}")
     assert not check.accepted
-    assert check.reason.startswith(("the proof covers only", "the obligation fails", "within("))
+    assert check.reason.startswith(("the proof covers only", "within("))
 
 
 # True claims next to the false ones.
@@ -142,6 +142,14 @@ def test_a_true_claim_is_proved(family: type[Model], engine: str, has_horizon: b
     verdict = decide(family(), "goal", engine, tmp_path / "proof.smt2")
     assert (verdict.outcome, bool(verdict.horizon)) == (Outcome.HOLDS, has_horizon)
     assert check_certificate(verdict.certificate)[1].accepted
+
+
+def test_the_explorer_completes_a_proof_for_close_counters(tmp_path: Path) -> None:
+    path = tmp_path / "proof.smt2"
+    decide(FinishesClose(), "goal", "induction", path)
+    path.write_text(path.read_text().replace('; lemmas: ["near"]', "; lemmas: []"))
+    _, check = check_certificate(path)
+    assert check.accepted and "the explorer has checked the others" in check.reason
 
 
 class JoinsOnce(Coordination):

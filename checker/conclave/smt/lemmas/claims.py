@@ -47,7 +47,7 @@ from conclave.runs.limits import Limit, LimitKind
 from conclave.runs.property_selection import state_properties
 from conclave.smt.encoding import Encoding
 from conclave.smt.lasso_search import StepMatcher
-from conclave.smt.lemmas.counters import AbsoluteCounters, CounterTerms, counter_limit
+from conclave.smt.lemmas.counters import AbsoluteCounters, CounterTerms, counter_limit, narrow_limit
 from conclave.smt.numbers import Term
 from conclave.transitions.expr import Expr
 from conclave.transitions.state_formulas import StateFormulas
@@ -72,12 +72,18 @@ class ProofSystem:
     """A model as Z3 terms, with absolute counters, and with the state ``properties`` compiled.
 
     targets: the names of all properties that are to be proved.
+    is_narrow: cover only runs in which all counters stay close together, as certificates of version 0.6.0 do.
     """
 
-    def __init__(self, model: Model, properties: Sequence[Property], targets: Sequence[str]) -> None:
+    def __init__(
+        self, model: Model, properties: Sequence[Property], targets: Sequence[str], is_narrow: bool = False
+    ) -> None:
         self.model = model
         self._targets = targets
-        limit = counter_limit(model) if model.counting else 0
+        self._is_narrow = is_narrow
+        limit = 0
+        if model.counting:
+            limit = narrow_limit(model) if is_narrow else counter_limit(model)
         self._terms = CounterTerms(limit)
         self.system = compile_model(absolute_model(model, limit) if limit else model, list(properties), self._terms)
         self._counters = AbsoluteCounters(model, self.system)
@@ -85,7 +91,7 @@ class ProofSystem:
 
     @cached_property
     def encoding(self) -> Encoding:
-        return Encoding(self._counters.with_catching_up())
+        return Encoding(self.system if self._is_narrow else self._counters.with_catching_up())
 
     @cached_property
     def steps(self) -> dict[int, Instance]:
@@ -97,6 +103,9 @@ class ProofSystem:
     def horizon(self) -> tuple[Limit, ...]:
         """The bounds up to which a proof holds."""
         bounds = [limit for limit in self.system.horizon if limit.kind is not LimitKind.SPREAD]
+        if self._is_narrow:
+            text = f"counters are at most {narrow_limit(self.model)} apart"
+            return (*bounds, Limit(LimitKind.SPREAD, text, is_of_engine=True))
         bounds += [Limit(LimitKind.SPREAD, describe_spread(kind)) for kind in counter_types(self.model)]
         return tuple(bounds)
 
@@ -184,7 +193,7 @@ class ProofSystem:
 
     @cached_property
     def _is_uncovered(self) -> Term:
-        return self._any([self._counters.cannot_catch_up])
+        return self._any([] if self._is_narrow else [self._counters.cannot_catch_up])
 
     def _may_end(self) -> Term:
         """Return the condition that a run may end. The atoms of the property must have been compiled."""
@@ -193,7 +202,8 @@ class ProofSystem:
         reasons = [part for step in fair for part in (step.guard, step.error)]
 
         _ = self.lemmas  # compiling them shows how they use counters
-        if self._terms.uses_distances or any(limit.kind is not LimitKind.SPREAD for limit in system.horizon):
+        sees_limit = self._terms.uses_distances and not self._is_narrow
+        if sees_limit or any(limit.kind is not LimitKind.SPREAD for limit in system.horizon):
             reasons.append(self._counters.is_shifted)
         else:
             reasons += [step.condition for step in system.cut_off if system.rules[step.block.rule].is_fair]

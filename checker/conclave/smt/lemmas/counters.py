@@ -30,11 +30,16 @@ _MAX_INCREMENTS = 3
 """Adding 1 to a counter more often than this in one step counts as a use of distances."""
 
 
+def narrow_limit(model: Model) -> int:
+    """Return the largest value of a counter that has just enough bits to pass its spread."""
+    spread = max(kind.spread for kind in counter_types(model))
+    return (1 << (spread + 1).bit_length()) - 1
+
+
 def counter_limit(model: Model) -> int:
     """Return the largest value of a counter. There is room for a step even if all outside of links differ."""
-    spread = max(kind.spread for kind in counter_types(model))
     stored = sum(_most_counters(var.type) for var in model.counting if var.name not in model.networks)
-    return (1 << max(spread + 1, stored + _MAX_INCREMENTS).bit_length()) - 1
+    return max(narrow_limit(model), (1 << (stored + _MAX_INCREMENTS).bit_length()) - 1)
 
 
 def _most_counters(value_type: Type) -> int:

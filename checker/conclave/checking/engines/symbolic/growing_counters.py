@@ -11,7 +11,7 @@ from typing import Any
 
 from conclave.checking.engines.symbolic.finite_runs import FinalStateCheck
 from conclave.compiler.compile import compile_model
-from conclave.language.data.counters import counter_minima, counter_types
+from conclave.language.data.counters import counter_minima
 from conclave.language.formulas.formula import Formula
 from conclave.language.model import Model
 from conclave.language.properties import Property
@@ -23,6 +23,7 @@ from conclave.runs.trace import TraceStep
 from conclave.runs.verdict import Outcome
 from conclave.smt.effort import Effort
 from conclave.smt.goal import SafetyGoal, SymbolicResult
+from conclave.smt.lemmas.counters import narrow_limit
 from conclave.smt.symbolic_engines import SymbolicEngines
 
 
@@ -31,8 +32,7 @@ class GrowingCounters:
 
     def __init__(self, model: Model, states: Sequence[Property]) -> None:
         self._model = model
-        spread = max(kind.spread for kind in counter_types(model))
-        self._max_value = (1 << (spread + 1).bit_length()) - 1
+        self._max_value = narrow_limit(model)
         self.engines = SymbolicEngines(compile_model(absolute_model(model, self._max_value), list(states)))
         self._may_prove = (
             not hasattr(model, "never_returns")

@@ -127,7 +127,12 @@ def check_lemma_certificate(
     (prop,) = formulas
     with session():
         subject = ProofSystem(model, (), [prop.name])
-        return verify(text, subject, _claim(subject, prop, formulas), limits)
+        check = verify(text, subject, _claim(subject, prop, formulas), limits)
+        if check.accepted or not model.counting or limits.remaining == 0 or limits.is_interrupted:
+            return check
+
+        narrow = ProofSystem(model, (), [prop.name], is_narrow=True)
+        return verify(text, narrow, _claim(narrow, prop, formulas), limits)
 
 
 def _claim(subject: ProofSystem, prop: Property | TemporalProperty, formulas: dict[TemporalProperty, Formula]) -> Claim:
