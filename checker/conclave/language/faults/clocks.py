@@ -31,8 +31,11 @@ def _is_observed(model: Clocks, *names: str) -> bool:
 
 
 def _pause_budget(model: Clocks) -> int:
+    if not model.pauses:  # proofs for every n translate this function, and cannot read the rest
+        return 0
+
     has_race = model._timers and any(rule.timing is Timing.PROMPT for rule in model.rules)
-    if model.pauses and not has_race and not _is_observed(model, "is_paused", "paused", "pause", "resume"):
+    if not has_race and not _is_observed(model, "is_paused", "paused", "pause", "resume"):
         raise UsageError(
             f"pauses have no effect on {type(model).__name__}: they delay only steps with prompt=True in "
             "models with timers; other steps take any time anyway"
