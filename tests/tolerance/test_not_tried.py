@@ -22,6 +22,7 @@ from conclave.language.model import Model
 from conclave.runs.interpreter import Interpreter
 from conclave.runs.verdict import Outcome
 from conclave.tolerance.faults import faults_of, switched_off
+from conclave.tolerance.job import _provisional
 from tests.random_cases import cases, some
 
 BUDGETS = {"pauses": "pauses_left", "hangs": "hangs_left", "drift": "drift_left"}
@@ -237,3 +238,9 @@ class Terms(Election):
     assert row["vacuous"] == {"validity": check(cls).verdict("validity").vacuous}
     assert row["limits"]["uniqueness"] == [{"kind": "within", "text": "term < 2"}]
     assert main(["check", "terms.toml"]) == 0
+
+
+def test_an_unfinished_row_does_not_hold_up_to_the_horizon() -> None:
+    verdict = check("raft", n=2, partitions=1, properties="uniqueness").verdict("uniqueness")
+    assert verdict.outcome is Outcome.HOLDS and verdict.horizon
+    assert _provisional(verdict).outcome is Outcome.UNKNOWN

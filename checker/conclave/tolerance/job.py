@@ -302,7 +302,7 @@ class _Check:
     def _row_so_far(self) -> FaultRow:
         self._has_news = False
         result = all_unknown(self._request, self._engine, _UNFINISHED, self._partial_results)
-        verdicts = tuple(v if v.is_final else self._found.get(v.property, v) for v in result.verdicts)
+        verdicts = tuple(_provisional(v) if v.is_final else self._found.get(v.property, v) for v in result.verdicts)
         model = next((v.trace.model for v in self._found.values() if v.trace is not None), result.model)
         if self._engine != SIMULATE:  # a search may have bound the model again, with other sizes
             result = replace(result, model=model)
@@ -348,6 +348,13 @@ class _Check:
             return Violation(verdict.property, verdict.outcome, None, "", verdict.reason, command)
         length = format_length(verdict.trace)
         return Violation(verdict.property, verdict.outcome, len(verdict.trace), length, verdict.reason, command)
+
+
+def _provisional(verdict: Verdict) -> Verdict:
+    """What holds up to the horizon is unknown until the check has ended: the runs beyond it come last."""
+    if verdict.outcome is not Outcome.HOLDS or not verdict.horizon or verdict.has_witness:
+        return verdict
+    return replace(verdict, outcome=Outcome.UNKNOWN, cause=_UNFINISHED.cause, reason=_UNFINISHED.reason, vacuous=None)
 
 
 def _needs_no_flag(question: Question, fault: Fault) -> bool:
