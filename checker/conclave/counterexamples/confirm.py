@@ -14,6 +14,7 @@ from typing import Any
 
 from conclave.base.errors import ConclaveError
 from conclave.language.data.counters import ENABLED_STEPS, counter_values, map_counters
+from conclave.language.data.lifted_bounds import is_lifted
 from conclave.language.data.types import Plain
 from conclave.language.formulas.formula import (
     And,
@@ -35,7 +36,7 @@ from conclave.liveness.graph.step_names import matches_step_name
 from conclave.liveness.horizon.formulas import IN_SINK, TO_SINK, up_to_horizon
 from conclave.liveness.ltl.lasso_check import ObservedRun, Position, check_lasso, evaluate
 from conclave.runs.absolute_counters import loop_growth
-from conclave.runs.growth import closes_loop
+from conclave.runs.growth import closes_loop, map_numbers
 from conclave.runs.interpreter import Interpreter
 from conclave.runs.replay import ReplayError, replay
 from conclave.runs.trace import Trace
@@ -80,12 +81,19 @@ class Observer:
         if rule.network is not None:
             key_names.update(rule.message_names)
         arguments = ((a.name, self._without_growing(a)) for a in step.arguments if a.name in key_names)
+        if rule.fairness is Fairness.STRONG and is_lifted(self.model):
+            named = (a for a in step.arguments if a.name in key_names)
+            arguments = ((a.name, map_numbers(a.type, a.value, self._number_key)) for a in named)
         key = group or (step.rule, tuple(arguments))
 
         if key not in self._groups:
             self._groups[key] = len(self.kinds)
             self.kinds.append(rule.fairness)
         return self._groups[key]
+
+    def _number_key(self, number: int) -> Hashable:
+        """In a lifted model, a message may arrive in the next round of a loop, and then has another number."""
+        return None
 
     def _without_growing(self, argument: Argument) -> Plain:
         return map_counters(argument.type, argument.value, lambda kind, n: 0 if kind.name in self.growing else n)

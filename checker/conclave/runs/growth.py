@@ -14,6 +14,20 @@ def shape_of(model: Model, state: State) -> State:
     return _map_state(model, state, lambda _: 0)
 
 
+def outline_of(model: Model, state: State) -> State:
+    """Return the shape without the *histories*: logs, and sets or maps with an entry for each term."""
+    parts = zip(model.variables.items(), shape_of(model, state), strict=True)
+    return tuple(None if name not in model.networks and _is_history(typ) else value for (name, typ), value in parts)
+
+
+def _is_history(typ: Type) -> bool:
+    if isinstance(typ, types.MapType):
+        return _has_numbers(typ.domain) or _is_history(typ.element_type)
+    if isinstance(typ, types.SetType):
+        return _has_numbers(typ.element_type)
+    return isinstance(typ, types.FifoType | types.BagType) and typ.bound is not None and typ.bound.is_open
+
+
 def numbers_of(model: Model, state: State) -> list[Any]:
     numbers: list[Any] = []
     _map_state(model, state, numbers.append)
@@ -22,7 +36,7 @@ def numbers_of(model: Model, state: State) -> list[Any]:
 
 def numbers_in(typ: Type, value: Plain) -> list[Any]:
     numbers: list[Any] = []
-    _map_numbers(typ, value, numbers.append)
+    map_numbers(typ, value, numbers.append)
     return numbers
 
 
@@ -45,24 +59,24 @@ def growing_variables(model: Model, before: State, after: State) -> Iterator[tup
 
 
 def closes_loop(model: Model, entry: State, last: State) -> bool:
-    """Return whether a run is back at ``entry``. In a lifted model, the numbers may have grown."""
-    return entry == last or (is_lifted(model) and shape_of(model, entry) == shape_of(model, last))
+    """Return whether a run is back at ``entry``. In a lifted model, numbers and histories may have grown."""
+    return entry == last or (is_lifted(model) and outline_of(model, entry) == outline_of(model, last))
 
 
 def _map_state(model: Model, state: State, function: Callable[[Any], Any]) -> State:
-    return tuple(_map_numbers(typ, value, function) for typ, value in zip(model.variables.values(), state, strict=True))
+    return tuple(map_numbers(typ, value, function) for typ, value in zip(model.variables.values(), state, strict=True))
 
 
-def _map_numbers(typ: Any, value: Plain, function: Callable[[Any], Any]) -> Plain:
+def map_numbers(typ: Any, value: Plain, function: Callable[[Any], Any]) -> Plain:
     if value is None or not _has_numbers(typ):
         return value
     if isinstance(typ, types.ScalarType):
         return function(value)
     if isinstance(typ, types.OptionalType):
-        return _map_numbers(typ.element_type, value, function)
+        return map_numbers(typ.element_type, value, function)
     if isinstance(typ, types.RecordType):
-        return tuple([_map_numbers(part, item, function) for part, item in zip(typ.types, value, strict=True)])
-    return tuple([_map_numbers(typ.element_type, item, function) for item in value])
+        return tuple([map_numbers(part, item, function) for part, item in zip(typ.types, value, strict=True)])
+    return tuple([map_numbers(typ.element_type, item, function) for item in value])
 
 
 def _has_numbers(typ: Type) -> bool:

@@ -8,6 +8,7 @@ import pytest
 from conclave.checking.run_engine import run_engine
 from conclave.checking.serialization import from_bytes, to_bytes
 from conclave.checking.verdicts.simplification import simplify_traces
+from conclave.command.main import main
 from conclave.runs.request import Request
 from conclave.runs.verdict import Outcome
 from tests.random_cases import some
@@ -30,6 +31,7 @@ class Draft(Election):
 DUEL = """
     highest = Var(Term)
     ballot = Map(Election.Node, Optional(Term))
+    {declaration}
 
     @rule(i=Election.Node)
     def prepare(self, i):
@@ -37,6 +39,7 @@ DUEL = """
         within(self.highest < {bound})
         self.highest = {higher}
         self.ballot[i] = self.highest
+        {statement}
 
     @rule(i=Election.Node)
     def commit(self, i):
@@ -164,7 +167,14 @@ def test_a_loop_is_proved_although_its_rounds_differ(draft, blanks):
 
 
 @pytest.mark.parametrize(
-    "blanks", [{"higher": "2 * self.highest + 1"}, {"wins": "self.highest * self.highest > 90000"}]
+    "blanks",
+    [
+        {"higher": "2 * self.highest + 1"},
+        {"wins": "self.highest * self.highest > 90000"},
+        {"declaration": "log = Fifo(Election.Node)", "statement": "self.log.append(i)"},
+        {"term": "Range(4)", "declaration": "used = Set(Term)", "statement": "self.used.add(self.highest)"},
+        {"term": "Range(4)", "declaration": "used = Map(Term, bool)", "statement": "self.used[self.highest] = True"},
+    ],
 )
 def test_a_loop_without_a_proof_is_unknown(draft, blanks):
     verdict = verdict_of(draft(DUEL, **blanks), "termination")
@@ -213,3 +223,23 @@ def test_an_assertion_fails_beyond_the_bound(draft):
 def test_a_claim_that_grows_with_the_bound_holds(draft, claim):
     model = draft(CLIMB, term=TERMS[2][0], condition="self.term[i] < self.terms", claim=claim)
     assert verdict_of(model, "claim").outcome is HOLDS
+
+
+@pytest.mark.parametrize(
+    ("body", "blanks", "name"),
+    [
+        (VOTE, {"term": "Range(4)", "order": "ANY"}, "termination"),
+        (CLIMB, {"term": "Range(4)", "claim": "self.term[0] < 5"}, "claim"),
+    ],
+    ids=["loop", "state"],
+)
+def test_all_reports_show_the_run(draft, tmp_path, monkeypatch, capsys, body, blanks, name):
+    draft(body, **blanks)
+    monkeypatch.chdir(tmp_path)
+    command = ["run", "./draft.py", "--property", name]
+    for options in (["--json"], ["--all", "--report", "r.html", "--itf", "r.itf.json", "--picture", "r.svg"]):
+        assert main([*command, *options]) == 1
+        assert "passes the bound term[i] < 3" in capsys.readouterr().out
+    assert "passes the bound" in (tmp_path / "r.html").read_text()
+    assert "term" in (tmp_path / "r.itf.json").read_text()
+    assert ("climb" if name == "claim" else "time_out") in (tmp_path / "r.svg").read_text()

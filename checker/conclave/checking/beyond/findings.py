@@ -15,7 +15,7 @@ from conclave.language.properties import NO_MODEL_ERROR
 from conclave.language.steps import Step
 from conclave.liveness.resolve import resolve_atoms
 from conclave.runs import refutation
-from conclave.runs.growth import growing_variables
+from conclave.runs.growth import growing_variables, shape_of
 from conclave.runs.limits import LimitKind, describe_bounds
 from conclave.runs.property_selection import select_properties
 from conclave.runs.replay import ReplayError, replay
@@ -119,7 +119,13 @@ class Findings:
 
     def _describe_growth(self, loop: Loop) -> str:
         model = self._stepper.model
-        changes = dict(growing_variables(model, loop.walk.vertices[loop.start].state, loop.walk.last.state))
+        before = loop.walk.vertices[loop.start].state
+        after = loop.walk.last.state
+        shapes = zip(model.variables, shape_of(model, before), shape_of(model, after), strict=True)
+        if histories := [f"{name} grows" for name, old, new in shapes if old != new]:
+            return join_with_and(histories)
+
+        changes = dict(growing_variables(model, before, after))
         stored = {name: amount for name, amount in changes.items() if name not in model.networks}
         shown = stored or {f"a number in {name}": amount for name, amount in changes.items()}
         clauses = [f"{name} {'grows' if amount > 0 else 'falls'} by {abs(amount)}" for name, amount in shown.items()]

@@ -5,7 +5,7 @@ changes its answer, and the next execution starts there. It also evaluates the f
 run violates the formula and is fair if its first round says so.
 """
 
-from collections.abc import Collection, Sequence
+from collections.abc import Collection, Hashable, Sequence
 from enum import Enum, auto
 from itertools import combinations
 
@@ -40,9 +40,19 @@ class _LoopObserver(Observer):
         self._enabled = {}
 
 
+class _ProofObserver(_LoopObserver):
+    """It knows which numbers grow. A message with any other number is owed its own delivery."""
+
+    def _number_key(self, number: int) -> Hashable:
+        return None if coefficients(number)[1] else number
+
+
 def is_fair(stepper: Stepper, loop: Sequence[tuple[State, Step]], formula: Formula, growing: Collection[str]) -> bool:
     """Return whether a loop is fair. ``growing``: see ``Observer``."""
-    observer = _LoopObserver(stepper, growing)
+    return _is_fair(_LoopObserver(stepper, growing), loop, formula)
+
+
+def _is_fair(observer: Observer, loop: Sequence[tuple[State, Step]], formula: Formula) -> bool:
     positions = tuple(observer.observe(state, step, formula) for state, step in loop)
     return not starved_groups(ObservedRun(positions, 0, None), observer.kinds)
 
@@ -82,7 +92,7 @@ def prove_repetition(
 
             _compare_messages(model, [state for state, _ in loop], validity)
             # Fairness depends only on the rounds that never end. Its guards may show that these begin later.
-            is_owed_nothing = validity.rounds is None and is_fair(stepper, loop, formula, growing)
+            is_owed_nothing = validity.rounds is None and _is_fair(_ProofObserver(stepper, growing), loop, formula)
             if validity.rounds is None:
                 return Repetition.FOREVER if is_owed_nothing else Repetition.ENDS
             first += validity.rounds

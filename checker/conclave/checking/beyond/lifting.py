@@ -24,17 +24,17 @@ from conclave.language.model import Model, State
 from conclave.language.steps import Step
 from conclave.runs.interpreter import Interpreter
 
-_NUMBER_BITS = (12, 10, 8, 6, 4, 3)
+_NUMBER_BITS = (16, 12, 10, 8, 6, 4, 3)
 """Widths of numbers that are tried in turn, since several may have to fit into one message."""
-_EXTRA_CAPACITY = 8
-_EXTRA_VALUES = 16
+_EXTRA_CAPACITY = 32
+_EXTRA_VALUES = 32
 """What a range gains if the model enumerates it."""
 
 
 def lift(model: Model, ranges: Mapping[str, int]) -> Model | None:
     """Return a copy without bounds, in which ``ranges`` are extended; None if its types would be too large."""
     sizes = open_sizes(model)
-    for extra in (_EXTRA_CAPACITY, 0):
+    for extra in (_EXTRA_CAPACITY, 4, 0):
         capacities = {size.name: value + extra for size, value in sizes.items() if size.keyword}
         for bits in _NUMBER_BITS:
             room = 1 << bits

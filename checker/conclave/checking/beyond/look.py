@@ -31,7 +31,7 @@ _STATES_PER_STEP = 500
 _REPORT_WORK = 10_000
 """The steps for shortening a counterexample, and for finding a way out of its loop."""
 _MAX_WALKS = 400
-_WALK_LENGTHS = (15, 30, 60, 120)
+_WALK_LENGTHS = (15, 15, 30, 30, 60, 120)
 
 
 def look_beyond(result: Run, names: Collection[str]) -> Run:

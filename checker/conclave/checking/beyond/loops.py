@@ -14,7 +14,7 @@ from conclave.liveness.graph.step_names import parse_step_names
 from conclave.liveness.horizon.obligations import ProgressObligation, progress_obligations
 from conclave.liveness.ltl.lasso_check import ObservedRun, Position, evaluate
 from conclave.runs.absolute_counters import loop_growth
-from conclave.runs.growth import growth_between
+from conclave.runs.growth import growth_between, shape_of
 
 _MANY_ROUNDS = 40
 """A loop that repeats so often without a proof makes the verdict unknown."""
@@ -23,6 +23,7 @@ _MIN_ROUNDS = 4
 _PROOF_WORK = 6000
 """The steps that a search gains when it first finds a fair loop."""
 _PREFIX_LENGTHS = (0, 0, 3, 8, 20)
+_SHORTENING_WALKS = 30
 _ESCAPE_WALKS = 30
 _ESCAPE_STEPS = 50
 
@@ -46,6 +47,7 @@ class LoopSearch:
         self._atoms = atoms_of(formula)
         self._step_names = {name: list(parse_step_names(stepper.model, name)) for name in steps_of(formula)}
         self._obligations = progress_obligations(formula) or [ProgressObligation()]
+        self._attempts = 0
         self._bonus = _PROOF_WORK
         self.found: Loop | None = None
 
@@ -60,16 +62,20 @@ class LoopSearch:
         obligation = random.choice(self._obligations)
         never = () if obligation.is_anywhere else _about_states(obligation.met)
         avoided = random.choice((never, _about_states((*obligation.met, *obligation.goals))))
-        if has_prefix:
+        is_lockstep = self._attempts % 4 == 0
+        self._attempts += 1
+        if has_prefix and self._attempts > 1:
             Scheduler(stepper, random, never).wander(walk, random.choice(_PREFIX_LENGTHS))
 
         ends = [len(walk.edges)]
         repetitions = 0
-        for end in Scheduler(stepper, random, avoided).rounds(walk):
-            shape = stepper.shape(walk.last)
-            starts = [start for start in reversed(ends) if stepper.shape(walk.vertices[start]) == shape]
+        for end in Scheduler(stepper, random, avoided).rounds(walk, is_lockstep):
+            outline = stepper.outline(walk.last)
+            starts = [start for start in reversed(ends) if stepper.outline(walk.vertices[start]) == outline]
             repetitions += bool(starts)
             if any(self._examine(walk, start) for start in starts) or repetitions > 4:
+                return
+            if self.found is not None and self.is_done and end >= len(self.found.walk.edges):
                 return
             ends.append(end)
 
@@ -77,14 +83,19 @@ class LoopSearch:
         """Look for a shorter loop, in the walk that was found and in a few others."""
         assert self.found is not None
         with suppress(OutOfWork, ModelFault):
-            for _ in range(_ESCAPE_WALKS):
-                best = self.found
-                any(self._examine(best.walk.prefix(end), start) for start, end in self._returns(best.walk))
-                self.attempt(best.walk.prefix(0), has_prefix=False)
+            searched = None
+            for _ in range(_SHORTENING_WALKS):
+                walk = self.found.walk
+                if self.found is not searched:
+                    any(self._examine(walk.prefix(end), start) for start, end in self._returns(walk))
+                    searched = self.found
+                self.attempt(walk.prefix(0), has_prefix=False)
 
     def _returns(self, walk: Walk) -> Iterator[tuple[int, int]]:
-        shapes = [self._stepper.shape(vertex) for vertex in walk.vertices[:-1]]
-        return ((start, end) for end, shape in enumerate(shapes) for start in range(end) if shapes[start] == shape)
+        outlines = [self._stepper.outline(vertex) for vertex in walk.vertices[:-1]]
+        return (
+            (start, end) for end, outline in enumerate(outlines) for start in range(end) if outlines[start] == outline
+        )
 
     def can_escape(self, loop: Loop) -> bool:
         """Return whether some run without faults leads from the loop to a goal that the loop misses."""
@@ -127,15 +138,21 @@ class LoopSearch:
 
         stepper.work.steps += self._bonus
         self._bonus = 0
-        entry = walk.vertices[start].state
-        growth = growth_between(stepper.model, entry, walk.last.state)
-        moves = walk.moves(start)
-        repetition = prove_repetition(stepper, entry, moves, growth=growth, formula=self._formula, growing=growing)
+        repetition = self._prove(walk, start, growing)
         if repetition is Repetition.FOREVER:
             self.found = Loop(walk.prefix(length), start)
         elif repetition is Repetition.UNDECIDED and self.found is None:
             self.found = self._unproved(walk.prefix(length), start, growing)
         return repetition is Repetition.FOREVER
+
+    def _prove(self, walk: Walk, start: int, growing: dict[str, int]) -> Repetition:
+        model = self._stepper.model
+        entry = walk.vertices[start].state
+        if shape_of(model, entry) != shape_of(model, walk.last.state):  # A history grows.
+            return Repetition.UNDECIDED
+        growth = growth_between(model, entry, walk.last.state)
+        moves = walk.moves(start)
+        return prove_repetition(self._stepper, entry, moves, growth=growth, formula=self._formula, growing=growing)
 
     def _unproved(self, walk: Walk, start: int, growing: dict[str, int]) -> Loop | None:
         """Return the loop if it repeats many times, and its last round does not show that it will end."""
@@ -150,21 +167,19 @@ class LoopSearch:
 
         end = rounds * len(moves)
         last_round = list(ahead.steps())[end - len(moves) : end]
-        entry = last_round[0][0]
-        growth = growth_between(stepper.model, entry, ahead.vertices[end].state)
-        repetition = prove_repetition(stepper, entry, moves, growth=growth, formula=self._formula, growing=growing)
+        repetition = self._prove(ahead.prefix(end), end - len(moves), growing)
         if repetition is Repetition.ENDS or not is_fair(stepper, last_round, self._formula, growing):
             return None
         return Loop(walk, start, rounds)
 
     def _count_rounds(self, walk: Walk, start: int, limit: int) -> int:
-        """Return how often, up to ``limit``, the loop repeats with the same shape and the same atoms."""
+        """Return how often, up to ``limit``, the loop repeats with the same outline and the same atoms."""
         stepper = self._stepper
         atoms = list(map(self._true_atoms, walk.vertices[start:]))
         vertex = walk.last
         for rounds in range(limit):
             again = Walk([vertex])
-            if not stepper.follow(again, walk.moves(start)) or stepper.shape(again.last) != stepper.shape(vertex):
+            if not stepper.follow(again, walk.moves(start)) or stepper.outline(again.last) != stepper.outline(vertex):
                 return rounds
             if list(map(self._true_atoms, again.vertices)) != atoms:
                 return rounds

@@ -5,14 +5,18 @@ round, so its walk tends to be fair, and soon becomes periodic.
 """
 
 from collections.abc import Iterator, Sequence
+from itertools import pairwise
 from random import Random
 
 from conclave.checking.beyond.stepper import LOOK_UP, Action, Stepper, Walk
 from conclave.language.formulas.formula import Formula
+from conclave.language.model import State
 from conclave.language.rules import RuleKind
 
-_WEIGHTS = (0.1, 1, 1, 8)
+_WEIGHTS = (0.2, 1, 1, 5)
 """Each walk draws a weight for each rule and each node, so that some walks starve them (swarm testing)."""
+_NETWORK_SPEEDS = (1, 3, 10)
+"""Further weights of deliveries. If timeouts are as frequent as these, few elections finish."""
 _MAX_DELIVERIES = 6
 """Limit on the messages that one link delivers in a turn."""
 _MAX_ROUNDS = 14
@@ -33,10 +37,13 @@ class Scheduler:
         actions = [a for a in self._stepper.actions if has_faults or a.rule.kind is not RuleKind.FAULT]
         drawn: dict[object, float] = {}
         weights = {}
+        network_speed = random.choice(_NETWORK_SPEEDS)
         for action in actions:
             of_rule = drawn.setdefault(action.rule.name, random.choice(_WEIGHTS))
             of_node = drawn.setdefault(_node_of(action), random.choice(_WEIGHTS))
             weights[action] = of_rule * of_node**0.5 / (8 if action.rule.kind is RuleKind.FAULT else 1)
+            if action.link and action.rule.is_fair:
+                weights[action] *= network_speed
 
         for _ in range(steps):
             self._stepper.work.spend(LOOK_UP * len(actions))
@@ -44,10 +51,14 @@ class Scheduler:
             if not any(self._take(walk, action, is_random=True) for action in order):
                 return
 
-    def rounds(self, walk: Walk) -> Iterator[int]:
-        """Follow a random schedule, and yield the length of the walk after each round."""
-        schedule = self._schedule()
+    def rounds(self, walk: Walk, is_lockstep: bool) -> Iterator[int]:
+        """Follow a random schedule, and yield the length of the walk after each round.
+
+        In lockstep, all nodes take a rule before any message arrives, which keeps a tie alive.
+        """
+        schedule = self._schedule(is_lockstep)
         limit = len(walk.edges) + _MAX_ROUND_STEPS
+        in_transit = []
         for _ in range(_MAX_ROUNDS):
             before = len(walk.edges)
             for action in schedule:
@@ -55,10 +66,17 @@ class Scheduler:
                     if not self._take(walk, action, is_random=False):
                         break
             yield len(walk.edges)
-            if not before < len(walk.edges) < limit:
+            in_transit.append(self._count_messages(walk.last.state))
+            is_flooding = len(in_transit) > 3 and all(x < y for x, y in pairwise(in_transit[-4:]))
+            if is_flooding or not before < len(walk.edges) < limit:
                 return
 
-    def _schedule(self) -> list[Action]:
+    def _count_messages(self, state: State) -> int:
+        model = self._stepper.model
+        networks = (value for name, value in zip(model.variables, state, strict=True) if name in model.networks)
+        return sum(len(link) for network in networks for row in network for link in row)
+
+    def _schedule(self, is_lockstep: bool) -> list[Action]:
         random = self._random
         optional_share = random.choice((0, 0.5, 1))
         fault_share = random.choice((0, 0, 0, 0.5))
@@ -69,17 +87,19 @@ class Scheduler:
                 actions += [action] * random.choice((1, 1, 1, 2))
         random.shuffle(actions)
 
-        if random.random() < 0.3:  # The nodes act in lockstep.
-            rules = [action.rule.name for action in actions]
-            actions.sort(key=lambda action: rules.index(action.rule.name))
         deliveries = list(dict.fromkeys(action for action in actions if action.link))
+        if is_lockstep:
+            rules = [action.rule.name for action in actions]
+            local = dict.fromkeys(action for action in actions if not action.link)
+            return sorted(local, key=lambda action: rules.index(action.rule.name)) + deliveries * 3
+
         flush_share = random.choice((0, 0, 0.3, 1))
         schedule = []
         for action in actions:
             schedule.append(action)
             if not action.link and action.rule.kind is not RuleKind.FAULT and random.random() < flush_share:
                 schedule += deliveries * 2
-        return schedule + deliveries * random.choice((0, 2))
+        return schedule + deliveries * random.choice((0, 2, 3))
 
     def _take(self, walk: Walk, action: Action, is_random: bool) -> bool:
         stepper = self._stepper

@@ -12,7 +12,7 @@ from conclave.language.data.types import OutOfRange, Plain
 from conclave.language.formulas.formula import Atom, Formula
 from conclave.language.model import Model, Rule, State
 from conclave.language.steps import Argument, Step
-from conclave.runs.growth import shape_of
+from conclave.runs.growth import outline_of
 from conclave.runs.interpreter import Interpreter
 from conclave.runs.replay import replay
 from conclave.runs.trace import Trace
@@ -68,7 +68,7 @@ class Vertex:
     deliveries: dict[str, dict[tuple[Plain, ...], list[tuple[Argument, ...]]]] = field(default_factory=dict)
     truth: dict[int, bool] = field(default_factory=dict)
     errors: dict[Move, tuple[Step, ModelFault]] = field(default_factory=dict)
-    shape: State | None = None
+    outline: State | None = None
 
 
 class Edge(NamedTuple):
@@ -159,11 +159,11 @@ class Stepper:
     def vertex(self, state: State) -> Vertex:
         return self._vertices.setdefault(state, Vertex(state))
 
-    def shape(self, vertex: Vertex) -> State:
-        if vertex.shape is None:
+    def outline(self, vertex: Vertex) -> State:
+        if vertex.outline is None:
             self.work.spend(2)
-            vertex.shape = shape_of(self.model, vertex.state)
-        return vertex.shape
+            vertex.outline = outline_of(self.model, vertex.state)
+        return vertex.outline
 
     def moves(self, vertex: Vertex, action: Action) -> list[Move]:
         self.work.spend(LOOK_UP)

@@ -27,6 +27,7 @@ def lifted_end(model: Any, end: int) -> int:
 
 
 def lifted_spread(model: Any, spread: int) -> int:
+    """Return the spread of a counter in ``model``."""
     return Ceiling(max(spread, size_overrides(model)[LIFTED] - 1)) if is_lifted(model) else spread
 
 
