@@ -99,14 +99,15 @@ class Chain(Distance):
 
     @rule(i=Crashes.Node)
     def retry(self, i):
-        when(i == 0 and len(self.log) < 5)
+        when(i == 0 and self.tries < 5)
+        self.tries += 1
         self.log.append(self.mine)
         self.mine += 1
 
     @lemma
     def tied(self):
         is_sorted = all(self.log[k] < self.log[k + 1] for k in range(4) if k + 1 < len(self.log))
-        return is_sorted and all(term < self.mine for term in self.log)
+        return len(self.log) == self.tries and is_sorted and all(term < self.mine for term in self.log)
 
 
 class Reset(Distance):
