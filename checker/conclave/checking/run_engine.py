@@ -12,7 +12,7 @@ from conclave.language.diagnostics.warnings import sorted_warnings, warnings_of
 from conclave.language.properties import NO_MODEL_ERROR
 from conclave.runs.covering import withdraw_uncovered
 from conclave.runs.engine_names import EXPLORER
-from conclave.runs.limits import LimitKind
+from conclave.runs.limits import ROOM_FOR_DUPLICATES, LimitKind
 from conclave.runs.request import Request
 from conclave.runs.subject import subject_of
 from conclave.runs.verdict import Outcome, Run, Stop, Verdict
@@ -42,6 +42,7 @@ def run_engine(request: Request, name: str = EXPLORER) -> Run:
     result = subject_of(result.model).explain_growth(result)
     result = _add_hints(request, result)
     result = _look_beyond(request, result)
+    result = _name_limit_of_duplicates(result)
     return replace(result, warnings=sorted_warnings([*result.warnings, *warnings_of(request.model, result.model)]))
 
 
@@ -83,6 +84,21 @@ def _look_beyond(request: Request, result: Run) -> Run:
             for v in result.verdicts
         )
         return replace(result, verdicts=verdicts, interrupted=result.interrupted or limit.is_interrupted)
+
+
+def _name_limit_of_duplicates(result: Run) -> Run:
+    """A full link of a given capacity duplicates nothing, so the verdicts cover fewer faults than the budget says."""
+    networks = result.model.networks.values()
+    if not any(links.duplicates and not links.is_open and not links.is_monotonic for links in networks):
+        return result
+
+    def limited(verdict: Verdict) -> Verdict:
+        if ROOM_FOR_DUPLICATES in verdict.limits:  # from a worker of the default engine
+            return verdict
+        extent = replace(verdict.extent, limits=(*verdict.limits, ROOM_FOR_DUPLICATES))
+        return replace(verdict, extent=extent, scope=f"{verdict.scope}, {ROOM_FOR_DUPLICATES.text}")
+
+    return replace(result, verdicts=tuple(map(limited, result.verdicts)))
 
 
 def _ends_at_horizon(verdict: Verdict) -> bool:

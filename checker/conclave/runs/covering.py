@@ -55,4 +55,4 @@ def _withdraw_if_uncovered(verdict: Verdict, known: Sequence[Verdict]) -> Verdic
 def _shows_that_sizes_suffice(verdict: Verdict) -> bool:
     """An engine reports the overflow of an open size as a model error, so none overflows if there is no such error."""
     is_proved = verdict.property == NO_MODEL_ERROR.name and verdict.outcome is Outcome.HOLDS
-    return is_proved and all(limit.is_horizon and not limit.is_of_engine for limit in verdict.limits)
+    return is_proved and not any(limit.excludes_errors or limit.is_of_engine for limit in verdict.limits)

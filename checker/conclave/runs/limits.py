@@ -16,6 +16,8 @@ class LimitKind(Enum):
     OPEN_SIZE = "open size"
     """Runs that outgrow the value that Conclave chose for an open size. They are ordinary runs of the model."""
     MODEL_ERRORS = "model errors"
+    DUPLICATES = "duplicates"
+    """Runs that duplicate a message on a full link of a given capacity. That step is disabled, and no model error."""
 
 
 @dataclass(frozen=True)
@@ -35,9 +37,15 @@ class Limit:
         """Whether it cuts runs short, rather than leaving out runs that fail."""
         return self.kind in (LimitKind.WITHIN, LimitKind.SPREAD, LimitKind.LAST_TICK)
 
+    @property
+    def excludes_errors(self) -> bool:
+        """Whether it leaves out runs that end in a model error or an overflow."""
+        return self.kind in (LimitKind.CAPACITY, LimitKind.OPEN_SIZE, LimitKind.MODEL_ERRORS)
+
 
 WITHOUT_FULL_LINKS = Limit(LimitKind.CAPACITY, "runs without a full link or queue")
 WITHOUT_MODEL_ERRORS = Limit(LimitKind.MODEL_ERRORS, "runs without a model error")
+ROOM_FOR_DUPLICATES = Limit(LimitKind.DUPLICATES, "runs without a duplicate on a full link")
 
 
 def describe_bounds(limits: Iterable[Limit]) -> str:

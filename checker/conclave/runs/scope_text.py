@@ -50,7 +50,7 @@ class Extent:
     @property
     def excludes_errors(self) -> bool:
         """Whether a proof leaves out runs with some model errors, such as a full link."""
-        return not all(limit.is_horizon for limit in self.limits)
+        return any(limit.excludes_errors for limit in self.limits)
 
     @property
     def horizon(self) -> str:
