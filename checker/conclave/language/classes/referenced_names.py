@@ -42,7 +42,7 @@ def _unwrapped(member: object) -> object:
 
 
 def _helpers_of(function: FunctionType) -> list[FunctionType]:
-    """Return the functions that a function names, also as members of the user's modules and classes."""
+    """Return the functions that a function names, also in tables and in the user's modules, classes and objects."""
     names = set(names_in(function.__code__))
     values = [global_value(function.__globals__, name) for name in names]
     values += function.__defaults__ or ()
@@ -52,8 +52,14 @@ def _helpers_of(function: FunctionType) -> list[FunctionType]:
 
     opened = set()
     for value in values:  # the list grows during the loop
-        if isinstance(value, ModuleType | type) and value not in opened and _is_users(value):
-            opened.add(value)
+        if id(value) in opened:
+            continue
+        opened.add(id(value))
+        if isinstance(value, dict | list | tuple):
+            values += value.values() if isinstance(value, dict) else value
+        if not isinstance(value, ModuleType | type):
+            values.append(type(value))
+        elif _is_users(value):
             owners = value.__mro__ if isinstance(value, type) else (value,)
             values += [_unwrapped(vars(owner).get(name)) for owner in owners for name in names]
     return [value for value in values if isinstance(value, FunctionType)]
