@@ -139,6 +139,11 @@ def test_a_long_fault_finds_a_duration_that_no_operator_shows(tmp_path):
     assert list(check(path, n=2, pauses=1, last_tick=5, engine="explorer").violated) == ["uniqueness"]
 
 
+def test_a_wait_that_begins_after_the_last_tick_counts(tmp_path):
+    path = write_program(tmp_path, "int(time.time())\nfor _ in range(20): time.sleep(1)\ntime.sleep(30)")
+    assert "give last_tick=61" in check(path, n=1).verdict("no model error").reason
+
+
 def test_nothing_holds_if_the_long_runs_fail(tmp_path, monkeypatch):
     monkeypatch.setattr(simulation, "run_plainly", None)
     verdict = check(takeover(tmp_path, "False"), n=2).verdict("uniqueness")

@@ -14,10 +14,12 @@ from conclave.base.numerals import format_count, plural
 from conclave.language.model import Model
 from conclave.language.parameter_text import shown_parameters
 from conclave.language.properties import NO_MODEL_ERROR, Property, TemporalProperty
+from conclave.programs.horizon import ends_too_early
 from conclave.programs.live.beside import SEED as DEFAULT_SEED
 from conclave.programs.live.beside import RunsBeside
 from conclave.programs.live.binding import LiveSystem
 from conclave.programs.live.simulation import MAX_LENGTH, Finding, LiveSimulation, Tally, confirm
+from conclave.programs.model import ProgramSystem
 from conclave.runs.engine_names import EXPLORER, SIMULATE
 from conclave.runs.progress import Progress
 from conclave.runs.request import Request
@@ -90,17 +92,17 @@ def needs_long_runs(request: Request, result: Run) -> bool:
 class RunThenProve:
     """The default for programs: live runs on one core, and the search on the other."""
 
-    def __init__(self, request: Request, model: LiveSystem) -> None:
+    def __init__(self, request: Request, model: LiveSystem, has_searched: bool = False) -> None:
         self._request = request
         self._verdicts = _Verdicts(request, model, DEFAULT_SEED)
-        self._runs = RunsBeside(model, request)
+        self._runs = RunsBeside(model, request, is_awaited=has_searched)
         self._started = time.process_time()
         self._refuted_by_search: set[str] = set()
 
     def check(self, search: Search) -> Run:
         try:
             result = self._search(search)
-            if self._leaves_much_open(result):
+            if self._leaves_much_open(result) and not needs_long_runs(self._request, result):
                 result = replace(result, interrupted=self._await_runs())
             elif needs_long_runs(self._request, result) and not result.interrupted:
                 result = replace(result, interrupted=self._await_long_runs())
@@ -177,7 +179,7 @@ class RunThenProve:
 
     def _await_long_runs(self) -> bool:
         self._runs.prefer_long_runs()
-        return self._wait(self._request.deadline, lambda: self._runs.tally.has_long_runs)
+        return self._wait(self._request.deadline, lambda: self._runs.tally.longest is not None)
 
     def _doubt_of_runs(self, result: Run) -> Stop | None:
         """Return why the live runs do not support what holds up to the last tick, if they do not."""
@@ -188,8 +190,9 @@ class RunThenProve:
         found = {finding.name for finding in runs.findings}
         if any(verdict.property in found and verdict.trace is None for verdict in result.verdicts):
             return Stop(Cause.INCONCLUSIVE, "a live run found a violation that did not repeat; try --engine simulate")
-        if runs.tally.has_long_runs:
-            return None
+        if runs.tally.longest is not None:  # it may be in code that first runs after the last tick
+            assert isinstance(result.model, ProgramSystem)
+            return ends_too_early(result.model._constants.world, runs.tally.longest)
         if result.interrupted:
             return Stop(Cause.INTERRUPT, "interrupted")
         if self._request.deadline.remaining == 0:

@@ -1,10 +1,10 @@
 """Moves the last tick of a search beyond the durations of its programs, or withholds "holds"."""
 
 import math
+from collections.abc import Callable
 from dataclasses import replace
 
-from conclave.actors.last_tick import MAX_EXTENDED_TICK, ends_at_last_tick, too_early, withhold
-from conclave.programs.checking import Search
+from conclave.actors.last_tick import MAX_EXTENDED_TICK, Duration, ends_at_last_tick, too_early, withhold
 from conclave.programs.model import ProgramSystem
 from conclave.programs.world import World
 from conclave.runs.limits import Limit, LimitKind
@@ -17,7 +17,7 @@ _COARSE_TICKS = 10
 """A tick that is advised divides the longest duration into so many parts."""
 
 
-def search_far_enough(request: Request, search: Search) -> Run:
+def search_far_enough(request: Request, search: Callable[[Request], Run]) -> Run:
     """Raise ``Retuned`` if the search has to begin again with a later last tick."""
     assert isinstance(request.model, ProgramSystem)
     constants = request.model._constants
@@ -27,14 +27,15 @@ def search_far_enough(request: Request, search: Search) -> Run:
     result = search(request)
     if world.is_absolute and constants.has_timed_views:
         result = replace(result, verdicts=tuple(_limited(verdict, result) for verdict in result.verdicts))
-    if world.needed_last_tick() < world.horizon or not any(map(ends_at_last_tick, result.verdicts)):
+    stop = ends_too_early(world, world.longest_duration())
+    if stop is None or not any(map(ends_at_last_tick, result.verdicts)):
         return result
 
     # A second search may be cut short before it has found a violation again.
     is_refuted = any(verdict.outcome in (Outcome.VIOLATED, Outcome.MODEL_ERROR) for verdict in result.verdicts)
     if not is_refuted and not result.interrupted and request.deadline.remaining != 0:
         world.extend_horizon()
-    return withhold(result, _too_early(world))
+    return withhold(result, stop)
 
 
 def _limited(verdict: Verdict, result: Run) -> Verdict:
@@ -45,9 +46,12 @@ def _limited(verdict: Verdict, result: Run) -> Verdict:
     return replace(verdict, extent=extent, scope=describe_scope(result.model, extent))
 
 
-def _too_early(world: World) -> Stop:
-    longest = world.longest_duration()
-    needed = world.needed_last_tick()
+def ends_too_early(world: World, longest: Duration) -> Stop | None:
+    """Return what to do if the searches in a world do not last long enough for a duration."""
+    needed = world.needed_last_tick(longest)
+    if needed < world.horizon:
+        return None
+
     remedy = f"give last_tick={needed}"
     if needed > MAX_EXTENDED_TICK:
         tick = math.ceil(longest.length / _COARSE_TICKS / world.tick) * world.tick

@@ -146,7 +146,7 @@ class LiveSubject(ProgramSubject):
             if not needs_long_runs(request, result):
                 return result
             with without_collector():
-                return RunThenProve(request, self.model).check(lambda _: result)
+                return RunThenProve(request, self.model, has_searched=True).check(lambda _: result)
 
         search = partial(self._search, engine=AUTO, call=call, has_live_runs=True)
         with without_collector():

@@ -68,12 +68,12 @@ class World:
         """Return the longest duration that a process has waited for, or has compared with in absolute time."""
         return longest_of(self.compared.longest(), Duration(self._longest))
 
-    def needed_last_tick(self) -> int:
-        return last_tick_for(math.ceil(self.longest_duration().length / self.tick))
+    def needed_last_tick(self, duration: Duration) -> int:
+        return last_tick_for(math.ceil(duration.length / self.tick))
 
     def extend_horizon(self) -> None:
         """Retune if runs end too early, unless the last tick is given or would be too late for a search."""
-        needed = self.needed_last_tick()
+        needed = self.needed_last_tick(self.longest_duration())
         if self.is_absolute and not self._last_tick and self.horizon <= needed <= MAX_EXTENDED_TICK:
             self._extended_tick = needed
             self._retune()

@@ -33,13 +33,14 @@ _REPORT_SECONDS = 0.2
 class RunsBeside:
     """What the runs have found so far. A thread keeps the attributes up to date."""
 
-    def __init__(self, model: LiveSystem, request: Request) -> None:
+    def __init__(self, model: LiveSystem, request: Request, is_awaited: bool = False) -> None:
         self.findings: list[Finding] = []
         self.tally = Tally()
         self.mistake: ModelMistake | None = None
         """What has ended the runs: something that the virtual machine refuses."""
         self._is_awaited = mmap.mmap(-1, 1)
-        """A flag that the child shares."""
+        """A flag that the child shares: the search is over, and only the long runs are needed."""
+        self._is_awaited[0] = is_awaited
 
         reading, writing = os.pipe()
         parent = os.getpid()
@@ -98,7 +99,7 @@ def _work(model: LiveSystem, request: Request, pipe: BinaryIO, *, parent: int, i
     try:
         signal.signal(signal.SIGINT, signal.SIG_IGN)  # the parent handles Ctrl-C
         end_with_parent(parent, request.memory // 2)
-        if usable_cores() > 1:
+        if usable_cores() > 1 and not is_awaited[0]:
             os.nice(_NICENESS)
         world = model._constants.world
         assert isinstance(world, LiveWorld)
@@ -108,8 +109,14 @@ def _work(model: LiveSystem, request: Request, pipe: BinaryIO, *, parent: int, i
             simulation = LiveSimulation(model, request.selection.states, SEED, MAX_LENGTH)
             simulation.is_awaited = lambda: bool(is_awaited[0])
             threading.Thread(target=report, args=(simulation,), daemon=True).start()
-            for finding in filter(None, simulation.findings()):
-                send(finding)
+            for finding in simulation.findings():
+                if finding is not None:
+                    send(finding)
+                elif is_awaited[0] and simulation.tally.longest is not None:
+                    break
+            is_sending.acquire()  # permanently, so that no older report follows this one
+            pickle.dump(simulation.progress(), pipe)
+            pipe.flush()
     except ModelMistake as mistake:
         send((mistake.problem, mistake.remedy, mistake.position))
     finally:

@@ -13,6 +13,7 @@ from random import Random
 from typing import NamedTuple
 
 from conclave.actors.binding import rebind
+from conclave.actors.last_tick import Duration
 from conclave.actors.sandbox import Retuned
 from conclave.base.deadline import Deadline, OutOfTime, deadline_scope, without_deadlines
 from conclave.base.numerals import plural
@@ -64,8 +65,8 @@ class Tally:
     max_seconds: float = 0.0
     """On the programs' own clock."""
     processor_seconds: float = 0.0
-    has_long_runs: bool = False
-    """Whether the long plain run and the runs with long faults have ended, and all their findings are out."""
+    longest: Duration | None = None
+    """The longest duration met. None until the long plain run and the runs with long faults have ended."""
 
     def __str__(self) -> str:
         seconds = self.max_seconds
@@ -118,7 +119,7 @@ class LiveSimulation:
         for fault in possible_faults(self._rules):
             steps = min(_LONG_FAULT, length // 2)
             yield from self._to_its_end(partial(run_with_long_fault, name=fault.name, length=steps))
-        self.tally.has_long_runs = True
+        self.tally.longest = self._rules.model._constants.world.longest_duration()
 
         while True:
             yield from self._short_runs(length)
