@@ -134,3 +134,13 @@ def test_the_provers_do_not_just_say_unknown(engine: str, tmp_path: Path) -> Non
     run = Trial("within a range", 0, tmp_path).ask(engine, "uniqueness", certificate=path)
     assert run.verdict("uniqueness").outcome is Outcome.HOLDS
     assert check_certificate(path)[1].accepted
+
+
+@pytest.mark.parametrize("engine", ["induction", "bdd", large("pdr"), large("every-n")])
+def test_no_certificate_outlasts_a_violation_beyond_the_horizon(engine: str, tmp_path: Path) -> None:
+    trial = Trial("within a range", 0, tmp_path)
+    path = tmp_path / "proof.smt2"
+    run = trial.ask(engine, "close", certificate=path)
+    assert run.verdict("close").outcome is trial.truth["close"] is Outcome.VIOLATED
+    assert not path.exists()
+    assert not any(path.name in note for note in run.notes)

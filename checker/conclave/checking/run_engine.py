@@ -41,7 +41,7 @@ def run_engine(request: Request, name: str = EXPLORER) -> Run:
     result = replace(result, verdicts=withdraw_uncovered(result.verdicts))
     result = subject_of(result.model).explain_growth(result)
     result = _add_hints(request, result)
-    result = _look_beyond(request, result)
+    result = _without_refuted_certificates(result, _look_beyond(request, result))
     result = _name_limit_of_duplicates(result)
     return replace(result, warnings=sorted_warnings([*result.warnings, *warnings_of(request.model, result.model)]))
 
@@ -84,6 +84,20 @@ def _look_beyond(request: Request, result: Run) -> Run:
             for v in result.verdicts
         )
         return replace(result, verdicts=verdicts, interrupted=result.interrupted or limit.is_interrupted)
+
+
+def _without_refuted_certificates(bounded: Run, result: Run) -> Run:
+    """Delete a certificate that the engine has just written, if a run beyond the horizon overturns its verdict."""
+    for proved, final in zip(bounded.verdicts, result.verdicts, strict=True):
+        path = proved.certificate
+        if path is None or final.certificate is not None:
+            continue
+        if path.is_file() and not path.is_symlink():  # the user may have named a stream
+            path.unlink()
+        notes = [note for note in result.notes if not note.endswith(str(path))]
+        notes.append(f"no certificate is kept: {final.property} is proved only with --bounded")
+        result = replace(result, notes=tuple(notes))
+    return result
 
 
 def _name_limit_of_duplicates(result: Run) -> Run:
