@@ -24,10 +24,8 @@ from conclave.runs.widened_model import embed_state, has_within
 
 _WORK = 20_000
 """The steps that the search may execute."""
-_WORK_FOR_COUNTERS = 8_000
+_WORK_FOR_COUNTERS = 6_000
 """Likewise if only spreads bound the model. The engine has then covered the runs in which counters grow together."""
-_STATES_PER_STEP = 500
-"""A long search pays for a further step with so many states."""
 _REPORT_WORK = 10_000
 """The steps for shortening a counterexample, and for finding a way out of its loop."""
 _MAX_WALKS = 400
@@ -36,8 +34,7 @@ _WALK_LENGTHS = (15, 15, 30, 30, 60, 120)
 
 def look_beyond(result: Run, names: Collection[str]) -> Run:
     """Return ``result`` with other verdicts for those of the named properties that fail beyond the horizon."""
-    states = 0 if result.figures is None else result.figures.representatives or result.figures.states
-    work = Work((_WORK if has_within(result.model) else _WORK_FOR_COUNTERS) + states // _STATES_PER_STEP)
+    work = Work(_WORK if has_within(result.model) else _WORK_FOR_COUNTERS)
     ranges: dict[str, int] = {}
     lifted = lift(result.model, ranges)
     if lifted is None:

@@ -15,12 +15,15 @@ from conclave.language.steps import Argument, Step
 from conclave.runs.growth import outline_of
 from conclave.runs.interpreter import Interpreter
 from conclave.runs.replay import replay
+from conclave.runs.scope_text import belongs_to_environment
 from conclave.runs.trace import Trace
 
 LOOK_UP = 0.03
 """The work of using a known result, in executed steps."""
 _SUCCESSOR = 3
 """The further work of a step that is enabled."""
+_REPAIRS = {"trust_again": "wrong_suspicions", "resume": "pauses", "stop_hanging": "hangs"}
+"""The rules of the environment that end a fault, each with the parameter that allows the fault."""
 
 
 class OutOfWork(Exception):
@@ -143,7 +146,8 @@ class Stepper:
         self.work = work
         self.extensible = extensible
         self.interpreter = MeteredInterpreter(model, work)
-        self.actions = [action for rule in model.rules for action in self._actions_of(rule)]
+        rules = [rule for rule in model.rules if not _is_switched_off(model, rule)]
+        self.actions = [action for rule in rules for action in self._actions_of(rule)]
         self._observer = Observer(model)
         self._vertices: dict[State, Vertex] = {}
 
@@ -207,3 +211,9 @@ class Stepper:
             self.work.spend(1 if isinstance(formula, Atom) else 2)
             vertex.truth[id(formula)] = self._observer.holds(formula, vertex.state)
         return vertex.truth[id(formula)]
+
+
+def _is_switched_off(model: Model, rule: Rule) -> bool:
+    """Return whether walks need not try a rule. Fairness and quiescence are still judged by all rules."""
+    parameter = rule.bound or _REPAIRS.get(rule.name, "")
+    return belongs_to_environment(rule) and model.parameters.get(parameter) == 0
