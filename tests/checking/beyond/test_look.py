@@ -243,3 +243,39 @@ def test_all_reports_show_the_run(draft, tmp_path, monkeypatch, capsys, body, bl
     assert "passes the bound" in (tmp_path / "r.html").read_text()
     assert "term" in (tmp_path / "r.itf.json").read_text()
     assert ("climb" if name == "claim" else "time_out") in (tmp_path / "r.svg").read_text()
+
+
+CHOICE = """
+    highest = Var(Term)
+
+    @rule(ballot=Range({choices}), by=None)
+    def prepare(self, ballot):
+        when(ballot > self.highest and not self.leads[0])
+        within(ballot < 3)
+        self.highest = ballot
+
+    @rule
+    def win(self):
+        when(self.highest != {choices} - 1 and not self.leads[0])
+        self.leads[0] = True
+
+    def leader_of(self, i):
+        return 0 if self.leads[0] else None
+"""
+
+
+@pytest.mark.parametrize(("term", "choices"), [("int", 4), ("Range(6)", 6)])
+@pytest.mark.parametrize("name", ["termination", "no stuck state"])
+def test_a_run_is_not_stuck_because_the_range_of_a_parameter_ends(draft, term, choices, name):
+    assert verdict_of(draft(CHOICE, term=term, choices=choices), name).outcome is HOLDS
+
+
+def test_walks_get_to_a_distant_bound(draft):
+    model = draft(CLIMB, condition="sum(self.term.values()) < 150", claim="sum(self.term.values()) <= 150")
+    assert len(run_engine(Request(model, properties=["claim"])).verdict("claim").trace) == 151
+
+
+def test_a_declared_capacity_is_extended(draft):
+    blanks = {"declaration": "log = Fifo(bool, capacity=2)", "statement": "self.log.append(True)"}
+    model = draft(CLIMB, condition="len(self.log) < 2", claim="len(self.log) < 4", **blanks)
+    assert verdict_of(model, "claim").beyond == "len(log) < 2"

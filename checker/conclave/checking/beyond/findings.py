@@ -6,12 +6,12 @@ from dataclasses import replace
 from conclave.base.deadline import Cause
 from conclave.base.errors import ModelFault
 from conclave.checking.beyond.bad_states import failed_assertion
-from conclave.checking.beyond.lifting import first_passed_bound
+from conclave.checking.beyond.lifting import first_passed_bound, runs_out_of_choices
 from conclave.checking.beyond.loops import Loop
 from conclave.checking.beyond.stepper import OutOfWork, Stepper, Walk
 from conclave.checking.verdicts import temporal
 from conclave.language.model import Model, State
-from conclave.language.properties import NO_MODEL_ERROR
+from conclave.language.properties import NO_MODEL_ERROR, is_checked_if_enabled
 from conclave.language.steps import Step
 from conclave.liveness.resolve import resolve_atoms
 from conclave.runs import refutation
@@ -50,6 +50,12 @@ class Findings:
         if found is None or found.trace is None:
             return self._verdict
 
+        lifted = self._stepper.model
+        for prop in select_properties(lifted, [self._verdict.property]).states:
+            disabled = [rule for rule in lifted.rules if not is_checked_if_enabled(rule, prop.scope)]
+            if runs_out_of_choices(lifted, walk.last.state, disabled):
+                return self._verdict
+
         bound = self._passed_bound([(step.before, step.step) for step in found.trace])
         return self._revised(found, bound) if bound else self._verdict
 
@@ -62,6 +68,9 @@ class Findings:
         unrolled = walk.prefix(len(walk.edges))
         with suppress(OutOfWork):
             self._stepper.follow(unrolled, walk.moves(loop.start) * _ROUNDS_TO_BOUND)
+        if found.trace.loop_start is not None and self._lacks_choices(loop, unrolled):
+            return self._verdict
+
         growth = self._describe_growth(loop) if found.trace.loop_start is not None else ""
         bound = self._passed_bound(list(unrolled.steps()), is_certain=bool(growth))
         if not bound:
@@ -80,6 +89,14 @@ class Findings:
         trace = replace(found.trace, loop_start=None, remark=remark)
         revised = self._revised(found, bound)
         return replace(revised, outcome=Outcome.UNKNOWN, cause=Cause.HORIZON, reason=reason, trace=trace)
+
+    def _lacks_choices(self, loop: Loop, unrolled: Walk) -> bool:
+        """Return whether the loop may be fair only because the range of a rule's parameter ends."""
+        lifted = self._stepper.model
+        moves = loop.walk.moves(loop.start)
+        taken = {move.action.rule.name for move in moves}
+        idle = [rule for rule in lifted.rules if rule.is_fair and rule.name not in taken]
+        return any(runs_out_of_choices(lifted, vertex.state, idle) for vertex in unrolled.vertices[-len(moves) - 1 :])
 
     def _confirmed(self, walk: Walk, steps: list[Step], loop_start: int | None) -> Verdict | None:
         """Return the verdict that a run proves, if it does so with larger parameters in the bounds as well.

@@ -5,8 +5,9 @@ import linecache
 import re
 from collections.abc import Iterable, Mapping
 from contextlib import suppress
+from dataclasses import replace
 
-from conclave.base.errors import Beyond, ConclaveError, Position
+from conclave.base.errors import Beyond, ConclaveError, Disabled, Position
 from conclave.language.classes.bytecode import functions_of
 from conclave.language.classes.referenced_names import names_in
 from conclave.language.data.domains import Map, Set
@@ -19,14 +20,19 @@ from conclave.language.data.sizes import (
     open_sizes,
     resized,
 )
+from conclave.language.data.types import BagType, FifoType, IntType, MapType
 from conclave.language.diagnostics.source_positions import exception_position, is_environment_file
-from conclave.language.model import Model, State
+from conclave.language.model import Model, Rule, State
 from conclave.language.steps import Step
+from conclave.runs.growth import numbers_of
 from conclave.runs.interpreter import Interpreter
+from conclave.runs.parties import node_type
+from conclave.runs.scope_text import belongs_to_environment
 
 _NUMBER_BITS = (16, 12, 10, 8, 6, 4, 3)
 """Widths of numbers that are tried in turn, since several may have to fit into one message."""
 _EXTRA_CAPACITY = 32
+_EXTRA_CHOICES = 8
 _EXTRA_VALUES = 32
 """What a range gains if the model enumerates it."""
 
@@ -68,6 +74,42 @@ def extensible_ranges(lifted: Model) -> dict[str, int]:
     return ranges
 
 
+def extensible_capacities(lifted: Model) -> dict[str, int]:
+    """Return larger values for the declared capacities, except those that limit how often a link duplicates."""
+    capacities = {}
+    for name, declared in lifted.variables.items():
+        typ = declared
+        while isinstance(typ, MapType):
+            typ = typ.element_type
+        if name in lifted.networks and lifted.networks[name].duplicates:
+            continue
+        if isinstance(typ, FifoType | BagType) and typ.bound is not None and not typ.bound.is_open:
+            capacities[typ.bound.name] = (typ.capacity if isinstance(typ, FifoType) else typ.most) + _EXTRA_CAPACITY
+    return capacities
+
+
+def runs_out_of_choices(lifted: Model, state: State, rules: Iterable[Rule]) -> bool:
+    """Return whether a rule would be enabled with a number beyond the range of its parameter, such as a new ballot."""
+    interpreter = Interpreter(lifted)
+    stored = {number + more for number in numbers_of(lifted, state) for more in (0, 1)}
+    own = [rule for rule in rules if not belongs_to_environment(rule)]
+    for step in interpreter.steps(state, own):
+        for k, argument in enumerate(step.arguments):
+            typ = argument.type
+            if type(typ) is not IntType or argument.value != typ.most or _is_node(lifted, typ):
+                continue
+            for number in {*range(typ.most + 1, typ.most + 1 + _EXTRA_CHOICES), *stored}:
+                arguments = (*step.arguments[:k], replace(argument, value=number), *step.arguments[k + 1 :])
+                if number > typ.most and type(interpreter.obstacle(state, Step(step.rule, arguments))) is not Disabled:
+                    return True
+    return False
+
+
+def _is_node(lifted: Model, typ: IntType) -> bool:
+    nodes = node_type(lifted)
+    return isinstance(nodes, IntType) and (nodes, nodes.size_name) == (typ, typ.size_name)
+
+
 def first_passed_bound(lifted: Model, steps: Iterable[tuple[State, Step]]) -> str | None:
     """Return the condition of the first ``within`` that is false in a run, or None."""
     interpreter = Interpreter(lifted)
@@ -91,6 +133,6 @@ def _condition_at(model: Model, position: Position | None) -> str:
     with suppress(SyntaxError):
         for node in ast.walk(ast.parse("".join(linecache.getlines(position.file)))):
             match node:
-                case ast.Expr(ast.Call(args=[condition]), lineno=position.line):
+                case ast.Call(callee, [condition], lineno=position.line) if ast.unparse(callee).endswith("within"):
                     return re.sub(r"\bself\.(\w+)", without_self, ast.unparse(condition))
     return ""

@@ -8,10 +8,10 @@ from random import Random
 from conclave.base.errors import ModelFault
 from conclave.checking.beyond.bad_states import BadStateSearch
 from conclave.checking.beyond.findings import ESCAPE_NOTES, Findings
-from conclave.checking.beyond.lifting import extensible_ranges, lift
+from conclave.checking.beyond.lifting import extensible_capacities, extensible_ranges, first_passed_bound, lift
 from conclave.checking.beyond.loops import LoopSearch
 from conclave.checking.beyond.schedules import Scheduler
-from conclave.checking.beyond.stepper import OutOfWork, RangeTooSmall, Stepper, Walk, Work
+from conclave.checking.beyond.stepper import OutOfWork, Stepper, TypeTooSmall, Walk, Work
 from conclave.language.formulas.formula import is_ctl
 from conclave.language.model import Model
 from conclave.language.properties import NO_MODEL_ERROR
@@ -28,6 +28,9 @@ _WORK_FOR_COUNTERS = 6_000
 """Likewise if only spreads bound the model. The engine has then covered the runs in which counters grow together."""
 _REPORT_WORK = 10_000
 """The steps for shortening a counterexample, and for finding a way out of its loop."""
+_NEAR = 20
+_MAX_BACKTRACK = 8
+_MAX_DISTANCE = 1000
 _MAX_WALKS = 400
 _WALK_LENGTHS = (15, 15, 30, 30, 60, 120)
 
@@ -40,14 +43,14 @@ def look_beyond(result: Run, names: Collection[str]) -> Run:
     if lifted is None:
         return result
 
-    extensible = extensible_ranges(lifted)
+    extensible = extensible_ranges(lifted) | extensible_capacities(lifted)
     while True:
         try:
             search = _Search(result.model, Stepper(lifted, work, extensible), names)
             search.run()
         except OutOfWork:  # The model has more steps in one state than the search may take.
             return result
-        except RangeTooSmall as error:
+        except TypeTooSmall as error:
             name = error.args[0]
             wider = {**ranges, name: extensible.pop(name)}
             if extended := lift(result.model, wider):
@@ -66,6 +69,9 @@ class _Search:
         self._model = model
         self._stepper = stepper
         self._random = Random(0)
+        self._approach: Walk | None = None
+        """The first walk that got to a bound; until then, the longest one."""
+        self._has_arrived = bool(model.counting)  # A spread is always near.
         self.notes: tuple[str, ...] = ()
 
         selection = select_properties(stepper.model, list(names))
@@ -103,10 +109,33 @@ class _Search:
         initial = embed_state(self._model, stepper.model, random_initial_state(self._model, self._random))
         walk = Walk([stepper.vertex(initial)])
         if search is None:
-            Scheduler(stepper, self._random).wander(walk, self._random.choice(_WALK_LENGTHS))
+            walk = self._wander(walk)
         else:
             with suppress(ModelFault):  # A predicate need not be defined beyond the bounds.
                 search.attempt(walk)
+        return walk
+
+    def _wander(self, walk: Walk) -> Walk:
+        """Return a random walk. A bound may be far away, so some branch off near the end of the way to it."""
+        stepper = self._stepper
+        random = self._random
+        approach = self._approach
+        is_far = approach is not None and (not self._has_arrived or len(approach.edges) > _NEAR)
+        if approach is not None and is_far and random.random() < 0.6:
+            walk = approach.prefix(max(0, len(approach.edges) - random.randrange(_MAX_BACKTRACK)))
+        start = len(walk.edges)
+        Scheduler(stepper, random).wander(walk, random.choice(_WALK_LENGTHS))
+        if self._has_arrived:
+            return walk
+
+        for length, step in enumerate(list(walk.steps())[start:], start):
+            stepper.work.spend(1)
+            if first_passed_bound(stepper.model, [step]) is not None:
+                self._has_arrived = True
+                self._approach = walk.prefix(length)
+                return walk
+        if approach is None or len(approach.edges) < len(walk.edges) <= _MAX_DISTANCE:
+            self._approach = walk
         return walk
 
     def revise(self, verdict: Verdict) -> Verdict:

@@ -20,6 +20,7 @@ _MANY_ROUNDS = 40
 """A loop that repeats so often without a proof makes the verdict unknown."""
 _MIN_ROUNDS = 4
 """So many rounds suffice if the numbers then leave the room of the lifted model."""
+_MAX_PERIOD = 5
 _PROOF_WORK = 6000
 """The steps that a search gains when it first finds a fair loop."""
 _PREFIX_LENGTHS = (0, 0, 3, 8, 20)
@@ -139,6 +140,8 @@ class LoopSearch:
         stepper.work.steps += self._bonus
         self._bonus = 0
         repetition = self._prove(walk, start, growing)
+        if repetition is Repetition.UNDECIDED and self.found is None and self._prove_multiple(walk, start, growing):
+            return True
         if repetition is Repetition.FOREVER:
             self.found = Loop(walk.prefix(length), start)
         elif repetition is Repetition.UNDECIDED and self.found is None:
@@ -153,6 +156,16 @@ class LoopSearch:
         growth = growth_between(model, entry, walk.last.state)
         moves = walk.moves(start)
         return prove_repetition(self._stepper, entry, moves, growth=growth, formula=self._formula, growing=growing)
+
+    def _prove_multiple(self, walk: Walk, start: int, growing: dict[str, int]) -> bool:
+        """Take several rounds as one loop, after which a remainder such as ``term % n`` may be the same again."""
+        longer = walk.prefix(len(walk.edges))
+        for _ in range(self._count_rounds(walk, start, _MAX_PERIOD - 1)):
+            self._stepper.follow(longer, walk.moves(start))
+            if self._prove(longer, start, growing) is Repetition.FOREVER:
+                self.found = Loop(longer, start)
+                return True
+        return False
 
     def _unproved(self, walk: Walk, start: int, growing: dict[str, int]) -> Loop | None:
         """Return the loop if it repeats many times, and its last round does not show that it will end."""

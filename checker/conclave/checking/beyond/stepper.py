@@ -8,6 +8,7 @@ from typing import NamedTuple
 from conclave.base.deadline import check_deadlines
 from conclave.base.errors import ModelFault
 from conclave.counterexamples.confirm import Observer
+from conclave.language.data.sizes import Overflow
 from conclave.language.data.types import OutOfRange, Plain
 from conclave.language.formulas.formula import Atom, Formula
 from conclave.language.model import Model, Rule, State
@@ -30,8 +31,8 @@ class OutOfWork(Exception):
     """The steps of a ``Work`` are used up."""
 
 
-class RangeTooSmall(Exception):
-    """A number has left a range that can be extended. The argument is the name of its size."""
+class TypeTooSmall(Exception):
+    """A range or a capacity that can be extended is too small. The argument is the name of its size."""
 
 
 @dataclass
@@ -139,7 +140,7 @@ class MeteredInterpreter(Interpreter):
 
 
 class Stepper:
-    """The part of a lifted model's state graph that walks have seen. ``extensible``: see ``RangeTooSmall``."""
+    """The part of a lifted model's state graph that walks have seen. ``extensible``: see ``TypeTooSmall``."""
 
     def __init__(self, model: Model, work: Work, extensible: Container[str]) -> None:
         self.model = model
@@ -191,7 +192,9 @@ class Stepper:
         error = outcome.fault
         assert error is not None
         if isinstance(error, OutOfRange) and error.number > error.type.most and error.type.size_name in self.extensible:
-            raise RangeTooSmall(error.type.size_name)
+            raise TypeTooSmall(error.type.size_name)
+        if isinstance(error, Overflow) and error.size.name in self.extensible:
+            raise TypeTooSmall(error.size.name)
         vertex.errors[move] = outcome.step, error
         return None
 
