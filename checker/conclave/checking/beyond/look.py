@@ -28,6 +28,8 @@ _WORK_FOR_COUNTERS = 6_000
 """Likewise if only spreads bound the model. The engine has then covered the runs in which counters grow together."""
 _REPORT_WORK = 10_000
 """The steps for shortening a counterexample, and for finding a way out of its loop."""
+_RESERVE = 0.5
+"""The share of the remaining steps that one attempt at a loop leaves to the other searches."""
 _NEAR = 20
 _MAX_BACKTRACK = 8
 _MAX_DISTANCE = 1000
@@ -98,21 +100,26 @@ class _Search:
 
                 turn = min(waiting, key=spent.__getitem__)
                 before = work.steps
-                walk = self._walk(turn)
+                walk = self._walk(turn, reserve=work.steps * _RESERVE if len(waiting) > 1 else 0)
                 for search in safety:
                     search.inspect(walk)
                 spent[turn] += before - work.steps
 
-    def _walk(self, search: LoopSearch | None) -> Walk:
+    def _walk(self, search: LoopSearch | None, reserve: float) -> Walk:
+        """Take one walk. A search for a loop leaves ``reserve`` steps, so that it does not starve the others."""
         stepper = self._stepper
         stepper.work.spend(5)
         initial = embed_state(self._model, stepper.model, random_initial_state(self._model, self._random))
         walk = Walk([stepper.vertex(initial)])
         if search is None:
-            walk = self._wander(walk)
-        else:
-            with suppress(ModelFault):  # A predicate need not be defined beyond the bounds.
+            return self._wander(walk)
+
+        stepper.work.steps -= reserve
+        try:
+            with suppress(OutOfWork, ModelFault):  # A predicate need not be defined beyond the bounds.
                 search.attempt(walk)
+        finally:
+            stepper.work.steps += reserve
         return walk
 
     def _wander(self, walk: Walk) -> Walk:
