@@ -26,7 +26,7 @@ def compare(seed: int, engine: str = "explorer") -> Counter[str]:
         near, far = (Found(Plain(written, written.spread + more)) for more in (0, 3))
     except OverflowError:  # too many states for plain Python
         return Counter()
-    run = run_engine(Request(model, threads=1), engine)
+    run = run_engine(Request(model, threads=1, is_bounded=True), engine)
     counts: Counter[str] = Counter()
     for verdict in run.verdicts:
         name, what = verdict.property.replace(" ", "_"), f"{seed}, {engine}: {verdict}\n{text}"
