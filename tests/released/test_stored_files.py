@@ -118,3 +118,25 @@ def test_a_checkpoint_of_a_changed_model_is_refused(
     assert resume(kind) == EXIT_USAGE
     assert "give another directory, or remove this one to begin anew" in capsys.readouterr().err
     assert (kept / kind / "manifest.json").exists()
+
+
+@pytest.mark.parametrize("kept", ["8c3c9ae"], indirect=True)
+def test_a_suite_that_is_true_only_within_its_bound_passes_with_a_warning(
+    kept: Path, capsys: pytest.CaptureFixture[str]
+) -> None:
+    suite = kept / "outbid.toml"
+    recorded = suite.read_text()
+    assert main(["check", "outbid.toml"]) == EXIT_OK
+    assert "conclave run outbid.py" in " ".join(capsys.readouterr().out.split())
+
+    suite.write_text(recorded + "bounded = true\n")
+    assert main(["check", "outbid.toml"]) == EXIT_OK
+    assert "warning" not in capsys.readouterr().out
+
+    for failing in (recorded + "bounded = false\n", recorded.replace("states = 3", "states = 4")):
+        suite.write_text(failing)
+        assert main(["check", "outbid.toml"]) == EXIT_FAILED
+
+    suite.write_text(recorded)
+    main(["check", "outbid.toml", "--record"])
+    assert "bounded = false" in suite.read_text() and '"violated"' in suite.read_text()

@@ -75,7 +75,10 @@ def test_the_page_finds_as_many_states_as_conclave(chromium: Browser, tmp_path: 
     run = check(Bully, n=2, crashes=UNLIMITED, restarts=UNLIMITED)
     assert run.figures is not None
     told = {one["property"]: one["reason"] for one in asked(chromium, "check", {})["verdicts"]}
-    assert told["agreement"] == f"All {run.figures.states} states were explored."
+    assert (
+        told["agreement"]
+        == f"All {run.figures.states} states were explored, up to the horizon: net.count(i, j) < room()."
+    )
     assert "no terminal state is reachable" in told["no stuck state"]
 
 
