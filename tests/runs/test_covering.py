@@ -8,9 +8,9 @@ from itertools import combinations
 import pytest
 
 from conclave import UNLIMITED, check, invariant
-from conclave.checking.cross_check import contradictions
 from conclave.command.main import main
 from conclave.models.bully import Bully
+from conclave.runs.contradictions import contradictions
 from conclave.runs.covering import covers, withdraw_uncovered
 from conclave.runs.limits import WITHOUT_MODEL_ERRORS, Limit, LimitKind
 from conclave.runs.scope_text import Extent, Method

@@ -10,12 +10,13 @@ from types import ModuleType
 import pytest
 
 from conclave.checking import cross_check as module
-from conclave.checking.cross_check import contradictions, run_cross_checks
+from conclave.checking.cross_check import run_cross_checks
 from conclave.checking.run_engine import run_engine
 from conclave.language.election import Election
 from conclave.language.model import Model
 from conclave.models.chang_roberts import ChangRoberts
 from conclave.models.randomized import Randomized
+from conclave.runs.contradictions import contradictions
 from conclave.runs.replay import replay
 from conclave.runs.request import Request
 from conclave.runs.verdict import Outcome, Run, Verdict

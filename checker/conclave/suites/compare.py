@@ -5,10 +5,10 @@ from dataclasses import dataclass, replace
 
 from conclave.base.errors import Position, UsageError
 from conclave.base.numerals import plural
-from conclave.checking.cross_check import contradictions
 from conclave.checking.loading.corrections import Correction, corrections_of
 from conclave.language.diagnostics.warnings import ModelWarning
 from conclave.language.properties import NO_MODEL_ERROR
+from conclave.runs.contradictions import contradictions
 from conclave.runs.election_properties import normalize_property_name, unclaimed_properties
 from conclave.runs.subject import subject_class
 from conclave.runs.verdict import TRUE_INITIALLY, Bound, Outcome, Run, Verdict

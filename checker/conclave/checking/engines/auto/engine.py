@@ -325,7 +325,7 @@ class Portfolio:
 
 def _require_agreement(result: Run, others: list[Verdict]) -> None:
     """Raise ``ConclaveError`` if the explorer's result and the other engines' verdicts cannot all be right."""
-    from conclave.checking.cross_check import contradictions
+    from conclave.runs.contradictions import contradictions
 
     for clash in contradictions(result, others):
         raise ConclaveError(

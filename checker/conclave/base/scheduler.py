@@ -1,0 +1,102 @@
+"""Shares the cores among tasks of which nobody knows how long they take: engines, rows of faults, live runs.
+
+Tasks take turns, and each turn doubles the time that a task has had. The task whose turn ends first, measured in its
+share, comes first. A task that estimates its whole time counts with a fraction of that, which lengthens its turn. So no
+task starves, and one that needs t seconds has them before the others have had more than a fixed multiple of t.
+"""
+
+from __future__ import annotations
+
+import logging
+import math
+import time
+from collections.abc import Callable, Iterable
+from dataclasses import dataclass
+from typing import TYPE_CHECKING, TypeVar
+
+if TYPE_CHECKING:
+    from conclave.base.worker import Worker
+
+FIRST_TURN_SECONDS = 1.0
+TRUST = 8.0
+"""An estimate counts as a turn that is this many times shorter. ``benchmarks.policy`` has the data for both values."""
+
+log = logging.getLogger("conclave.scheduler")
+"""Says what ran when, at the level DEBUG. ``--verbose`` prints it."""
+
+
+@dataclass(eq=False)
+class Task:
+    """Work that competes for the cores.
+
+    share: its time relative to that of other tasks.
+    cores: how many cores it keeps busy.
+    expected_seconds: its own estimate of its whole time.
+    worker: its process, which the scheduler pauses and resumes. Without one, the task obeys ``is_running`` itself.
+    seconds: how long it has had its turns.
+    """
+
+    name: str
+    share: float = 1.0
+    cores: int = 1
+    expected_seconds: float = math.inf
+    worker: Worker | None = None
+    seconds: float = 0.0
+    is_running: bool = False
+
+    @property
+    def end_of_turn(self) -> float:
+        """The value of ``seconds`` at which the present turn ends, or the next one."""
+        end = FIRST_TURN_SECONDS
+        while end <= self.seconds:
+            end *= 2
+        return end
+
+    @property
+    def rank(self) -> float:
+        """The lower, the sooner it works. An estimate cannot be less than the time that has passed."""
+        estimate = max(self.expected_seconds, self.seconds)
+        return min(self.end_of_turn / self.share, estimate / TRUST)
+
+
+T = TypeVar("T", bound=Task)
+
+
+class Scheduler:
+    """Its owner calls ``give_turns`` several times a second."""
+
+    def __init__(self, cores: int, clock: Callable[[], float] = time.perf_counter) -> None:
+        self._cores = cores
+        self._clock = clock
+        self._started = clock()
+        self._counted_until = self._started
+        self._running: list[Task] = []
+
+    def give_turns(self, ready: Iterable[T]) -> list[T]:
+        """Let the first of the tasks work, and return them. Of equal ranks, the earlier task comes first.
+
+        A task that is not ``ready`` is paused. A worker that is attached to a running task begins with the next call.
+        """
+        now = self._clock()
+        for running in self._running:
+            running.seconds += now - self._counted_until
+        self._counted_until = now
+
+        chosen: list[T] = []
+        free_cores = self._cores
+        for task in sorted(ready, key=lambda task: task.rank):
+            if free_cores > 0:
+                chosen.append(task)
+                free_cores -= task.cores
+
+        if chosen and set(chosen) != set(self._running):
+            self.note(f"running: {', '.join(task.name for task in chosen)}")
+        for affected in {*self._running, *chosen}:
+            affected.is_running = affected in chosen
+            if affected.worker is not None:
+                affected.worker.set_paused(not affected.is_running)
+        self._running = list(chosen)
+        return chosen
+
+    def note(self, event: str) -> None:
+        log.debug("%6.1f s  %s", self._counted_until - self._started, event)

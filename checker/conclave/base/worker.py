@@ -1,0 +1,271 @@
+"""Work in another process, which can report, be paused and be ended. It never outlives this process."""
+
+from __future__ import annotations
+
+import fcntl
+import gc
+import os
+import pickle
+import selectors
+import signal
+import socket
+import sys
+import traceback
+import warnings
+import weakref
+from collections.abc import Callable, Iterable, Iterator
+from contextlib import suppress
+from dataclasses import dataclass
+from pathlib import Path
+from typing import Any, NoReturn
+
+from conclave.base.channel import Channel
+from conclave.base.deadline import Cause, GaveUp, OutOfMemory, check_deadlines, uninterrupted
+from conclave.base.errors import ConclaveError, ModelMistake, UsageError
+from conclave.base.parent import end_with_parent
+from conclave.base.waiting import POLL_SECONDS
+
+Work = Callable[[Channel], object]
+
+_IS_LINUX = sys.platform == "linux"
+
+
+class WorkerFailed(ConclaveError):
+    """The work has raised an exception that it should not. The message has the traceback."""
+
+
+class WorkerKilled(GaveUp):
+    """The process has ended before its work, mostly because the system was short of memory."""
+
+    cause = Cause.MEMORY
+
+
+@dataclass(frozen=True)
+class _End:
+    """The last message of a process."""
+
+    problem: Exception | None
+
+
+class Worker:
+    """Calls ``work`` in a copy of this process, with a channel to this one. Raises ``OSError`` if it cannot fork.
+
+    name: what messages call it.
+    memory: the bytes that it may use beyond those that it inherits.
+    is_scheduled: it begins paused. Pausing it also pauses the workers that it starts without this.
+    is_quiet: what it prints is discarded. Otherwise that goes to standard error.
+    """
+
+    def __init__(
+        self, name: str, work: Work, *, memory: int | None = None, is_scheduled: bool = False, is_quiet: bool = True
+    ) -> None:
+        self.name = name
+        self._memory = memory
+        self._inherited_bytes = _resident_bytes(os.getpid())
+        self._has_begun = False
+
+        ours, theirs = socket.socketpair()
+        self._channel = Channel(ours)
+        watched, self._lifeline = socket.socketpair()
+        with theirs, watched, uninterrupted():
+            self.pid = _fork()
+            if self.pid == 0:
+                self._close()
+                _serve(name, work, Channel(theirs), memory, is_quiet)
+
+            self._end = weakref.finalize(self, _kill, self.pid)
+            _workers.add(self)
+            _kill_on_close(watched, self.pid)
+            if is_scheduled:
+                os.setpgid(self.pid, self.pid)
+        if not is_scheduled:
+            self.set_paused(False)
+
+    def __enter__(self) -> Worker:
+        return self
+
+    def __exit__(self, *problem: object) -> None:
+        self.stop()
+
+    @property
+    def is_finished(self) -> bool:
+        """Whether it has been stopped, or all its messages have been read."""
+        return not self._end.alive
+
+    @property
+    def used_memory(self) -> int:
+        """The bytes beyond those that it has inherited. They are known only on Linux."""
+        return max(0, _resident_bytes(self.pid) - self._inherited_bytes)
+
+    def fileno(self) -> int:
+        return self._channel.fileno()
+
+    def send(self, message: object) -> None:
+        """Send a message to a worker that is not paused."""
+        with suppress(ConnectionError):  # it has ended, which ``messages`` reports
+            self._channel.send(message)
+
+    def messages(self) -> Iterator[Any]:
+        """Yield the messages that have arrived, without waiting. After the last one, raise what has ended the work.
+
+        That is its own ``UsageError``, ``ModelMistake`` or ``GaveUp``, else ``WorkerFailed`` or ``WorkerKilled``.
+        """
+        while not self.is_finished and self._has_message():
+            message = self._channel.receive()
+            if not isinstance(message, _End):
+                yield message
+                continue
+
+            self.stop()
+            if message.problem is not None:
+                raise message.problem
+        self._enforce_memory_limit()
+
+    def receive(self) -> Any:
+        """Wait for the next message. Raises like ``messages`` and like ``check_deadlines``."""
+        while not self.is_finished:
+            wait_for_message([self])
+            for message in self.messages():
+                return message
+            check_deadlines()
+        raise WorkerFailed(f"{self.name} has ended without an answer")
+
+    def set_paused(self, is_paused: bool) -> None:
+        if self.is_finished:
+            return
+        if self._has_begun:
+            with suppress(ProcessLookupError, PermissionError):  # it has just ended
+                os.killpg(self.pid, signal.SIGSTOP if is_paused else signal.SIGCONT)
+        elif not is_paused:
+            self._has_begun = True
+            self.send(None)
+
+    def stop(self) -> int | None:
+        """End the process. The first call returns its exit code, which is negative for a signal."""
+        with uninterrupted():
+            code = self._end()
+            self._close()
+        return code
+
+    def _close(self) -> None:
+        self._channel.close()
+        self._lifeline.close()
+
+    def _has_message(self) -> bool:
+        try:
+            return self._channel.has_message()
+        except EOFError:
+            code = self.stop() or 0
+
+        if code == -signal.SIGKILL:
+            raise WorkerKilled(f"the process of {self.name} was killed, by the system if memory was short")
+        how = signal.strsignal(-code) if code < 0 else f"status {code}"
+        raise WorkerKilled(f"the process of {self.name} ended early ({how})")
+
+    def _enforce_memory_limit(self) -> None:
+        if self._memory is None or self.is_finished:
+            return
+        if self.used_memory > self._memory:
+            self.stop()
+            raise OutOfMemory(f"out of memory: {self.name} needs more than {self._memory >> 20} MB")
+
+
+def wait_for_message(workers: Iterable[Worker]) -> None:
+    """Wait until one of the workers has sent something, or it is time to poll the deadlines."""
+    with selectors.DefaultSelector() as selector:
+        for worker in workers:
+            if not worker.is_finished:
+                selector.register(worker, selectors.EVENT_READ)
+        selector.select(POLL_SECONDS)
+
+
+# The process.
+
+_workers: weakref.WeakSet[Worker] = weakref.WeakSet()
+
+
+def _disown_workers() -> None:
+    """A copy of this process must neither end its workers nor keep their lifelines open."""
+    for worker in _workers:
+        worker._end.detach()
+        worker._close()
+
+
+os.register_at_fork(after_in_child=_disown_workers)
+
+
+def _fork() -> int:
+    for stream in (sys.stdout, sys.stderr):
+        stream.flush()
+    with warnings.catch_warnings():
+        warnings.simplefilter("ignore", DeprecationWarning)  # Python warns of any other thread, even one that is idle
+        return os.fork()
+
+
+def _kill_on_close(watched: socket.socket, child: int) -> None:
+    """Have Linux kill the child when the other end is closed, as it is when this process ends in any way.
+
+    That also works if the child is paused, or in native code that holds the GIL. ``PR_SET_PDEATHSIG`` would end the
+    child with the thread that has started it.
+    """
+    if _IS_LINUX:
+        fcntl.fcntl(watched, fcntl.F_SETOWN, child)
+        fcntl.fcntl(watched, fcntl.F_SETSIG, signal.SIGKILL)
+        fcntl.fcntl(watched, fcntl.F_SETFL, os.O_ASYNC)
+
+
+def _kill(child: int) -> int | None:
+    with suppress(ProcessLookupError, ChildProcessError):  # the caller ignores SIGCHLD
+        os.kill(child, signal.SIGKILL)
+        return os.waitstatus_to_exitcode(os.waitpid(child, 0)[1])
+    return None
+
+
+def _resident_bytes(process: int) -> int:
+    try:
+        pages = Path(f"/proc/{process}/statm").read_text().split()[1]
+    except OSError:  # it has ended, or this is not Linux
+        return 0
+    return int(pages) * os.sysconf("SC_PAGE_SIZE")
+
+
+def _serve(name: str, work: Work, channel: Channel, memory: int | None, is_quiet: bool) -> NoReturn:
+    try:
+        gc.freeze()  # the finalizers of the parent's garbage are the parent's to run
+        signal.signal(signal.SIGINT, signal.SIG_IGN)  # the parent handles Ctrl-C
+        signal.signal(signal.SIGTERM, signal.SIG_DFL)
+        if not _IS_LINUX:
+            end_with_parent(os.getppid(), memory)
+        if is_quiet:
+            os.dup2(os.open(os.devnull, os.O_WRONLY), 2)
+        os.dup2(2, 1)
+
+        channel.receive()  # the sign to begin
+        channel.send(_End(_problem_of(name, work, channel)))
+    finally:
+        os._exit(0)  # without the parent's handlers and buffers
+
+
+def _problem_of(name: str, work: Work, channel: Channel) -> Exception | None:
+    """Do the work, and return the exception that the parent is to raise."""
+    try:
+        work(channel)
+    except (UsageError, ModelMistake, GaveUp) as problem:
+        return _portable(problem)
+    except MemoryError:
+        return OutOfMemory(f"{name} ran out of memory")
+    except SystemExit:
+        return ModelMistake("the model ends the process", "leave out what calls exit()")
+    except BaseException:
+        return WorkerFailed(f"{name} has failed:\n{traceback.format_exc().rstrip()}")
+    return None
+
+
+def _portable(problem: UsageError | ModelMistake | GaveUp) -> Exception:
+    """Return the exception, as one of its base class if pickling would change it."""
+    if isinstance(problem, ModelMistake):
+        return ModelMistake(problem.problem, problem.remedy, problem.position)
+    with suppress(Exception):
+        if str(pickle.loads(pickle.dumps(problem))) == str(problem):
+            return problem
+    return UsageError(str(problem)) if isinstance(problem, UsageError) else GaveUp(str(problem))

@@ -1,0 +1,39 @@
+"""The turns of the scheduler, on a clock of the test's own."""
+
+from __future__ import annotations
+
+import math
+from itertools import count, groupby
+from random import Random
+
+import pytest
+
+from conclave.base.scheduler import FIRST_TURN_SECONDS, TRUST, Scheduler, Task
+
+pytestmark = pytest.mark.quick
+TICK = FIRST_TURN_SECONDS / 4
+
+
+def play(tasks, cores, ticks):
+    scheduler = Scheduler(cores, count(0, TICK).__next__)
+    return ["".join(task.name for task in scheduler.give_turns(tasks)) for _ in range(ticks)]
+
+
+def test_each_turn_doubles_the_time_of_a_task():
+    turns = [(name, len(list(ticks))) for name, ticks in groupby(play([Task("a"), Task("b")], 1, 64))]
+    assert turns == [("a", 4), ("b", 4), ("a", 4), ("b", 4), ("a", 8), ("b", 8), ("a", 16), ("b", 16)]
+
+
+def test_a_task_that_expects_to_end_soon_has_its_cores_until_it_is_late():
+    ticks = play([Task("a"), Task("b", cores=2, expected_seconds=FIRST_TURN_SECONDS)], 2, int(4 * TRUST) + 1)
+    assert ticks == ["b"] * int(4 * TRUST) + ["ab"]
+
+
+@pytest.mark.parametrize("seed", range(10))
+def test_no_task_starves_whatever_the_others_promise(seed):
+    random = Random(seed)
+    tasks = [
+        Task(name, random.choice([0.25, 1]), random.choice([1, 2]), random.choice([0, 5, math.inf])) for name in "abcde"
+    ]
+    play(tasks, 2, 4000)
+    assert min(task.seconds for task in tasks) >= max(task.seconds for task in tasks) / (16 * TRUST)
