@@ -91,7 +91,7 @@ class Scheduler:
 
         if chosen and set(chosen) != set(self._running):
             self.note(f"running: {', '.join(task.name for task in chosen)}")
-        for affected in {*self._running, *chosen}:
+        for affected in set[Task]([*self._running, *chosen]):
             affected.is_running = affected in chosen
             if affected.worker is not None:
                 affected.worker.set_paused(not affected.is_running)
