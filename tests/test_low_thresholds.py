@@ -7,7 +7,6 @@ from pathlib import Path
 import pytest
 
 from conclave.base.thresholds import LOW_THRESHOLDS
-from conclave.checking.engines.auto.worker import has_spare_core
 from conclave.checking.loading.find_model import find_model
 from conclave.checking.run_engine import run_engine
 from conclave.runs.request import Request
@@ -69,7 +68,6 @@ def test_a_representative_does_not_leave_the_local_invariant(tmp_path: Path) -> 
     assert compare(ASYMMETRIC_RESETS, tmp_path, ["por"])["por"]
 
 
-@pytest.mark.skipif(not has_spare_core(), reason="the default engine starts no worker on one core")
 @pytest.mark.parametrize("seed", [ASYMMETRIC_RESETS, *map(large, range(12))])
 def test_default_engine_with_all_workers(seed: int, tmp_path: Path) -> None:
     compare(seed, tmp_path, ["default"])

@@ -4,7 +4,6 @@ Each folder in ``engines/`` has an ``engine.py`` with subclasses of ``Engine``. 
 cross-checks discover them through ``engines()``.
 """
 
-import math
 from abc import ABC, abstractmethod
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field
@@ -23,29 +22,15 @@ from conclave.runs.verdict import Run, Verdict
 
 @dataclass(frozen=True)
 class PortfolioRole:
-    """How an engine takes part in the default engine; see ``engines/auto/scheduler.py``.
+    """How an engine takes part in the default engine. ``benchmarks.policy`` has the data behind the shares of time.
 
-    trial_seconds: how long it may work at first without showing progress.
+    time_share: its time relative to that of the others; see ``base/scheduler.py``.
     memory_share: the share of the memory that it may use until the explorer needs that.
-    start_seconds: the explorer's head start, from the start of its search. Most checks end within it.
-    max_idle_seconds: it never works longer than this without showing progress.
-    outlasts_search: whether it is still of use when the explorer has all states.
-    keeps_trial: whether its trial goes on beside a promising engine that needs no lemmas.
-    uses_lemmas: whether its promise rests on the model's lemmas, so that it can tell at once.
-    yields: whether it pauses for a promising engine that needs no lemmas, as long as temporal properties are open.
-    max_promising_seconds: after this much work, its reports of progress count for nothing.
     """
 
-    trial_seconds: float
+    time_share: float
     memory_share: float
-    start_seconds: float = 2.5
-    max_idle_seconds: float = math.inf
-    outlasts_search: bool = False
     options: Mapping[str, Any] = field(default_factory=dict)
-    keeps_trial: bool = False
-    uses_lemmas: bool = False
-    max_promising_seconds: float = math.inf
-    yields: bool = False
 
 
 class Engine(ABC):
@@ -64,9 +49,10 @@ class Engine(ABC):
         """Return whether the engine handles this temporal formula. None stands for state properties."""
         return True
 
-    def can_finish(self, request: Request) -> bool:
-        """Return False if it is clear that the engine will leave one of the properties to the explorer."""
-        return True
+    def decidable(self, request: Request) -> frozenset[str]:
+        """Return the requested properties that it may decide beside the explorer."""
+        chosen = request.selection
+        return chosen.names - {prop.name for prop, formula in chosen.temporal if not self.supports(formula)}
 
     @abstractmethod
     def check(self, request: Request) -> Run:

@@ -11,7 +11,7 @@ from conclave.language.data.sizes import open_sizes
 from conclave.language.diagnostics.warnings import sorted_warnings, warnings_of
 from conclave.language.properties import NO_MODEL_ERROR
 from conclave.runs.covering import withdraw_uncovered
-from conclave.runs.engine_names import EXPLORER
+from conclave.runs.engine_names import AUTO, EXPLORER
 from conclave.runs.limits import ROOM_FOR_DUPLICATES, LimitKind
 from conclave.runs.request import Request
 from conclave.runs.subject import subject_of
@@ -62,7 +62,7 @@ def _validate_options(request: Request, name: str) -> None:
 
 def _look_beyond(request: Request, result: Run) -> Run:
     """Test what holds up to the horizon on runs beyond it. Only a model with rules of its own can be lifted."""
-    if request.is_bounded or request.is_beside_explorer or not subject_of(result.model).has_editable_rules:
+    if request.is_bounded or not subject_of(result.model).has_editable_rules:
         return result
     names = [verdict.property for verdict in result.verdicts if _ends_at_horizon(verdict)]
     if not names:
@@ -148,7 +148,7 @@ def dispatch(request: Request, name: str) -> Run:
 
 def check_with_open_sizes(request: Request, name: str) -> Run:
     """The ``EngineCall`` that subjects get."""
-    if not open_sizes(request.model):
+    if name == AUTO or not open_sizes(request.model):  # each engine of the default finds sizes for itself
         return engines()[name].check(request)
     from conclave.checking.sizes.sizing import check_with_sizing
 

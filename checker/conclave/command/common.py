@@ -1,7 +1,10 @@
 """Exit statuses and arguments shared by the subcommands."""
 
 import argparse
+import sys
 from argparse import ArgumentParser
+from collections.abc import Iterator
+from contextlib import contextmanager
 from typing import TypeAlias
 
 Subcommands: TypeAlias = "argparse._SubParsersAction[ArgumentParser]"
@@ -35,3 +38,26 @@ def add_cluster(command: ArgumentParser) -> None:
         metavar="ADDRESS",
         help="work on all machines of a Ray cluster: auto, local, or its address (see conclave help cluster)",
     )
+
+
+def add_verbose(command: argparse.ArgumentParser) -> None:
+    command.add_argument("--verbose", action="store_true", help="print what runs when, on standard error")
+
+
+@contextmanager
+def showing_turns() -> Iterator[None]:
+    """Print the scheduler's log during the block. This is ``--verbose``."""
+    import logging
+
+    from conclave.base.scheduler import log
+
+    handler = logging.StreamHandler()
+    if sys.stderr.isatty():  # the line of progress is in the way
+        handler.setFormatter(logging.Formatter("\r\x1b[K%(message)s"))
+    log.addHandler(handler)
+    log.setLevel(logging.DEBUG)
+    try:
+        yield
+    finally:
+        log.removeHandler(handler)
+        log.setLevel(logging.NOTSET)

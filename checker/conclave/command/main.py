@@ -17,7 +17,7 @@ from conclave.base.deadline import handle_sigterm
 from conclave.base.errors import ConclaveError, ModelMistake, UsageError
 from conclave.base.parent import end_with_parent
 from conclave.base.version import VERSION
-from conclave.command.common import EXIT_BUG, EXIT_FAILED, EXIT_USAGE
+from conclave.command.common import EXIT_BUG, EXIT_FAILED, EXIT_USAGE, showing_turns
 from conclave.command.dataclass_cache import cache_dataclass_methods
 from conclave.command.defaults import with_defaults
 from conclave.command.streams import prepare_streams
@@ -160,7 +160,8 @@ def _dispatch(args: argparse.Namespace, arguments: Sequence[str]) -> int:
         end_with_parent(os.getppid())
 
     try:
-        return int(args.action(args))
+        with showing_turns() if getattr(args, "verbose", False) else contextlib.nullcontext():
+            return int(args.action(args))
     except SystemExit:  # no subcommand exits by itself
         raise ModelMistake("the model ends the process", "leave out what calls exit()") from None
 

@@ -12,7 +12,7 @@ from conclave.base.deadline import Deadline, GaveUp, time_limit
 from conclave.base.errors import UsageError
 from conclave.checking.engine import engines
 from conclave.checking.run_engine import run_engine
-from conclave.command.common import EXIT_FAILED, EXIT_OK, Subcommands, add_configuration
+from conclave.command.common import EXIT_FAILED, EXIT_OK, Subcommands, add_configuration, add_verbose
 from conclave.command.since_last import PreviousCheck, summarize
 from conclave.command.watch import add_watch
 from conclave.command.write_reports import add_outputs, announce_report, check_targets, write_run
@@ -62,6 +62,7 @@ def add_to(commands: Subcommands) -> None:
     command.add_argument(
         "--debug", action="store_true", help="for an Actor: replay the first counterexample under Python's debugger"
     )
+    add_verbose(command)
     add_watch(command)
     add_outputs(command, "of_run")
     command.set_defaults(action=run)

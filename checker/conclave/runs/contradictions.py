@@ -3,10 +3,13 @@
 from collections.abc import Iterator, Sequence
 from typing import NamedTuple
 
+from conclave.language.data.sizes import size_overrides
 from conclave.language.properties import NO_MODEL_ERROR, Scope
 from conclave.runs.covering import covers
+from conclave.runs.engine_names import EXPLORER
 from conclave.runs.property_selection import state_properties
 from conclave.runs.scope_text import Method
+from conclave.runs.subject import subject_of
 from conclave.runs.verdict import Outcome, Run, Verdict
 
 
@@ -30,6 +33,10 @@ def contradictions(result: Run, cross_checks: Sequence[Verdict]) -> Iterator[Con
     for verdict in cross_checks:
         by_property.setdefault(verdict.property, []).append(verdict)
 
+    for verdict in cross_checks:
+        if scopes.get(verdict.property) is Scope.ALWAYS and _was_missed(result, verdict):
+            yield Contradiction(verdict.property, primary[verdict.property], verdict)
+
     error = primary.get(NO_MODEL_ERROR.name)
     for name, verdicts in by_property.items():
         group = [primary[name], *verdicts] if name in primary else verdicts
@@ -39,6 +46,18 @@ def contradictions(result: Run, cross_checks: Sequence[Verdict]) -> Iterator[Con
             for earlier in group[:k]:
                 if _contradict(later, earlier, scopes.get(name)):
                     yield Contradiction(name, earlier, later)
+
+
+def _was_missed(result: Run, verdict: Verdict) -> bool:
+    """Return whether the explorer has searched as deep as an invariant's counterexample without finding one."""
+    if verdict.outcome is not Outcome.VIOLATED or verdict.trace is None or verdict.beyond or result.figures is None:
+        return False
+    if size_overrides(verdict.trace.model) != size_overrides(result.model):  # the run may need larger sizes
+        return False
+
+    is_open = any(v.property == verdict.property and v.engine == EXPLORER and v.cause for v in result.verdicts)
+    is_comparable = subject_of(result.model).has_compiled_steps  # a live run has other steps than a search
+    return is_open and is_comparable and len(verdict.trace) < result.figures.depth
 
 
 def _contradict(a: Verdict, b: Verdict, scope: Scope | None) -> bool:

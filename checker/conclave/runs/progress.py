@@ -43,8 +43,6 @@ class Progress:
     """False if the explorer's states will probably not fit into memory."""
     runs: int = 0
     """The number of live runs that have ended."""
-    has_proof: bool = False
-    """Whether the engine has found a proof of all that it was asked, and only has to confirm it."""
 
 
 ProgressCallback = Callable[[Progress], None]

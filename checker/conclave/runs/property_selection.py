@@ -46,6 +46,14 @@ class PropertySelection:
     errors: bool
     left_out: Mapping[str, str]
 
+    @property
+    def names(self) -> frozenset[str]:
+        """The names of all that is requested."""
+        names = [prop.name for prop in self.states] + [prop.name for prop, _ in self.temporal]
+        if self.errors:
+            names.append(NO_MODEL_ERROR.name)
+        return frozenset(names)
+
 
 def select_properties(model: Model, names: Sequence[str] = ()) -> PropertySelection:
     """Select the named properties, or by default all that the model claims. Lemmas are selected only by name.

@@ -14,7 +14,7 @@ from typing import TYPE_CHECKING, Any, NamedTuple, NoReturn
 from conclave.base.deadline import Cause
 from conclave.base.errors import ModelFault, Position, UsageError
 from conclave.base.numerals import plural
-from conclave.language.data.sizes import Overflow
+from conclave.language.data.sizes import Overflow, size_overrides
 from conclave.language.diagnostics.warnings import ModelWarning
 from conclave.language.model import Model
 from conclave.language.parameter_text import format_title
@@ -382,14 +382,17 @@ class Run:
 
     @property
     def in_other_instances(self) -> dict[str, Model]:
-        """The model of each property whose counterexample has another number of nodes, or is a live run."""
-        models = {verdict.property: verdict.trace.model for verdict in self.verdicts if verdict.trace is not None}
-        n = self.model.parameters.get("n")
-        return {
-            name: model
-            for name, model in models.items()
-            if model.parameters.get("n") != n or (model is not self.model and not subject_of(model).can_share_traces)
-        }
+        """The model of each property whose counterexample has other nodes or sizes, or is a live run."""
+        return {v.property: v.trace.model for v in self.verdicts if v.trace is not None and self._is_elsewhere(v)}
+
+    def _is_elsewhere(self, verdict: Verdict) -> bool:
+        model = self.model if verdict.trace is None else verdict.trace.model
+        if model is self.model:
+            return False
+        if model.parameters.get("n") != self.model.parameters.get("n") or not subject_of(model).can_share_traces:
+            return True
+        has_own_sizes = subject_of(model).has_compiled_steps and not verdict.beyond
+        return has_own_sizes and size_overrides(model) != size_overrides(self.model)
 
     @property
     def with_traces(self) -> list[Verdict]:

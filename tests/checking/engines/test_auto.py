@@ -2,23 +2,26 @@
 
 from __future__ import annotations
 
+import os
 import signal
 import time
 
 import pytest
 
 from conclave import Map, Model, Param, Range, invariant, rule, when
-from conclave.base.deadline import Cause, Deadline, time_limit
+from conclave.base.deadline import Cause, Deadline
 from conclave.base.errors import ConclaveError
 from conclave.checking.engines.auto import engine as auto
-from conclave.checking.engines.auto.engine import Portfolio
-from conclave.checking.engines.auto.scheduler import Schedule
-from conclave.checking.engines.auto.worker import WorkerVerdict
+from conclave.checking.engines.auto import portfolio, worker
+from conclave.checking.engines.auto.portfolio import Portfolio
+from conclave.checking.engines.auto.race import Race
 from conclave.checking.engines.explorer.engine import ExplorerEngine
 from conclave.checking.run_engine import run_engine
+from conclave.checking.serialization import to_bytes
 from conclave.checking.verdicts import states
 from conclave.checking.verdicts.states import exploration_result
 from conclave.checking.verdicts.unknown import all_unknown
+from conclave.command.main import main
 from conclave.compiler import size_limits
 from conclave.models.chang_roberts import ChangRoberts
 from conclave.models.randomized import Randomized
@@ -55,15 +58,19 @@ class Counting(Model):
 
 
 def only(monkeypatch: pytest.MonkeyPatch, *names: str) -> None:
-    """Let these engines work beside the explorer from the start, whatever the forecast says."""
-    monkeypatch.setattr(auto, "schedule", lambda *_: Schedule(frozenset(names)))
+    """Let these engines work first, and the explorer when they have no more to say."""
+    all_entrants = portfolio.entrants_for
+    monkeypatch.setattr(
+        portfolio, "entrants_for", lambda request: [e for e in all_entrants(request) if e.name in names]
+    )
+    monkeypatch.setattr(Portfolio, "_is_explorer_enough", lambda _: False)
+    monkeypatch.setattr(Race, "tasks", lambda race: race.useful or [race.explorer])
 
 
 @pytest.fixture
 def at_once(monkeypatch: pytest.MonkeyPatch) -> None:
     """Bounded search begins with the explorer, on any machine, and no other engine does."""
     only(monkeypatch, "bmc")
-    monkeypatch.setattr(auto, "has_spare_core", lambda: True)
 
 
 def test_the_explorer_is_enough_where_it_soon_gets_to_the_end() -> None:
@@ -100,7 +107,7 @@ class Patient(ExplorerEngine):
 
 @pytest.mark.usefixtures("at_once")
 def test_a_deep_model_error_does_so_too() -> None:
-    run = Portfolio(Request(Counting(places=2), "model", ["no model error"], MUCH)).check(Patient())
+    run = Portfolio(Request(Counting(places=2), "model", ["no model error"], MUCH)).check(Patient().check)
     found = run.verdict("no model error")
     assert (found.outcome, found.engine) == (Outcome.MODEL_ERROR, "bmc")
     assert found.trace is not None and len(found.trace) == 22
@@ -120,45 +127,66 @@ class Swift(ExplorerEngine):
 
 
 def test_the_explorer_chooses_among_the_shortest_counterexamples_in_peace() -> None:
-    run = Portfolio(Request(Greedy(n=2), "model", ["uniqueness"], MUCH)).check(Swift())
+    run = Portfolio(Request(Greedy(n=2), "model", ["uniqueness"], MUCH)).check(Swift().check)
     assert run.verdict("uniqueness").reason == "goes on"
 
 
 def test_options_select_the_explorer_alone(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(auto, "PortfolioWorker", None)
-    monkeypatch.setattr(auto, "has_spare_core", lambda: True)
+    monkeypatch.setattr(auto, "Portfolio", None)
     for more in ({"options": {"exhaustive": True}}, {"has_company": True}, {"threads": 1}, {"memory": MEMORY}):
         asked: dict[str, object] = {"memory": MUCH, **more}
         assert run_engine(Request(ChangRoberts(n=2), **asked), "auto").holds  # type: ignore[arg-type]
 
 
 def bmc_says(monkeypatch: pytest.MonkeyPatch, outcome: Outcome) -> None:
-    """Let a stand-in for the worker say this of uniqueness, as soon as the portfolio is made."""
-    trace = run_engine(Request(Greedy(n=2))).verdict("uniqueness").trace if outcome is Outcome.VIOLATED else None
-    create = Portfolio.__init__
+    """Let a stand-in for bounded search say this of uniqueness before the explorer begins."""
+    only(monkeypatch, "bmc")
+    answer = worker.Answer("uniqueness", outcome, to_bytes(Verdict("uniqueness", outcome, "", "bmc")))
+    monkeypatch.setattr(worker, "_answer", lambda request, engine, channel: channel.send(answer))
 
-    def with_answer(self: Portfolio, request: Request) -> None:
-        create(self, request)
-        self._received.append(WorkerVerdict("uniqueness", outcome, b""))
 
-    monkeypatch.setattr(Portfolio, "__init__", with_answer)
-    monkeypatch.setattr(auto, "decode", lambda *_: Verdict("uniqueness", outcome, "", "bmc", trace=trace))
+def test_an_exception_in_an_engine_is_a_bug_with_its_traceback(monkeypatch, capsys) -> None:
+    only(monkeypatch, "bmc")
+    monkeypatch.setattr(worker, "dispatch", lambda *_: 1 / 0)
+    assert main(["run", "bully", "n=2", "--memory", "2G"]) == 3
+    printed = capsys.readouterr().err
+    assert "bmc has failed" in printed and "ZeroDivisionError" in printed
+
+
+def test_an_unknown_names_a_killed_engine_and_the_next_command(monkeypatch) -> None:
+    def die_or_wait(request, engine):
+        os.kill(os.getpid(), signal.SIGKILL) if engine == "bmc" else time.sleep(600)
+
+    only(monkeypatch, "bmc", "every-n")
+    monkeypatch.setattr(Race, "tasks", lambda race: race.useful if len(race.useful) == 2 else [race.explorer])
+    monkeypatch.setattr(worker, "dispatch", die_or_wait)
+    request = Request(ChangRoberts(n=9), "chang-roberts", ["uniqueness"], MUCH, threads=2)
+    run = Portfolio(request).check(lambda asked: all_unknown(asked, "explorer", Stop(Cause.TIME, "out of time")))
+    reason = run.verdict("uniqueness").reason
+    assert "the process of bmc was killed" in reason and "every-n for" in reason
+    assert run.notes == ("most promising: conclave run chang-roberts n=9 --engine every-n --property uniqueness",)
+
+
+def test_verbose_shows_what_ran_when(monkeypatch, capsys) -> None:
+    only(monkeypatch, "bmc")
+    assert main(["run", "bully", "n=2", "--property", "uniqueness", "--memory", "2G", "--verbose"]) == 0
+    events = [line.partition(" s  ")[2] for line in capsys.readouterr().err.splitlines() if " s  " in line]
+    assert events[:3] == ["running: explorer", "running: bmc", "bmc: uniqueness holds"]
 
 
 class Late(Patient):
     """An explorer that the time limit has to interrupt."""
 
     def check(self, request: Request) -> Run:
-        while True:
-            time.sleep(0.01)
+        self.deadline.started -= 3600
+        raise KeyboardInterrupt
 
 
 def test_a_violation_is_reported_although_the_explorer_times_out(monkeypatch: pytest.MonkeyPatch) -> None:
     bmc_says(monkeypatch, Outcome.VIOLATED)
-    monkeypatch.setattr(auto, "has_spare_core", lambda: True)
-    request = Request(Greedy(n=2), memory=MUCH, deadline=Deadline(0.01))
-    with time_limit(request.deadline):
-        run = Portfolio(request).check(Late())
+    request = Request(Greedy(n=2), memory=MUCH, deadline=Deadline(3600))
+    monkeypatch.setattr(Late, "deadline", request.deadline, raising=False)
+    run = Portfolio(request).check(Late().check)
     assert run.verdict("uniqueness").outcome is Outcome.VIOLATED
     assert "out of time" in run.verdict("validity").reason
 
@@ -168,7 +196,6 @@ def test_the_two_may_not_contradict_each_other(
     model: type[Model], outcome: Outcome, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     bmc_says(monkeypatch, outcome)
-    monkeypatch.setattr(auto, "has_spare_core", lambda: True)
     with pytest.raises(ConclaveError, match="explorer and bmc contradict each other about uniqueness"):
         run_engine(Request(model(n=2), memory=MUCH), "auto")
 

@@ -4,25 +4,25 @@ from __future__ import annotations
 
 import json
 import sys
-import time
 from dataclasses import replace
-from pathlib import Path
 
 import pytest
 
 from conclave import Map, Model, Network, Range, Var, eventually, invariant, receive, rule, temporal, when
 from conclave.base.deadline import Cause, Deadline
-from conclave.checking.engines.auto import engine as auto
-from conclave.checking.engines.auto import scheduler, worker
-from conclave.checking.engines.auto.worker import PortfolioWorker
+from conclave.checking.engines.auto import portfolio as auto
+from conclave.checking.engines.auto import worker
+from conclave.checking.engines.auto.race import Race
 from conclave.checking.engines.explorer import graph_analysis
-from conclave.checking.loading.find_model import find_model
 from conclave.checking.run_engine import run_engine
+from conclave.checking.verdicts.unknown import all_unknown
 from conclave.command.as_json import run_as_dict
+from conclave.command.main import main
 from conclave.models.randomized import Randomized
 from conclave.runs.progress import Progress
 from conclave.runs.request import Request
-from conclave.runs.verdict import Outcome
+from conclave.runs.verdict import Outcome, Stop
+from tests.checking.engines.test_auto import Patient, only
 
 
 class Dials(Model):
@@ -55,19 +55,12 @@ class Dials(Model):
         return eventually(self.is_done)
 
 
-@pytest.fixture(autouse=True)
-def bdd_at_once(monkeypatch) -> None:
-    monkeypatch.setattr(auto, "schedule", lambda *_: scheduler.Schedule(frozenset({"bdd"})))
-    monkeypatch.setattr(auto, "has_spare_core", lambda: True)
-
-
 def request(names: list[str]) -> Request:
-    """A second process proves things only of a model whose file it knows to be the same."""
-    return Request(find_model(f"{__file__}:Dials")(), "model", names, 2 << 30, Deadline(100))
+    return Request(Dials(), "model", names, 2 << 30)
 
 
 def test_the_search_ends_when_bdds_have_decided_all(monkeypatch) -> None:
-    monkeypatch.setattr(auto, "schedule", lambda *_: scheduler.Schedule(frozenset({"bdd"}), explorer_waits=True))
+    only(monkeypatch, "bdd")
     run = run_engine(request(["in range", "ends"]), "auto")
     for name in ("in range", "ends"):
         assert (run.verdict(name).outcome, run.verdict(name).engine) == (Outcome.HOLDS, "bdd")
@@ -76,38 +69,33 @@ def test_the_search_ends_when_bdds_have_decided_all(monkeypatch) -> None:
 
 
 def test_it_stops_if_open_properties_need_more_states_than_will_fit(monkeypatch) -> None:
-    start = worker.PortfolioWorker
-
-    def silent_on_errors(request, engine, memory, on_verdict):
-        return start(request, engine, memory, lambda sent: sent.property == "no model error" or on_verdict(sent))
-
-    monkeypatch.setattr(auto, "PortfolioWorker", silent_on_errors)
+    only(monkeypatch, "bdd")
+    monkeypatch.setattr(worker, "covers", lambda verdict: verdict.property != "no model error")
     run = run_engine(request([]), "auto")
     assert run.verdict("ends").outcome is Outcome.HOLDS
     assert run.verdict("no model error").cause is auto.TOO_MANY_STATES.cause
     assert run.verdict("no model error").reason.startswith(auto.WILL_NOT_FIT)
 
 
-def test_no_graph_is_built_for_properties_that_others_have_refuted() -> None:
-    portfolio = auto.Portfolio(Request(Randomized(n=3), "randomized", ["uniqueness", "termination"]))
-    portfolio._received.append(worker.WorkerVerdict("termination", Outcome.VIOLATED, b""))
-    portfolio._stop_if_decided()
-    assert portfolio._deadline.remaining is None
-    portfolio._progress = replace(portfolio._progress, has_all_states=True)
-    portfolio._stop_if_decided()
-    assert portfolio._deadline.remaining == 0
+def test_no_graph_is_built_for_properties_that_others_have_refuted(monkeypatch) -> None:
+    def search(asked):
+        assert asked.deadline.remaining is None
+        asked.on_progress(Progress("", 9, 9, 2, 0, 0, asked.memory, 1.0, 1.0, has_all_states=True))
+        assert asked.deadline.remaining == 0
+        return Patient().check(asked)
+
+    only(monkeypatch, "simulate")
+    monkeypatch.setattr(Race, "tasks", lambda race: race.useful if "termination" in race.undecided else [race.explorer])
+    run = auto.Portfolio(Request(Randomized(n=3), "randomized", ["uniqueness", "termination"], 2 << 30)).check(search)
+    assert run.violated["termination"].engine == "simulate"
 
 
-@pytest.mark.skipif(not Path("/proc/self/stat").exists(), reason="it reads the state of a process")
-def test_a_worker_can_be_paused_and_stopped_while_it_is_paused() -> None:
-    beside = worker.PortfolioWorker(request(["in range"]), "explorer", 1 << 30, print)
-    stat = Path(f"/proc/{beside._process._process.pid}/stat")
-    for is_paused in (True, False, True):
-        beside.set_paused(is_paused)
-        while (stat.read_text().rpartition(")")[2].split()[0] == "T") is not is_paused:
-            time.sleep(0.01)
-    beside.stop()
-    assert beside.is_finished
+def test_the_others_go_on_if_the_explorer_runs_out_of_memory(monkeypatch) -> None:
+    only(monkeypatch, "bdd")
+    monkeypatch.setattr(Race, "tasks", lambda race: [race.explorer, *race.useful])
+    full = Stop(Cause.MEMORY, "out of memory")
+    run = auto.Portfolio(request(["in range"])).check(lambda asked: all_unknown(asked, "explorer", full))
+    assert run.holds and run.verdict("in range").engine == "bdd"
 
 
 def test_the_building_of_a_graph_ends_at_the_deadline() -> None:
@@ -126,7 +114,7 @@ def test_the_building_of_a_graph_ends_at_the_deadline() -> None:
 @pytest.mark.parametrize("engine", ["explorer", "auto"])
 def test_the_time_may_end_at_any_call_after_the_search(engine, monkeypatch) -> None:
     """The alarm strikes at the k-th call of a function, and again and again, as it does on a busy machine."""
-    monkeypatch.setattr(auto, "schedule", lambda *_: scheduler.Schedule())
+    only(monkeypatch)
     asked = Request(Randomized(n=2), "randomized", ["uniqueness", "termination"], 2 << 30)
     states, analyze, ended = run_engine(asked).figures.states, graph_analysis.analyze_graph, 0
     for calls in (2**k for k in range(14)):
@@ -200,20 +188,36 @@ def test_an_unfinished_search_keeps_its_counts_if_the_alarm_follows(engine, monk
     def alarm(*_) -> None:
         raise KeyboardInterrupt
 
-    monkeypatch.setattr(auto, "schedule", lambda *_: scheduler.Schedule())
+    only(monkeypatch)
     monkeypatch.setattr(graph_analysis, "analyze_graph", alarm)
-    monkeypatch.setattr(auto, "Deadline", lambda *_: deadline)
+    monkeypatch.setattr(auto, "Deadline", lambda *_, **__: deadline)
     run = run_engine(replace(request([]), deadline=deadline, on_progress=end_the_time), engine)
     assert run.figures.states > 0 and "in the frontier" in run.verdict("in range").reason
     assert run.verdict("ends").cause is Cause.TIME
 
 
-def test_a_model_in_a_package_that_is_not_on_the_path_reaches_a_worker(tmp_path) -> None:
-    package = tmp_path / "protocols_elsewhere"
-    package.mkdir()
-    (package / "__init__.py").touch()
-    (package / "ring.py").write_text("from conclave.models.ring import Ring\nclass Mine(Ring): ...\n")
-    received, request = [], Request(find_model(str(package / "ring.py"))(n=3), properties=["uniqueness"])
-    worker = PortfolioWorker(request, "por", 4 << 30, received.append)
-    worker._thread.join()
-    assert [(verdict.property, verdict.outcome) for verdict in received] == [("uniqueness", Outcome.HOLDS)]
+def test_a_class_without_a_module_of_its_own_reaches_a_worker(monkeypatch) -> None:
+    class Local(Dials):
+        pass
+
+    only(monkeypatch, "bdd")
+    assert run_engine(replace(request(["in range"]), model=Local()), "auto").verdict("in range").engine == "bdd"
+
+
+@pytest.mark.parametrize("engine", ["simulate", "bmc", "bdd", "por", "induction"])
+def test_no_answer_is_about_sizes_that_are_too_small(engine, monkeypatch, tmp_path, capsys) -> None:
+    only(monkeypatch, engine)
+    page = tmp_path / "report.html"
+    assert main(["run", f"{__file__}:Climb", "--property", "low", "--memory", "2G", "--report", str(page)]) == 1
+    assert "violated in 6 steps" in capsys.readouterr().out and page.exists()
+
+
+class Overshoot(Climb):
+    height = Var(Range(8))
+
+
+@pytest.mark.parametrize("engine", ["simulate", "bmc", "bdd", "induction"])
+def test_a_model_error_that_is_found_first_hides_no_violation(engine, monkeypatch) -> None:
+    only(monkeypatch, engine)
+    run = run_engine(Request(Overshoot(), memory=2 << 30), "auto")
+    assert [verdict.outcome for verdict in run.verdicts] == [Outcome.MODEL_ERROR, Outcome.VIOLATED]

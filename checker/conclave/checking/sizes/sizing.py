@@ -35,7 +35,7 @@ from conclave.language.data.sizes import (
 from conclave.language.model import Model
 from conclave.language.network import Order, fifo_networks
 from conclave.language.properties import NO_MODEL_ERROR
-from conclave.runs.engine_names import AUTO, BDD, EXPLORER, POR
+from conclave.runs.engine_names import BDD, EXPLORER, POR
 from conclave.runs.pumping import find_pump
 from conclave.runs.request import Request
 from conclave.runs.subject import subject_of
@@ -66,7 +66,7 @@ def check_with_sizing(request: Request, engine: str) -> Run:
     """Run an engine on a model with open sizes, enlarging them until they suffice."""
     reject_open_iteration(request.model)
     chosen = request.selection
-    if engine in (EXPLORER, AUTO, POR) or chosen.errors or not chosen.temporal or "certificate" in request.options:
+    if engine in (EXPLORER, POR) or chosen.errors or not chosen.temporal or "certificate" in request.options:
         return _SizeSearch(request, engine).check()
 
     # A lasso search ignores failing steps, so overflows must be checked separately.
@@ -164,7 +164,7 @@ class _SizeSearch:
             links = fifo_networks(model)
             longer = {name: max(size, _FIRST_CAPACITY) for name, size in _values(model).items() if name in links}
             model = resized(model, longer)
-        elif self._engine in (EXPLORER, AUTO) and (guess := _guess_capacities(self._request)):
+        elif self._engine == EXPLORER and (guess := _guess_capacities(self._request)):
             with suppress(ModelMistake):
                 return self._search(resized(model, guess))
 
@@ -272,7 +272,7 @@ class _SizeSearch:
         """Handle an infinite state space: search for shallow violations, and report the rest as unknown."""
         self._growth_reason = reason
         requested = {prop.name for prop in self._request.selection.states}
-        explores = self._engine in (AUTO, EXPLORER)
+        explores = self._engine == EXPLORER
         options = {} if explores else self._request.options
 
         for _ in range(_PROBE_ROUNDS):

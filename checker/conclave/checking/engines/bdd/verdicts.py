@@ -159,7 +159,7 @@ class BddCheck:
         is_promising = is_compact and not self._request.model.counting
         self._report_progress(f"decision diagrams, {encoding}", is_promising, nodes)
 
-    def _report_progress(self, phase: str, is_promising: bool, nodes: int, has_proof: bool = False) -> None:
+    def _report_progress(self, phase: str, is_promising: bool, nodes: int) -> None:
         request = self._request
         seconds = self._request.deadline.elapsed
         if request.on_progress and (phase != self._phase or seconds > self._reported_at + _PROGRESS_SECONDS):
@@ -179,7 +179,6 @@ class BddCheck:
                 activity=phase,
                 left_out=self._left_out,
                 is_promising=is_promising,
-                has_proof=has_proof,
             )
             request.on_progress(progress)
 
@@ -199,8 +198,7 @@ class BddCheck:
         names = [p.name for p in self._errors if p.name in prover.open and not subject.may_overflow]
         names += proved.proof.arguments
 
-        has_proof = {*prover.open} <= {*names, NO_MODEL_ERROR.name}
-        self._report_progress("Z3 confirms a proof", is_promising=True, nodes=0, has_proof=has_proof)
+        self._report_progress("Z3 confirms a proof", is_promising=True, nodes=0)
         self._audit.confirm((), self._request.deadline.elapsed)  # its random runs come first: Z3 may use up the time
         limits = self._confirmation_limits(prover, names)
         # A certificate needs the script even if Z3's time ends, so it is then built outside that limit.

@@ -42,25 +42,13 @@ class EveryNEngine(Engine):
     name = EVERY_N
     summary = "proofs for every number of nodes (ignores n=)"
     options = (CERTIFICATE,)
-    role = PortfolioRole(
-        trial_seconds=30,
-        memory_share=0.25,
-        max_idle_seconds=120,
-        outlasts_search=True,
-        uses_lemmas=True,
-        max_promising_seconds=60,
-        yields=True,  # it uses all cores, and is slow with liveness
-    )
+    role = PortfolioRole(time_share=1, memory_share=0.25)
 
     def supports(self, formula: Formula | None) -> bool:
         return formula is None
 
-    def can_finish(self, request: Request) -> bool:
-        """Return whether the model states lemmas and arguments for liveness, and model errors are not asked about."""
-        model = request.model
-        chosen = request.selection
-        is_argued = all(_has_argument(model, prop.name, is_temporal=True) for prop, _ in chosen.temporal)
-        return bool(model.lemma_names) and is_argued and not chosen.errors
+    def decidable(self, request: Request) -> frozenset[str]:
+        return frozenset(_provable(request))
 
     def check(self, request: Request) -> Run:
         with sharing_work(cores_for_proofs(request, _is_promising)):
@@ -71,21 +59,11 @@ class EveryNEngine(Engine):
     def _prove_in_turn(self, request: Request) -> Run:
         """Report each proof as soon as it is tested. A counterexample would be about another number of nodes."""
         model = request.model
-        if "n" not in model.declared_parameters:
-            return timed_run(request, model, (), ())
-
-        chosen = request.selection
-        states = [prop for prop in chosen.states if prop.is_plain]
-        invariants = [prop.name for prop in states if prop.scope is Scope.ALWAYS]
-        liveness = [prop.name for prop, _ in chosen.temporal] + [p.name for p in states if p.name not in invariants]
-
         termination = TerminationVerdicts(request, self._builder(model), BUG_NOTICE)
         verdicts = []
         is_promising = _is_promising(request)
-        for name in [*invariants, *liveness]:
-            state = next((prop for prop in states if prop.name == name), None)
-            if name in liveness and not _has_argument(model, name, is_temporal=state is None):
-                continue
+        for name in _provable(request):
+            state = next((prop for prop in request.selection.states if prop.name == name), None)
             if state is not None and _is_vacuous(model, state):
                 continue  # the other engines say so
 
@@ -206,11 +184,17 @@ def _is_promising(request: Request) -> bool:
     return bool(request.model.lemma_names)
 
 
-def _has_argument(model: Model, name: str, is_temporal: bool) -> bool:
-    """Return whether the model says why a property about the ends of runs holds."""
-    if is_temporal:
-        return bool(marked_names(type(model), MEASURE))
-    return has_dedicated_lemma(model, name)
+def _provable(request: Request) -> list[str]:
+    """Return the invariants, and then those properties about the ends of runs of which the model says why they hold."""
+    model = request.model
+    if "n" not in model.declared_parameters:
+        return []
+
+    states = [prop for prop in request.selection.states if prop.is_plain]
+    names = [prop.name for prop in states if prop.scope is Scope.ALWAYS]
+    if marked_names(type(model), MEASURE):
+        names += [prop.name for prop, _ in request.selection.temporal]
+    return names + [prop.name for prop in states if prop.name not in names and has_dedicated_lemma(model, prop.name)]
 
 
 def _is_vacuous(model: Model, prop: Property) -> bool:

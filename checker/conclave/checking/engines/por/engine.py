@@ -32,14 +32,7 @@ _MIN_FORECAST_STATES = 50_000
 _FORECAST_SLOPE = 5
 """A low value of the slope that ``runs/forecast.py`` fits, for which the explorer has too few samples here."""
 
-_ROLE = PortfolioRole(
-    trial_seconds=18,
-    memory_share=0.25,
-    start_seconds=1.5,
-    max_idle_seconds=60,
-    options={REDUCED_ONLY.name: True},
-    keeps_trial=True,  # it shows progress only after its proof, and a waiting explorer leaves it a core
-)
+_ROLE = PortfolioRole(time_share=1, memory_share=0.25, options={REDUCED_ONLY.name: True})
 
 
 class _Answered(BaseException):
@@ -61,10 +54,12 @@ class PartialOrderEngine(Engine):
     options = (NO_SYMMETRY, REDUCED_ONLY)
     role = _ROLE if has_bdd_library() else None
 
-    def can_finish(self, request: Request) -> bool:
-        """Return False if the capacity of a link has to be checked."""
+    def decidable(self, request: Request) -> frozenset[str]:
+        """The reduction keeps links short, so it cannot tell whether a given capacity suffices."""
         declared = fifo_networks(request.model) - {size.name for size in open_sizes(request.model)}
-        return not (request.selection.errors and declared)
+        if declared:
+            return request.selection.names - {NO_MODEL_ERROR.name}
+        return request.selection.names
 
     def check(self, request: Request) -> Run:
         require_bdd_library()

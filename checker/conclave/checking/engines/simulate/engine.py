@@ -18,7 +18,7 @@ from conclave.base.numerals import format_count, plural
 from conclave.checking.engine import Engine, PortfolioRole
 from conclave.checking.verdicts.states import inapplicable_properties
 from conclave.checking.verdicts.unknown import compilation_stopped
-from conclave.language.formulas.formula import is_ctl
+from conclave.language.formulas.formula import Formula, is_ctl
 from conclave.language.parameter_text import shown_parameters
 from conclave.language.properties import NO_MODEL_ERROR, Property, TemporalProperty
 from conclave.runs.engine_names import SIMULATE
@@ -204,9 +204,10 @@ class SimulateEngine(Engine):
     name = SIMULATE
     summary = "random runs of large models: finds violations, proves nothing"
     options = (RUNS, STEPS, SEED)
-    role = PortfolioRole(
-        trial_seconds=12, memory_share=0.125, start_seconds=10, max_idle_seconds=20, options={RUNS.name: 10**12}
-    )
+    role = PortfolioRole(time_share=1, memory_share=0.125, options={RUNS.name: 10**12})
+
+    def supports(self, formula: Formula | None) -> bool:
+        return formula is None or not is_ctl(formula)
 
     def check(self, request: Request) -> Run:
         from conclave.compiler.compile import compile_model

@@ -399,7 +399,7 @@ class BoundedSearchEngine(SymbolicEngine):
     name = BOUNDED
     summary = "bounded model checking up to --depth, with Z3 or CaDiCaL"
     options = (*SymbolicEngine.options, TRY_PROOFS)
-    role = PortfolioRole(trial_seconds=15, memory_share=0.25, options={TRY_PROOFS.name: True})
+    role = PortfolioRole(time_share=0.5, memory_share=0.25, options={TRY_PROOFS.name: True})
 
     def stages(self, request: Request, full: Effort) -> list[tuple[str, Effort]]:
         """Start with small depths, so that a hard property does not delay the others."""
@@ -424,18 +424,10 @@ class InductionEngine(SymbolicEngine):
     name = INDUCTION
     summary = "k-induction with the model's lemmas; liveness if all runs end"
     options = (*SymbolicEngine.options, NO_LEMMAS)
-    role = PortfolioRole(
-        trial_seconds=30,
-        memory_share=0.25,
-        outlasts_search=True,
-        uses_lemmas=True,
-        max_promising_seconds=90,
-    )
+    role = PortfolioRole(time_share=0.25, memory_share=0.25)
 
-    def can_finish(self, request: Request) -> bool:
-        """Return whether the model states lemmas, and the proof saves the explorer its search or its graph."""
-        chosen = request.selection
-        return _has_usable_lemmas(request.model) and (bool(chosen.temporal) or not chosen.errors)
+    def decidable(self, request: Request) -> frozenset[str]:
+        return request.selection.names - {NO_MODEL_ERROR.name}
 
     def check(self, request: Request) -> Run:
         from conclave.checking.engines.symbolic.lemma_verdicts import provable_formulas

@@ -1,0 +1,73 @@
+"""Replays the policy of the default engine on recorded engines, and runs nothing: ``python -m benchmarks.policy``.
+
+Change a share or a constant of the scheduler, and see at once what that does to forty questions on two cores.
+An engine that gets more time than was recorded goes on as it last reported, and decides nothing.
+"""
+
+from __future__ import annotations
+
+import argparse
+import math
+from collections.abc import Mapping
+from itertools import count
+
+from benchmarks.default import Row, print_rows
+from benchmarks.questions import HELD_OUT
+from benchmarks.recording import Recording, load
+from conclave.base.scheduler import Scheduler
+from conclave.checking.engine import engines
+from conclave.checking.engines.auto.race import Entrant, Race
+from conclave.runs.engine_names import BDD, EXPLORER
+
+CORES = 2
+SPEED_UP = 1.5
+"""How much faster a search or a proof from lemmas is if it has both cores."""
+START_SECONDS = 0.3
+_TICK = 0.1
+_MAX_TICKS = 2000
+
+
+def replay(recordings: Mapping[str, Recording], only: str = "") -> float:
+    """Return the seconds until the question is decided, by all engines or by ``only`` one."""
+    entrants = [
+        Entrant(name, engine.role.time_share, decidable=frozenset(recordings[name].decidable))
+        for name, engine in engines().items()
+        if engine.role is not None and name in recordings
+    ]
+    race = Race(recordings[EXPLORER].decidable, entrants)
+    scheduler = Scheduler(CORES, count(0, _TICK).__next__)
+    work = dict.fromkeys(recordings, 0.0)
+
+    for tick in range(_MAX_TICKS):
+        if not race.undecided:
+            return START_SECONDS + tick * _TICK
+
+        forecast = recordings[EXPLORER].estimate_at(work[EXPLORER], 0.0)
+        race.take_forecast(race.explorer.seconds, math.inf if forecast is None else forecast / SPEED_UP)
+        running = scheduler.give_turns(task for task in race.tasks() if only in ("", task.name))
+        for task in running:
+            recording = recordings[task.name]
+            is_parallel = len(running) == 1 and task.cores > 1 and task.name != BDD
+            work[task.name] += _TICK * (SPEED_UP if is_parallel else 1)
+            race.undecided -= {name for name, at in recording.decided.items() if at <= work[task.name]}
+            if isinstance(task, Entrant):
+                task.is_promising = recording.estimate_at(work[task.name], None) is not None
+                if recording.has_ended and work[task.name] >= recording.seconds:
+                    task.ending = "it has no more answers"
+    return math.inf
+
+
+def row_of(question: str, recordings: Mapping[str, Recording]) -> Row:
+    best, engine = min((replay(recordings, name), name) for name in recordings)
+    return Row(question, replay(recordings), best, engine)
+
+
+def main() -> None:
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("--held-out", action="store_true", help="the quarter of the questions that is not for tuning")
+    is_held_out = parser.parse_args().held_out
+    print_rows(row_of(question, engines) for question, engines in load() if (question in HELD_OUT) == is_held_out)
+
+
+if __name__ == "__main__":
+    main()

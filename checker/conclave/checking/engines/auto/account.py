@@ -1,0 +1,62 @@
+"""Says what the engines beside the explorer have decided, and how to go on if something is unknown."""
+
+import shlex
+from dataclasses import replace
+
+from conclave.base.deadline import Cause
+from conclave.checking.engines.auto.race import Entrant, Race
+from conclave.language.properties import NO_MODEL_ERROR
+from conclave.runs.engine_names import EXPLORER, SIMULATE
+from conclave.runs.scope_text import Method
+from conclave.runs.verdict import Outcome, Run, Verdict
+
+
+def with_credits(result: Run) -> Run:
+    """Add a note for each engine that has decided something, with the scope of its proofs."""
+    by_credit: dict[str, list[str]] = {}
+    for verdict in result.verdicts:
+        if verdict.engine != EXPLORER:
+            by_credit.setdefault(_credit(verdict), []).append(verdict.property)
+    notes = (f"{', '.join(names)}: {credit}" for credit, names in by_credit.items())
+    return replace(result, notes=(*result.notes, *notes))
+
+
+def _credit(verdict: Verdict) -> str:
+    credit = f"decided by {verdict.engine}, which searched beside the explorer"
+    if verdict.outcome is not Outcome.HOLDS or verdict.has_witness:
+        return credit
+
+    details = [*verdict.extent.details, *verdict.extent.restrictions]
+    if verdict.extent.method is Method.EVERY_N:
+        details.insert(0, "for every n")
+    return f"{credit}: {', '.join(details)}"
+
+
+def with_next_step(result: Run, race: Race) -> Run:
+    """If time or memory ran out, add what was tried to the reason, and the most promising command to the notes."""
+    names = [verdict.property for verdict in result.verdicts if verdict.cause in (Cause.TIME, Cause.MEMORY)]
+    tried = [entrant for entrant in race.entrants if entrant.seconds or entrant.ending]
+    if not names or not tried:
+        return result
+
+    attempts = ", ".join([f"{EXPLORER} for {race.explorer.seconds:.0f} s", *map(_describe_attempt, tried)])
+    verdicts = [
+        replace(v, reason=f"{v.reason}. Tried: {attempts}") if v.property in names else v for v in result.verdicts
+    ]
+
+    stated = [name for name in names if name != NO_MODEL_ERROR.name] or names
+    candidates = [entrant for entrant in race.entrants if not entrant.ending and entrant.decidable & {*stated}]
+    notes = list(result.notes)
+    if candidates:
+        # Random runs find most of what they can find early, and prove nothing.
+        best = max(candidates, key=lambda entrant: (entrant.is_promising, entrant.name != SIMULATE, entrant.share))
+        parameters = [f"{name}={value}" for name, value in result.parameters.items()]
+        selection = [word for name in stated if name in best.decidable for word in ("--property", name)]
+        command = shlex.join(["conclave", "run", result.name, *parameters, "--engine", best.name, *selection])
+        notes.append(f"most promising: {command}")
+    return replace(result, verdicts=tuple(verdicts), notes=tuple(notes))
+
+
+def _describe_attempt(entrant: Entrant) -> str:
+    attempt = f"{entrant.name} for {max(entrant.seconds, 1):.0f} s"
+    return f"{attempt} ({entrant.ending})" if entrant.ending else attempt

@@ -1,0 +1,306 @@
+"""Runs the explorer in this process and other engines in workers, until every property is decided.
+
+There is no thread for that. The explorer's reports and its polls of the deadline give this module its moments.
+"""
+
+from __future__ import annotations
+
+import math
+import threading
+import time
+from collections.abc import Callable
+from dataclasses import replace
+from typing import TYPE_CHECKING, Any
+
+from conclave.base.cores import usable_cores
+from conclave.base.deadline import Cause, Deadline, GaveUp, OutOfTime, cancel_alarm, check_deadlines
+from conclave.base.errors import ConclaveError, ModelMistake, UsageError
+from conclave.base.scheduler import FIRST_TURN_SECONDS, Scheduler, Task
+from conclave.base.thresholds import has_low_thresholds, threshold
+from conclave.base.waiting import POLL_SECONDS
+from conclave.checking.engine import engines
+from conclave.checking.engines.auto.account import with_credits, with_next_step
+from conclave.checking.engines.auto.race import Entrant, Race
+from conclave.checking.verdicts.unknown import SEARCH_ON, STOPPED_AT_ERROR, WILL_NOT_FIT, all_unknown, out_of_time
+from conclave.language.properties import NO_MODEL_ERROR
+from conclave.runs.engine_names import EXPLORER
+from conclave.runs.merging import merge
+from conclave.runs.progress import Progress
+from conclave.runs.request import Request
+from conclave.runs.verdict import Outcome, Run, Stop, Verdict
+
+if TYPE_CHECKING:
+    from conclave.checking.engines.auto.worker import Answer
+
+ALL_DECIDED = Stop(Cause.NOT_NEEDED, f"the search ended when all that was asked was decided; {SEARCH_ON}")
+TOO_MANY_STATES = Stop(Cause.MEMORY, f"{WILL_NOT_FIT}; {SEARCH_ON}, with --disk DIR if need be")
+
+PATIENCE_SECONDS = 120.0
+"""Without a time limit, the other engines get this long for what the explorer will not decide."""
+
+
+def entrants_for(request: Request) -> list[Entrant]:
+    return [
+        Entrant(name, engine.role.time_share, decidable=engine.decidable(request))
+        for name, engine in engines().items()
+        if engine.role is not None
+    ]
+
+
+class Portfolio:
+    def __init__(self, request: Request) -> None:
+        self._request = request
+        self._deadline = Deadline(request.deadline.seconds, request.deadline.started, is_needless=self._poll)
+        self._race = Race(request.selection.names, ())
+        self._temporal = {prop.name for prop, _ in request.selection.temporal}
+        self._scheduler = Scheduler(request.threads or usable_cores())
+        self._started = time.process_time()
+        self._thread = threading.get_ident()
+        self._next_poll = math.inf
+
+        self._progress = Progress(request.title, 0, 0, 0, 0, memory=0, limit=request.memory, rate=0, seconds=0)
+        self._is_searching = True
+        self._activity = ""
+        self._answers: list[Answer] = []
+        self._verdicts: list[Verdict] = []
+        self._reported: set[str] = set()
+        self._patience = PATIENCE_SECONDS if request.deadline.seconds is None else math.inf
+        self._stop: Stop | None = None
+        self._bug: ConclaveError | None = None
+
+    def check(self, search: Callable[[Request], Run]) -> Run:
+        """Raise ``ConclaveError`` if an engine fails, or two contradict each other."""
+        self._scheduler.give_turns([self._race.explorer])
+        try:
+            result = self._search(search)
+            if any(verdict.cause is Cause.MEMORY for verdict in result.verdicts) and self._race.entrants:
+                result = self._go_on_without_explorer(result)
+        finally:
+            self._next_poll = math.inf
+            self._scheduler.give_turns(())
+            for entrant in self._race.entrants:
+                if entrant.worker is not None:
+                    entrant.worker.stop()
+
+        if self._bug is not None:
+            raise self._bug
+        if not self._race.entrants:
+            return result
+        if self._request.deadline.remaining == 0:
+            cancel_alarm()  # the workers' verdicts still count
+        return self._merged(result)
+
+    # The explorer.
+
+    def _search(self, search: Callable[[Request], Run]) -> Run:
+        request = self._request
+        partial_results: list[Run] = []
+        callbacks: dict[str, Any] = {"on_progress": self._on_progress, "on_partial_result": partial_results.append}
+        if request.on_verdict is not None:
+            callbacks["on_verdict"] = self._report
+        try:
+            # With low thresholds the others come first: the explorer would finish a small model before they begin.
+            self._race.explorer.seconds = threshold(0.0, low=4.0)
+            self._await_turn()
+            result = search(replace(request, deadline=self._deadline, **callbacks))
+        except (GaveUp, KeyboardInterrupt) as problem:
+            is_cancelled = self._deadline.is_cancelled and isinstance(problem, OutOfTime)
+            if request.deadline.remaining != 0 and not is_cancelled:
+                raise
+            cancel_alarm()
+            return all_unknown(request, EXPLORER, out_of_time(request.deadline), partial_results)
+
+        if request.deadline.remaining == 0:
+            cancel_alarm()
+        return result
+
+    def _on_progress(self, progress: Progress) -> None:
+        race = self._race
+        if progress.has_all_states:  # the state properties are decided, and these reports have no forecast
+            race.undecided &= self._temporal
+            self._progress = replace(self._progress, memory=progress.memory, will_fit=True)
+        elif not progress.activity:
+            race.undecided -= {*progress.violated, *progress.left_out}
+            self._progress = progress
+
+        forecast = self._progress.expected_seconds
+        if not self._progress.will_fit or forecast > (self._deadline.seconds or math.inf):
+            forecast = math.inf
+        race.take_forecast(self._pace * race.explorer.seconds, self._pace * forecast)
+
+        self._forward(progress)
+        self._await_turn()
+
+    @property
+    def _pace(self) -> float:
+        """The share of its turns in which the explorer had a core. A busy machine must not make a model look large."""
+        processor_seconds = time.process_time() - self._started
+        return min(1.0, processor_seconds / max(self._race.explorer.seconds, POLL_SECONDS))
+
+    def _is_explorer_enough(self) -> bool:
+        """Return whether no other engine would get a turn yet. Most checks end before any is forked."""
+        explorer = self._race.explorer
+        self._scheduler.give_turns([explorer])
+        first_rank = FIRST_TURN_SECONDS / max(engine.role.time_share for engine in engines().values() if engine.role)
+        return self._pace * explorer.seconds < FIRST_TURN_SECONDS or explorer.rank <= first_rank
+
+    def _await_turn(self) -> None:
+        """Return when the explorer may go on. It waits only here, where no limit of its own counts the time."""
+        if not self._race.entrants:
+            if self._is_explorer_enough() and not has_low_thresholds():
+                return
+            self._start_workers()
+
+        from conclave.base.worker import wait_for_message
+
+        self._step()
+        while not self._race.explorer.is_running and self._deadline.remaining != 0:
+            wait_for_message(entrant.worker for entrant in self._race.entrants if entrant.worker is not None)
+            try:
+                check_deadlines()
+            except GaveUp:  # the explorer notices that itself, and says how far it came
+                return
+            self._step()
+            self._forward(replace(self._progress, seconds=self._deadline.elapsed, activity=self._activity, memory=0))
+
+    def _go_on_without_explorer(self, result: Run) -> Run:
+        self._is_searching = False
+        self._race.explorer.expected_seconds = math.inf
+        self._race.undecided &= {verdict.property for verdict in result.verdicts if not verdict.is_final}
+        try:
+            self._await_turn()
+        except KeyboardInterrupt:
+            return replace(result, interrupted=self._request.deadline.remaining != 0)
+        return result
+
+    # The other engines.
+
+    def _start_workers(self) -> None:
+        """Fork all at once, while the explorer has few states: a worker keeps the memory that it has inherited."""
+        from conclave.checking.engines.auto.worker import start_engine
+        from conclave.native.kernels.load_kernels import load_kernels
+
+        load_kernels()  # a worker must not be paused while it holds the lock of their cache
+        self._race.entrants = entrants_for(self._request)
+        for entrant in self._race.useful:
+            role = engines()[entrant.name].role
+            assert role is not None
+            try:
+                entrant.worker = start_engine(self._request, entrant.name, role)
+            except OSError as problem:
+                self._retire(entrant, f"its process could not start: {problem.strerror}")
+
+    def _poll(self) -> bool:
+        """Keep the turns going while the explorer does not report, and return whether its time is over."""
+        if self._deadline.elapsed >= self._next_poll and threading.get_ident() == self._thread:
+            self._step()
+        return self._deadline.is_cancelled
+
+    def _step(self) -> None:
+        self._next_poll = self._deadline.elapsed + POLL_SECONDS
+        for entrant in self._race.entrants:
+            self._listen(entrant)
+
+        tasks: list[Task] = [task for task in self._race.tasks() if self._is_searching or task.name != EXPLORER]
+        self._scheduler.give_turns(tasks)
+        self._stop = self._stop or self._reason_to_stop()
+        self._deadline.is_cancelled = self._stop is not None or self._bug is not None
+
+    def _listen(self, entrant: Entrant) -> None:
+        worker = entrant.worker
+        if worker is None or entrant.ending:
+            return
+
+        try:
+            for message in worker.messages():
+                self._receive(entrant, message)
+        except (UsageError, ModelMistake):  # if the model is invalid, the explorer says so
+            self._retire(entrant, "it cannot check this model")
+        except GaveUp as problem:
+            self._retire(entrant, str(problem))
+        except ConclaveError as bug:  # raised here, it might be taken for an error of the explorer's
+            self._bug = bug
+        else:
+            if worker.is_finished:
+                self._retire(entrant, "it has no more answers")
+            elif self._is_searching and self._progress.memory + worker.used_memory > self._request.memory:
+                self._retire(entrant, "the explorer needed its memory")
+
+    def _receive(self, entrant: Entrant, message: Answer | Progress) -> None:
+        if isinstance(message, Progress):
+            entrant.is_promising = message.is_promising
+            self._race.undecided -= message.left_out
+            self._activity = message.activity
+            return
+
+        self._scheduler.note(f"{entrant.name}: {message.property} {message.outcome.value}")
+        self._answers.append(message)
+        self._race.undecided.discard(message.property)
+        if message.outcome is Outcome.MODEL_ERROR:  # a violation that is as easy to find must not lose the race
+            self._patience = min(self._patience, 2 * self._deadline.elapsed)
+
+    def _retire(self, entrant: Entrant, ending: str) -> None:
+        entrant.ending = ending
+        self._scheduler.note(f"{entrant.name} ends: {ending}")
+        if entrant.worker is not None:
+            entrant.worker.stop()
+
+    @property
+    def _has_model_error(self) -> bool:
+        return any(answer.outcome is Outcome.MODEL_ERROR for answer in self._answers)
+
+    def _reason_to_stop(self) -> Stop | None:
+        undecided = self._race.undecided
+        is_late = self._deadline.elapsed > self._patience
+        if not self._is_searching:
+            return TOO_MANY_STATES if is_late or not self._race.useful else None
+        if self._request.selection.names <= {*self._progress.violated}:
+            return None  # the explorer stops by itself once it has the clearest counterexample
+        if self._answers and not undecided:
+            return ALL_DECIDED
+        if self._progress.will_fit:
+            return None
+
+        # The explorer will prove nothing, but it may still refute a state property.
+        if is_late and (self._has_model_error or undecided <= {NO_MODEL_ERROR.name, *self._temporal}):
+            return TOO_MANY_STATES
+        return TOO_MANY_STATES if self._answers and undecided == {NO_MODEL_ERROR.name} else None
+
+    # The results.
+
+    def _report(self, verdict: Verdict) -> None:
+        if self._request.on_verdict is not None and verdict.property not in self._reported:
+            self._reported.add(verdict.property)
+            self._request.on_verdict(verdict)
+
+    def _replay_answers(self) -> None:
+        for answer in self._answers[len(self._verdicts) :]:
+            verdict = answer.verdict(self._request.model)
+            self._verdicts.append(verdict)
+            if verdict.outcome is Outcome.VIOLATED:
+                self._report(verdict)
+
+    def _forward(self, progress: Progress) -> None:
+        self._replay_answers()
+        if self._request.on_progress is not None:
+            refuted = [verdict.property for verdict in self._verdicts if verdict.outcome is Outcome.VIOLATED]
+            violated = tuple(dict.fromkeys([*self._progress.violated, *refuted]))
+            self._request.on_progress(replace(progress, violated=violated))
+
+    def _merged(self, searched: Run) -> Run:
+        self._replay_answers()
+        result = merge(searched, self._verdicts)
+        verdicts = [self._with_reason(verdict) for verdict in result.verdicts]
+
+        requested = [verdict for verdict in verdicts if verdict.property in self._request.selection.names]
+        if all(verdict.outcome is Outcome.HOLDS for verdict in requested):
+            # Nobody has asked about model errors, and each proof names those that it leaves open.
+            verdicts = [verdict for verdict in verdicts if verdict.outcome is not Outcome.UNKNOWN]
+        return with_next_step(with_credits(replace(result, verdicts=tuple(verdicts))), self._race)
+
+    def _with_reason(self, verdict: Verdict) -> Verdict:
+        """Say why the search was cancelled. For too many states, the explorer's own reason has more advice."""
+        stop = STOPPED_AT_ERROR if self._has_model_error else self._stop
+        if verdict.is_final or stop is None or verdict.cause is stop.cause:
+            return verdict if verdict.cause is not Cause.NOT_NEEDED else replace(verdict, reason=ALL_DECIDED.reason)
+        return replace(verdict, **stop._asdict())
