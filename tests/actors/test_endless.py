@@ -46,7 +46,7 @@ def test_a_violation_beyond_the_limits_of_the_search_is_found_and_shrunk():
     run = check(Counting, n=2)
     assert len(run.violated["uniqueness"].trace) == 110 and run.violated["uniqueness"].engine == "simulate"
     assert "self.count keeps growing" in run.verdict("no model error").reason
-    assert any("2 random runs of up to 20 steps and 1 random run of up to 300 steps" in note for note in run.notes)
+    assert any("up to 20 steps (2 random runs" in note and "300 steps (1 random run," in note for note in run.notes)
 
 
 @pytest.mark.parametrize(

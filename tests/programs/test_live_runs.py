@@ -200,8 +200,8 @@ def test_the_shorter_counterexample_of_the_search_is_shown(tmp_path):
 
 
 def test_a_long_search_stops_once_it_has_refuted_all_that_was_asked(tmp_path, monkeypatch):
-    monkeypatch.setattr(checking, "_FINISHING_SECONDS", 0)
-    monkeypatch.setattr(checking, "_GRACE_SECONDS", 600)
+    monkeypatch.setattr(checking, "_FINISHING_TURNS", 0)
+    monkeypatch.setattr(checking, "_SHORTENING_TURNS", 600)
     monkeypatch.setattr(endless, "_PATIENCE_SECONDS", 600)
     body = """
     def main(self):

@@ -16,6 +16,7 @@ from conclave.base.numerals import plural
 from conclave.language.data.sizes import INITIAL_SIZE, resized, size_overrides
 from conclave.language.network import ANY
 from conclave.runs.engine_names import EXPLORER, SIMULATE
+from conclave.runs.merging import merge
 from conclave.runs.progress import Progress
 from conclave.runs.request import Request
 from conclave.runs.verdict import Outcome, Run
@@ -93,15 +94,14 @@ def _with_random_runs(request: Request, result: Run, search: _Search) -> tuple[R
         batch = replace(request, deadline=Deadline(seconds), options={"runs": runs, "steps": steps})
         random = simulate(replace(batch, on_partial_result=None), model, search)
 
-        found = {v.property: v for v in random.verdicts if v.trace is not None and v.property in unknown}
-        verdicts = tuple(found.get(v.property, v) for v in result.verdicts)
+        found = [verdict for verdict in random.verdicts if verdict.trace is not None and verdict.property in unknown]
+        result = replace(merge(result, found), interrupted=random.interrupted)
         model = cast(Any, random.model)
-        result = replace(result, verdicts=verdicts, interrupted=random.interrupted)
-        tried += [f"{note.partition(',')[0]} of up to {plural(steps, 'step')}" for note in random.notes[:1]]
+        tried += [f"runs of up to {plural(steps, 'step')} ({summary})" for summary in random.notes[:1]]
         if not _is_open(result):
             break
 
-    note = f"the states do not end, so Conclave went on with {' and '.join(tried)} (for more: --engine simulate)"
+    note = f"the states do not end, so Conclave went on with {' and '.join(tried)}; for more: --engine simulate"
     return result, (note,) if tried else ()
 
 

@@ -12,7 +12,7 @@ from typing import TYPE_CHECKING, Any
 from conclave.base.deadline import Deadline
 from conclave.base.errors import UsageError
 from conclave.base.version import VERSION
-from conclave.command.common import EXIT_FAILED, EXIT_OK, EXIT_USAGE, Subcommands, add_configuration
+from conclave.command.common import EXIT_FAILED, EXIT_OK, EXIT_USAGE, Subcommands, add_configuration, add_verbose
 from conclave.command.write_reports import announce_report, check_targets, is_writable, write_file
 from conclave.runs.verdict import Outcome
 
@@ -46,6 +46,7 @@ def add_to(commands: Subcommands) -> None:
     command.add_argument("--json", action="store_true", help="print the table as JSON")
     command.add_argument("--report", metavar="FILE.html", help="write a page with the table and its counterexamples")
     command.add_argument("--suite", metavar="FILE.toml", help="write the rows as a new suite for conclave check")
+    add_verbose(command)
     command.set_defaults(action=run)
 
 

@@ -2,15 +2,20 @@
 
 from __future__ import annotations
 
+import threading
 import time
-from collections.abc import Callable, Iterable
+from collections.abc import Callable, Container, Iterable
 from dataclasses import replace
 
 from conclave.actors.last_tick import UNFINISHED, ends_at_last_tick, withhold
 from conclave.actors.local import HiddenState
+from conclave.base.cores import usable_cores
 from conclave.base.deadline import Cause, Deadline, GaveUp, cancel_alarm, check_deadlines, interruptible
 from conclave.base.errors import ModelMistake
 from conclave.base.numerals import format_count, plural
+from conclave.base.scheduler import FIRST_TURN_SECONDS, Scheduler, Task
+from conclave.base.waiting import POLL_SECONDS
+from conclave.base.worker import WorkerFailed, wait_for_message
 from conclave.language.model import Model
 from conclave.language.parameter_text import shown_parameters
 from conclave.language.properties import NO_MODEL_ERROR, Property, TemporalProperty
@@ -21,26 +26,22 @@ from conclave.programs.live.binding import LiveSystem
 from conclave.programs.live.simulation import MAX_LENGTH, Finding, LiveSimulation, Tally, confirm
 from conclave.programs.model import ProgramSystem
 from conclave.runs.engine_names import EXPLORER, SIMULATE
+from conclave.runs.merging import merge
 from conclave.runs.progress import Progress
 from conclave.runs.request import Request
 from conclave.runs.scope_text import Extent, Method
 from conclave.runs.simulation_options import RUNS, SEED, STEPS
-from conclave.runs.verdict import Run, Stop, Verdict, VerdictBuilder
+from conclave.runs.verdict import ALL_DECIDED, STOPPED_AT_ERROR, Outcome, Run, Stop, Verdict, VerdictBuilder
 
 RUN_SECONDS = 20.0
 """Without a time limit, live runs take this much processor time if nothing else can decide."""
-_GRACE_SECONDS = 2.0
-"""The processor time in which the search may find a shorter counterexample than a live run has."""
-_FINISHING_SECONDS = 5.0
+_SHORTENING_TURNS = 2
+"""The search may take this long to find a shorter counterexample than a live run has."""
+_FINISHING_TURNS = 5
 """A search that has refuted all that was asked may still end in this time, and then has exact counts."""
 _MAX_SEARCHABLE_LENGTH = 250
 """A counterexample that is still longer after shrinking is beyond such a short search."""
-_POLL_SECONDS = 0.05
-_WRAP_UP_SECONDS = 10.0
-"""A violation that is found in time is replayed even after the deadline, for at most this long."""
-_NOT_NEEDED = Stop(
-    Cause.NOT_NEEDED, "the search ended when all that was asked was decided; add --exhaustive to search on"
-)
+_SUPERSEDED = Stop(Cause.INCONCLUSIVE, "a live run says more")
 
 Search = Callable[[Request], Run]
 """Binds the model of a request for a search, and searches. May raise ``HiddenState``."""
@@ -61,7 +62,7 @@ def simulate(request: Request, model: LiveSystem) -> Run:
     interrupted = False
     try:
         with interruptible(deadline):
-            while simulation.tally.runs != runs and not verdicts.are_enough():
+            while simulation.tally.runs != runs and not verdicts.are_enough(simulation.tally):
                 for finding in iter(findings.__next__, None):  # those of one run
                     verdicts.confirm(finding)
                 _report_progress(request, simulation.tally, verdicts.found)
@@ -90,33 +91,50 @@ def needs_long_runs(request: Request, result: Run) -> bool:
 
 
 class RunThenProve:
-    """The default for programs: live runs on one core, and the search on the other."""
+    """The default for programs: the search in this process, and live runs in a worker.
+
+    A model error ends neither of them at once, since that would hide a violation whenever the error is found first.
+    """
 
     def __init__(self, request: Request, model: LiveSystem, has_searched: bool = False) -> None:
         self._request = request
         self._verdicts = _Verdicts(request, model, DEFAULT_SEED)
-        self._runs = RunsBeside(model, request, is_awaited=has_searched)
+        self._runs = RunsBeside(model, request, is_alone=has_searched)
+        self._explorer = Task(EXPLORER)
+        self._tasks = [self._explorer, self._runs]
+        self._scheduler = Scheduler(usable_cores())
+        self._thread = threading.get_ident()
+        self._next_poll = 0.0
         self._started = time.process_time()
         self._refuted_by_search: set[str] = set()
 
     def check(self, search: Search) -> Run:
-        try:
+        with self._runs.process:
+            self._give_turns()
             result = self._search(search)
-            if self._leaves_much_open(result) and not needs_long_runs(self._request, result):
-                result = replace(result, interrupted=self._await_runs())
-            elif needs_long_runs(self._request, result) and not result.interrupted:
-                result = replace(result, interrupted=self._await_long_runs())
-        finally:
-            self._runs.stop()
+            self._tasks.remove(self._explorer)
+            self._give_turns()
+            result = replace(result, interrupted=result.interrupted or self._await_runs(result))
 
         cancel_alarm()
+        problem = self._runs.problem
+        if isinstance(problem, WorkerFailed):
+            raise problem
         self._confirm_findings(unless=(verdict.property for verdict in result.verdicts if _is_short(verdict)))
-        if self._runs.mistake is not None and self._leaves_much_open(result) and not self._verdicts.found:
-            raise self._runs.mistake
+        if isinstance(problem, ModelMistake) and _is_stuck(result) and not self._verdicts.found:
+            raise problem
+
         result = self._merged(result)
         if needs_long_runs(self._request, result) and (doubt := self._doubt_of_runs(result)):
             return withhold(result, doubt)
         return result
+
+    def _give_turns(self) -> None:
+        self._next_poll = self._request.deadline.elapsed + POLL_SECONDS
+        self._runs.listen()
+        if self._runs.process.is_finished and self._runs in self._tasks:
+            self._tasks.remove(self._runs)
+        self._scheduler.give_turns(self._tasks)
 
     # While the search goes on
 
@@ -133,26 +151,41 @@ class RunThenProve:
                 return _undecided(request, Stop(Cause.INTERRUPT, "interrupted"))
             return _undecided(request, Stop(Cause.TIME, "out of time; give more with --seconds"))
 
-    def _is_grace_over(self) -> bool:
-        is_beyond_search = all(len(finding.choices) > _MAX_SEARCHABLE_LENGTH for finding in self._runs.findings)
-        return is_beyond_search or time.process_time() - self._started > _GRACE_SECONDS
+    def _has_search_had(self, turns: float) -> bool:
+        """Count in processor time, so that a busy machine finds as much."""
+        return time.process_time() - self._started > turns * FIRST_TURN_SECONDS
+
+    def _may_search_catch_up(self, turns: float) -> bool:
+        is_in_reach = any(len(finding.choices) <= _MAX_SEARCHABLE_LENGTH for finding in self._runs.findings)
+        return is_in_reach and not self._has_search_had(turns)
 
     def _is_search_needless(self) -> bool:
-        names = {finding.name for finding in self._runs.findings}
-        if not self._verdicts.are_enough(names | self._refuted_by_search) or self._needs_all_states(names):
-            return False
-        if names - self._refuted_by_search:
-            return self._is_grace_over()
-        return time.process_time() - self._started > _FINISHING_SECONDS
+        if threading.get_ident() == self._thread and self._request.deadline.elapsed >= self._next_poll:
+            self._give_turns()  # the search does not report while it binds the model
+        if isinstance(self._runs.problem, WorkerFailed):
+            return True
 
-    def _needs_all_states(self, violated: set[str]) -> bool:
         chosen = self._request.selection
-        return NO_MODEL_ERROR.name not in violated and bool(chosen.temporal or chosen.errors)
+        found = self._runs.found
+        is_any_open = self._verdicts.is_any_open(found | self._refuted_by_search)
+        if NO_MODEL_ERROR.name in found:  # the search stops by itself when it meets the error
+            turns = RUN_SECONDS / FIRST_TURN_SECONDS if is_any_open else _SHORTENING_TURNS
+            return self._has_search_had(_SHORTENING_TURNS) and not self._may_search_catch_up(turns)
+        if is_any_open or not chosen.states or chosen.temporal or chosen.errors:
+            return False
+        if found - self._refuted_by_search:
+            return not self._may_search_catch_up(_SHORTENING_TURNS)
+        return self._has_search_had(_FINISHING_TURNS)
 
     def _on_progress(self, progress: Progress) -> None:
-        """Show what the runs have found as soon as the search has had its chance."""
+        """Wait for the search's turn. Show what the runs have found as soon as the search has had its chance."""
         self._refuted_by_search.update(progress.violated)
-        if self._runs.findings and self._is_grace_over() and not self._is_search_needless():
+        self._give_turns()
+        while not self._explorer.is_running and self._request.deadline.remaining != 0:
+            wait_for_message([self._runs.process])
+            self._give_turns()
+
+        if not self._may_search_catch_up(_SHORTENING_TURNS) and not self._is_search_needless():
             self._confirm_findings(unless=self._refuted_by_search)
         if self._request.on_progress is not None:
             violated = tuple(dict.fromkeys([*progress.violated, *self._verdicts.found]))
@@ -160,53 +193,53 @@ class RunThenProve:
 
     # After the search
 
-    def _leaves_much_open(self, result: Run) -> bool:
-        """Return whether the search can say no more, and has found nothing to fix first."""
-        is_stuck = any(verdict.cause in (Cause.UNSUPPORTED, Cause.UNBOUNDED) for verdict in result.verdicts)
-        is_refuted = any(verdict.trace is not None and not verdict.has_witness for verdict in result.verdicts)
-        is_complete = result.figures is not None and result.figures.complete
-        return is_stuck and not is_refuted and not is_complete and not result.interrupted
+    def _await_runs(self, result: Run) -> bool:
+        """Let the runs add what the result of the search lacks. Return whether the user interrupted."""
+        runs = self._runs
+        if needs_long_runs(self._request, result):
+            runs.prefer_long_runs()
+            return self._wait(lambda: runs.tally.longest is not None)
 
-    def _await_runs(self) -> bool:
-        """Let the runs go on until they find a violation or the time is up. Return whether the user interrupted."""
-        request = self._request
-        deadline = request.deadline
-        if deadline.seconds is None:  # by the processor time of the runs, so that a busy machine finds as much
-            deadline = Deadline(is_needless=lambda: self._runs.tally.processor_seconds > RUN_SECONDS)
+        decided = {verdict.property for verdict in result.verdicts if verdict.is_final} | {*result.left_out}
+        invariants = {prop.name for prop in self._request.selection.states if not prop.is_witness}
 
-        witnesses = {prop.name for prop in request.selection.states if prop.is_witness}
-        return self._wait(deadline, lambda: any(one.name not in witnesses for one in self._runs.findings))
+        def is_done() -> bool:
+            if self._request.deadline.seconds is None and runs.tally.processor_seconds > RUN_SECONDS:
+                return True
+            if _has_model_error(result) or NO_MODEL_ERROR.name in runs.found:
+                return runs.tally.is_sample or not self._verdicts.is_any_open(decided | runs.found)
+            return not _is_stuck(result) or bool(runs.found & invariants)
 
-    def _await_long_runs(self) -> bool:
-        self._runs.prefer_long_runs()
-        return self._wait(self._request.deadline, lambda: self._runs.tally.longest is not None)
+        return self._wait(is_done)
 
     def _doubt_of_runs(self, result: Run) -> Stop | None:
         """Return why the live runs do not support what holds up to the last tick, if they do not."""
         runs = self._runs
-        if runs.mistake is not None:
-            return Stop(Cause.UNSUPPORTED, f"a run beyond the last tick is refused: {_describe_obstacle(runs.mistake)}")
-
-        found = {finding.name for finding in runs.findings}
-        if any(verdict.property in found and verdict.trace is None for verdict in result.verdicts):
+        if isinstance(runs.problem, ModelMistake):
+            return Stop(Cause.UNSUPPORTED, f"a run beyond the last tick is refused: {_describe_obstacle(runs.problem)}")
+        if any(verdict.property in runs.found and verdict.trace is None for verdict in result.verdicts):
             return Stop(Cause.INCONCLUSIVE, "a live run found a violation that did not repeat; try --engine simulate")
         if runs.tally.longest is not None:  # it may be in code that first runs after the last tick
             assert isinstance(result.model, ProgramSystem)
             return ends_too_early(result.model._constants.world, runs.tally.longest)
+        if isinstance(runs.problem, GaveUp):
+            return Stop(runs.problem.cause, f"the runs beyond the last tick have not ended: {runs.problem}")
         if result.interrupted:
             return Stop(Cause.INTERRUPT, "interrupted")
         if self._request.deadline.remaining == 0:
             return UNFINISHED
         return Stop(Cause.INCONCLUSIVE, "the runs beyond the last tick ended early; --engine simulate shows why")
 
-    def _wait(self, deadline: Deadline, is_done: Callable[[], bool]) -> bool:
+    def _wait(self, is_done: Callable[[], bool]) -> bool:
         """Return whether the user interrupted."""
+        deadline = self._request.deadline
         try:
             with interruptible(deadline):
-                while self._runs.is_running and not is_done():
+                while not self._runs.process.is_finished and not is_done():
                     check_deadlines()
                     _report_progress(self._request, self._runs.tally, ())
-                    time.sleep(_POLL_SECONDS)
+                    wait_for_message([self._runs.process])
+                    self._give_turns()
         except (GaveUp, KeyboardInterrupt):
             return deadline.remaining != 0
         return False
@@ -217,32 +250,39 @@ class RunThenProve:
             if finding.name not in known:
                 self._verdicts.confirm(finding)
 
-    def _merged(self, result: Run) -> Run:
-        """Take the shorter counterexample of each property, and say of open properties what the runs have covered."""
-        found = self._verdicts.found
-        states = {prop.name for prop in (NO_MODEL_ERROR, *self._request.selection.states)}
-        tally = self._runs.tally
-        runs = self._verdicts.builder(tally)
-        was_cut_short = self._request.deadline.remaining != 0 and not result.interrupted
+    def _merged(self, searched: Run) -> Run:
+        """A live run passes the bounds of the search, so it replaces any verdict but one with a run as short."""
+        own = {verdict.property: verdict for verdict in searched.verdicts}
+        better = {
+            name: live for name, live in self._verdicts.found.items() if name in own and _says_more(live, own[name])
+        }
+        for name in better:
+            own[name] = replace(own[name], outcome=Outcome.UNKNOWN, trace=None, **_SUPERSEDED._asdict())
+        result = merge(replace(searched, verdicts=tuple(own.values())), list(better.values()))
 
-        def merged(verdict: Verdict) -> Verdict:
-            live = found.get(verdict.property)
-            if live is not None and live.trace is not None:
-                return verdict if verdict.trace is not None and len(verdict.trace) <= len(live.trace) else live
-            if verdict.is_final:
-                return verdict
-            if (found or self._refuted_by_search) and was_cut_short and verdict.cause is Cause.TIME:
-                return replace(verdict, **_NOT_NEEDED._asdict())
-            if verdict.property in states and tally.runs and not found:
-                verdict = replace(verdict, reason=f"no violation in {tally}. No proof: {verdict.reason}")
-            if result.figures is None and tally.runs:  # the runs are all that there was
-                return replace(verdict, scope=runs.scope, extent=runs.extent)
-            return verdict
-
-        verdicts = tuple(map(merged, result.verdicts))
-        names = [verdict.property for verdict in verdicts if verdict.engine == SIMULATE]
+        verdicts = tuple(v if v.is_final else self._explained(v, result) for v in result.verdicts)
+        names = [name for name in own if name in better]
         notes = [f"{', '.join(names)}: found by live runs, beside the search"] if names else []
         return replace(result, verdicts=verdicts, notes=(*result.notes, *notes))
+
+    def _explained(self, unknown: Verdict, result: Run) -> Verdict:
+        """Say why the search was cancelled, or else what the runs have covered."""
+        found = self._verdicts.found
+        had_time = self._request.deadline.remaining != 0 and not result.interrupted
+        if (found or self._refuted_by_search) and had_time and unknown.cause is Cause.TIME:
+            stop = STOPPED_AT_ERROR if _has_model_error(result) else ALL_DECIDED
+            return replace(unknown, **stop._asdict())
+
+        tally = self._runs.tally
+        reason = unknown.reason
+        if unknown.property in self._verdicts.properties and tally.runs and not found and not _has_model_error(result):
+            reason = f"no violation in {tally} (tried for {max(self._runs.seconds, 1):.0f} s). No proof: {reason}"
+        if isinstance(self._runs.problem, GaveUp):
+            reason = f"{reason}; {self._runs.problem}"
+        if result.figures is None and tally.runs:  # the runs are all that there was
+            runs = self._verdicts.builder(tally)
+            return replace(unknown, reason=reason, scope=runs.scope, extent=runs.extent)
+        return replace(unknown, reason=reason)
 
 
 class _Verdicts:
@@ -252,7 +292,7 @@ class _Verdicts:
         self._request = request
         self._model = model
         self._seed = seed
-        self._properties: dict[str, Property] = {p.name: p for p in (NO_MODEL_ERROR, *request.selection.states)}
+        self.properties: dict[str, Property] = {p.name: p for p in (NO_MODEL_ERROR, *request.selection.states)}
         self._tried: set[str] = set()
         self.found: dict[str, Verdict] = {}
 
@@ -260,24 +300,43 @@ class _Verdicts:
         extent = Extent(Method.RANDOM_RUNS, steps=tally.max_steps, details=(f"seed {self._seed}",))
         return VerdictBuilder(SIMULATE, self._model, extent, finds_shortest=False)
 
-    def are_enough(self, names: Iterable[str] | None = None) -> bool:
-        """Return whether verdicts on these properties leave nothing to look for. A model error comes first."""
-        decided = set(self.found if names is None else names)
-        asked = {prop.name for prop in self._request.selection.states}
-        return NO_MODEL_ERROR.name in decided or (bool(asked) and asked <= decided)
+    def is_any_open(self, decided: Container[str]) -> bool:
+        return any(prop.name not in decided for prop in self._request.selection.states)
+
+    def are_enough(self, tally: Tally) -> bool:
+        if self.is_any_open(self.found):
+            return NO_MODEL_ERROR.name in self.found and tally.is_sample
+        return bool(self.found)
 
     def confirm(self, finding: Finding) -> None:
         if finding.name in self._tried:
             return
         self._tried.add(finding.name)
 
+        # A violation that is found in time is replayed even after the deadline.
         remaining = self._request.deadline.remaining
-        limit = Deadline(None if remaining is None else remaining + _WRAP_UP_SECONDS)
-        verdict = confirm(self._model, finding, self._properties[finding.name], self._seed, limit)
+        limit = Deadline(None if remaining is None else remaining + RUN_SECONDS / 2)
+        verdict = confirm(self._model, finding, self.properties[finding.name], self._seed, limit)
         if verdict is not None:
             self.found[verdict.property] = verdict
             if self._request.on_verdict is not None:
                 self._request.on_verdict(verdict)
+
+
+def _is_stuck(result: Run) -> bool:
+    """Return whether the search can say no more, and has found nothing to fix first."""
+    has_obstacle = any(verdict.cause in (Cause.UNSUPPORTED, Cause.UNBOUNDED) for verdict in result.verdicts)
+    is_refuted = any(verdict.trace is not None and not verdict.has_witness for verdict in result.verdicts)
+    is_complete = result.figures is not None and result.figures.complete
+    return has_obstacle and not is_refuted and not is_complete and not result.interrupted
+
+
+def _has_model_error(result: Run) -> bool:
+    return any(verdict.outcome is Outcome.MODEL_ERROR for verdict in result.verdicts)
+
+
+def _says_more(live: Verdict, searched: Verdict) -> bool:
+    return searched.trace is None or len(live.trace or ()) < len(searched.trace)
 
 
 def _is_short(verdict: Verdict) -> bool:

@@ -63,6 +63,8 @@ def _was_missed(result: Run, verdict: Verdict) -> bool:
 def _contradict(a: Verdict, b: Verdict, scope: Scope | None) -> bool:
     if not covers(a, [b]) or not covers(b, [a]):
         return False
+    if any(v.has_witness for v in (a, b)) and Outcome.MODEL_ERROR in (a.outcome, b.outcome):  # two runs of one model
+        return False
     if a.beyond or b.beyond:  # only a proof that is about all runs speaks of one beyond the horizon
         return any(v.outcome is Outcome.HOLDS and v.extent.method is Method.EVERY_N and not v.horizon for v in (a, b))
     if (a.outcome is Outcome.HOLDS) != (b.outcome is Outcome.HOLDS):

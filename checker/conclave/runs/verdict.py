@@ -161,6 +161,11 @@ class Stop(NamedTuple):
     reason: str
 
 
+SEARCH_ON = "add --exhaustive to search on"
+ALL_DECIDED = Stop(Cause.NOT_NEEDED, f"the search ended when all that was asked was decided; {SEARCH_ON}")
+STOPPED_AT_ERROR = Stop(Cause.MODEL_ERROR, "the search stopped at a model error; fix it first")
+
+
 @dataclass(frozen=True)
 class VerdictBuilder:
     """Builds the verdicts of one engine for one configuration, all with the same scope.

@@ -1,29 +1,21 @@
-"""Checks one row of the table of faults in a forked process, which pauses at the end of each turn.
+"""Checks one row of the table of faults in a worker.
 
 The states of actors and programs mean nothing in another process, so a job sends finished rows and no traces.
 """
 
 from __future__ import annotations
 
-import os
-import signal
-import sys
-import time
-import traceback
-import warnings
 from collections.abc import Callable, Mapping, Sequence
-from contextlib import suppress
 from dataclasses import dataclass, field, replace
 from functools import cached_property
 from importlib import import_module
-from multiprocessing import Pipe
-from multiprocessing.connection import Connection
-from typing import Any, NoReturn
+from typing import Any
 
-from conclave.base.deadline import Cause, Deadline, uninterrupted, without_deadlines
-from conclave.base.errors import ConclaveError, ModelMistake, UsageError
+from conclave.base.channel import Channel
+from conclave.base.deadline import Cause, Deadline, without_deadlines
 from conclave.base.numerals import plural
-from conclave.base.parent import end_with_parent
+from conclave.base.scheduler import FIRST_TURN_SECONDS
+from conclave.base.waiting import POLL_SECONDS
 from conclave.checking.engine import engines
 from conclave.checking.loading.find_model import violated_by_mistake
 from conclave.checking.run_engine import run_engine
@@ -46,9 +38,6 @@ from conclave.tolerance.rows import FaultRow, Violation, caveat_of, command_line
 
 Renderer = Callable[[Run], Any]
 
-_REPORT_SECONDS = 0.25
-_QUIET_SECONDS = 1.0
-"""A search that ends sooner sends only its final row."""
 _ENDLESS = 10**9
 """A number of live runs that is never reached."""
 _UNFINISHED = Stop(Cause.NOT_NEEDED, "the check of this row ended before this was decided")
@@ -112,8 +101,6 @@ class Report:
     row: what it has decided, if that is new.
     no_effect: why the fault cannot happen.
     enabled: after a complete search, the rules of faults that are enabled in some state.
-    problem: what has ended the job.
-    is_paused: whether it waits for its next turn.
     is_last: whether its process ends.
     """
 
@@ -122,8 +109,6 @@ class Report:
     row: FaultRow | None = None
     no_effect: str = ""
     enabled: frozenset[str] | None = None
-    problem: ConclaveError | None = None
-    is_paused: bool = False
     is_last: bool = False
 
 
@@ -138,87 +123,30 @@ def import_engines() -> None:
         import_module(f"conclave.{name}")
 
 
-class JobProcess:
-    """The process of a job, as the scheduler sees it. It works when it gets a turn."""
+class RowCheck:
+    """The work of one engine on one row. It sends each ``Report`` through the channel."""
 
-    def __init__(self, question: Question, fault: Fault, engine: str, memory: int, threads: int) -> None:
-        self.connection, theirs = Pipe()
-        parent = os.getpid()
-        for stream in (sys.stdout, sys.stderr):
-            stream.flush()
-
-        with uninterrupted(), warnings.catch_warnings():
-            warnings.simplefilter("ignore", DeprecationWarning)  # the other threads only watch, or wait for work
-            self._child = os.fork()
-            if self._child == 0:
-                signal.signal(signal.SIGINT, signal.SIG_IGN)  # the parent handles Ctrl-C
-        if self._child == 0:
-            self.connection.close()
-            _Check(question, fault, engine, theirs).work(parent, memory, threads)
-        theirs.close()
-
-    def give_turn(self, seconds: float) -> None:
-        with suppress(OSError):  # it has been killed, which ``receive`` reports
-            self.connection.send(seconds)
-
-    def receive(self) -> Report | None:
-        """Return the next report; None if the process has ended without a last one."""
-        try:
-            report: Report = self.connection.recv()
-        except (EOFError, OSError):
-            return None
-        return report
-
-    def stop(self) -> None:
-        with uninterrupted():
-            with suppress(ProcessLookupError, ChildProcessError):  # the caller ignores SIGCHLD
-                os.kill(self._child, signal.SIGKILL)
-                os.waitpid(self._child, 0)
-            self.connection.close()
-
-
-class _Check:
-    """The half of a job that lives in the child process."""
-
-    def __init__(self, question: Question, fault: Fault, engine: str, connection: Connection) -> None:
+    def __init__(self, question: Question, fault: Fault, engine: str, channel: Channel) -> None:
         self._question = question
         self._fault = fault
         self._engine = engine
-        self._connection = connection
-        self._turn = 0.0
-        self._turn_started: float | None = None
-        self._reported = 0.0
+        self._channel = channel
+        self._reported_at = 0.0
         self._covered = ""
         self._runs = 0
         self._found: dict[str, Verdict] = {}
         self._partial_results: list[Run] = []
         self._has_news = False
 
-    def work(self, parent: int, memory: int, threads: int) -> NoReturn:
+    def run(self, memory: int, threads: int) -> None:
         try:
-            signal.signal(signal.SIGTERM, signal.SIG_DFL)
-            end_with_parent(parent)
-            os.dup2(2, 1)  # keep what a model prints out of the table
-            self._turn = self._connection.recv()
             with without_deadlines():
-                report = self._last_report(memory, threads)
-            self._connection.send(replace(report, is_last=True))
-        finally:
-            os._exit(0)  # without the parent's handlers and buffers
-
-    def _last_report(self, memory: int, threads: int) -> Report:
-        try:
-            return self._check(memory, threads)
+                report = self._check(memory, threads)
         except NoEffect as refusal:
-            if refusal.parameter in self._fault.values:
-                return Report(no_effect=refusal.reason)
-            return Report(problem=UsageError(str(refusal)))
-        except (UsageError, ModelMistake) as mistake:
-            return Report(problem=UsageError(str(mistake)) if isinstance(mistake, UsageError) else _copy(mistake))
-        except SystemExit:
-            return Report(problem=ModelMistake("the model ends the process", "leave out what calls exit()"))
-        except Exception:
-            return Report(problem=ConclaveError(f"{self._question.command(self._fault)}\n{traceback.format_exc()}"))
+            if refusal.parameter not in self._fault.values:
+                raise
+            report = Report(no_effect=refusal.reason)
+        self._channel.send(replace(report, is_last=True))
 
     def _check(self, memory: int, threads: int) -> Report:
         question = self._question
@@ -274,30 +202,20 @@ class _Check:
         self._has_news = True
 
     def _on_progress(self, progress: Progress) -> None:
-        """Report, and wait for the next turn if this one is over. Start-up does not count: it shows nothing."""
         if progress.runs:
             self._runs = progress.runs
             self._covered = plural(progress.runs, "random run")
         elif progress.states and not progress.has_all_states:
             self._covered = plural(progress.states, "state")
 
-        now = time.monotonic()
-        if self._turn_started is None:
-            self._turn_started = now
-        is_paused = now - self._turn_started >= self._turn
-        is_slow = time.process_time() > _QUIET_SECONDS
-        is_due = self._has_news and (is_paused or is_slow or self._engine == SIMULATE)
-        if not (is_paused or is_due or now - self._reported >= _REPORT_SECONDS):
-            return
-
-        row = self._row_so_far() if is_due else None
-        idle = subject_of(self._request.model).idle_faults()
-        self._connection.send(Report(self._covered, idle, row, is_paused=is_paused))
-        self._reported = now
-        if is_paused:
-            with self._request.deadline.paused():
-                self._turn = self._connection.recv()
-            self._turn_started = time.monotonic()
+        # A search that ends in its first turn sends only its final row.
+        now = self._request.deadline.elapsed
+        has_row = self._has_news and (now > FIRST_TURN_SECONDS or self._engine == SIMULATE)
+        if has_row or now - self._reported_at >= POLL_SECONDS:
+            row = self._row_so_far() if has_row else None
+            idle = subject_of(self._request.model).idle_faults()
+            self._channel.send(Report(self._covered, idle, row))
+            self._reported_at = now
 
     def _row_so_far(self) -> FaultRow:
         self._has_news = False
@@ -374,8 +292,3 @@ def _recorded(result: Run, fault: Fault) -> dict[tuple[str, ...], Any]:
         if verdict.outcome is not Outcome.HOLDS:
             values["because", verdict.property] = f"found by conclave faults: {fault.name}"
     return values
-
-
-def _copy(mistake: ModelMistake) -> ModelMistake:
-    """Return the mistake as the base class, since a subclass may not survive pickling."""
-    return ModelMistake(str(mistake))

@@ -1,23 +1,20 @@
 """Shares the cores and the time among the rows of the table of faults.
 
-Jobs take turns. All get a short one before any gets a longer one, so a row that cannot be decided delays the others
-only a little. A job that is not at work waits in its process, and loses nothing.
-
 A row of a program has two jobs: live runs, which find most violations within seconds, and a search for the proof.
 """
 
 from __future__ import annotations
 
-import time
 from collections.abc import Callable
 from contextlib import suppress
-from dataclasses import dataclass, field, replace
-from multiprocessing.connection import wait
-from typing import Any
+from dataclasses import replace
 
+from conclave.base.channel import Channel
 from conclave.base.cores import usable_cores
 from conclave.base.deadline import Deadline, GaveUp, check_deadlines, interruptible
 from conclave.base.errors import ModelMistake, UsageError
+from conclave.base.scheduler import Scheduler
+from conclave.base.worker import Worker, wait_for_message
 from conclave.language.diagnostics.warnings import sorted_warnings
 from conclave.language.parameter_text import format_title, instantiate
 from conclave.runs.engine_names import AUTO, EXPLORER, SIMULATE
@@ -26,58 +23,16 @@ from conclave.runs.subject import subject_of
 from conclave.runs.verdict import Outcome
 from conclave.tolerance import faults
 from conclave.tolerance.faults import NO_FAULT, NO_FURTHER_FAULT, Fault
-from conclave.tolerance.job import RECORD, JobProcess, Question, Report, import_engines
+from conclave.tolerance.job import RECORD, Question, Report, RowCheck, import_engines
 from conclave.tolerance.rows import FaultRow, FaultTable, telling
+from conclave.tolerance.trial import Job, Trial
 
-_FIRST_TURN = 1.5
-"""In seconds, without the start-up of the job."""
-_GROWTH = 4
-"""Each turn of a job is so many times as long as its last one. Equal turns would make all jobs end late."""
-_MAX_SILENCE = 10.0
-"""A job can pause only when it reports. After so many seconds without a report, the next one starts beside it."""
 _MIN_JOB_BYTES = 512 << 20
-_POLL_SECONDS = 0.1
-_KILLED = "its process was killed, by the system if memory was short: give less with --memory"
 _NO_SWITCH = "it is never enabled with these parameters; give those that allow it"
 
 
 def default_seconds(pairs: bool) -> float:
     return 300.0 if pairs else 60.0
-
-
-@dataclass(eq=False)
-class _Job:
-    engine: str
-    turns: int = 0
-    process: JobProcess | None = None
-    is_working: bool = False
-    is_over: bool = False
-    heard_at: float = 0.0
-    covered: str = ""
-
-
-@dataclass(eq=False)
-class _Trial:
-    """The work on one row. ``row`` has what is known so far, and ``is_shown`` tells whether that is final."""
-
-    fault: Fault
-    jobs: list[_Job]
-    parts: tuple[_Trial, ...] = ()
-    """For a pair, its two faults."""
-    row: FaultRow | None = None
-    is_shown: bool = False
-    no_effect: str = ""
-    enabled: frozenset[str] | None = None
-    """See ``Report``."""
-    record: Any = field(default=None, repr=False)
-
-    @property
-    def is_refuted(self) -> bool:
-        return self.row is not None and bool(self.row.violations)
-
-    @property
-    def search(self) -> _Job:
-        return self.jobs[-1]
 
 
 class FaultSchedule:
@@ -104,7 +59,7 @@ class FaultSchedule:
             for trial in singles:
                 trial.no_effect = faults.why_refused(question.cls, question.values, trial.fault)
         self._trials = [self._first, *singles, *(self._pairs(singles) if pairs else ())]
-        self._first_turn = _FIRST_TURN
+        self._scheduler = Scheduler(self._cores)
         self._on_row: Callable[[FaultRow], None] = lambda row: None
 
     @property
@@ -116,15 +71,17 @@ class FaultSchedule:
 
     @property
     def candidates(self) -> list[FaultRow]:
-        """The rows that the table may get, all unknown."""
-        return [self._question.row(trial.fault, Outcome.UNKNOWN) for trial in self._trials if not trial.no_effect]
+        """The rows that the table may get."""
+        return [trial.row for trial in self._trials if not trial.no_effect]
 
     # The rows
 
-    def _new_trial(self, fault: Fault, *parts: _Trial) -> _Trial:
+    def _new_trial(self, fault: Fault, *parts: Trial) -> Trial:
         if self._subject.has_live_runs:
-            return _Trial(fault, [_Job(SIMULATE), _Job(EXPLORER, turns=1)], parts)
-        return _Trial(fault, [_Job(EXPLORER if self._question.records else AUTO)], parts)
+            jobs = [Job(f"{fault.name} (live runs)", engine=SIMULATE), Job(f"{fault.name} (search)")]
+        else:
+            jobs = [Job(fault.name, engine=EXPLORER if self._question.records else AUTO)]
+        return Trial(fault, jobs, self._question.row(fault, Outcome.UNKNOWN), parts)
 
     def _first_fault(self) -> Fault:
         if self._given_faults() or faults.permanent_faults(self._model):
@@ -151,7 +108,7 @@ class FaultSchedule:
         declared = self._question.cls.declared_parameters
         return all(faults.accepts(declared[name], value) for name, value in fault.values.items())
 
-    def _pairs(self, singles: list[_Trial]) -> list[_Trial]:
+    def _pairs(self, singles: list[Trial]) -> list[Trial]:
         possible = {trial.fault.name: trial for trial in singles if not trial.no_effect}
         pairs = faults.pairs_of([trial.fault for trial in possible.values()])
         return [
@@ -160,14 +117,14 @@ class FaultSchedule:
             if self._is_accepted(pair)
         ]
 
-    def _why_idle(self, trial: _Trial) -> str:
+    def _why_idle(self, trial: Trial) -> str:
         """Return why a row is not checked, as far as is known. Any job may yet show that its fault matters."""
         reasons = (self._idle[name] for name in trial.fault.values if name in self._idle)
         of_parts = (part.no_effect for part in trial.parts if part.fault.is_variant and part.no_effect)
         return trial.no_effect or next(reasons, "") or next(of_parts, "")
 
-    def _open_trials(self) -> list[_Trial]:
-        return [t for t in self._trials if not self._why_idle(t) and not all(job.is_over for job in t.jobs)]
+    def _open_trials(self) -> list[Trial]:
+        return [trial for trial in self._trials if not self._why_idle(trial) and not trial.is_over]
 
     # The turns
 
@@ -183,10 +140,6 @@ class FaultSchedule:
         on_status: receives the numbers of final rows and of all rows, several times a second.
         """
         self._on_row = on_row
-        if deadline.seconds is not None:  # the first turns of all rows take at most a third of the time
-            share = deadline.seconds * self._cores / (3 * len(self._open_trials()))
-            self._first_turn = min(_FIRST_TURN, share)
-
         try:
             with suppress(GaveUp), interruptible(deadline):
                 while self._open_trials():
@@ -197,8 +150,7 @@ class FaultSchedule:
                     on_status(sum(trial.is_shown for trial in tried), len(tried))
         finally:
             for trial in self._trials:
-                for job in trial.jobs:
-                    self._release(job)
+                trial.end()
 
         for trial in self._trials:
             if not self._why_idle(trial):
@@ -206,131 +158,97 @@ class FaultSchedule:
         return self._table(deadline)
 
     def _give_turns(self) -> None:
-        jobs = [(trial, job) for trial in self._open_trials() for job in trial.jobs if not job.is_over]
-        busy = sum(job.is_working and time.monotonic() - job.heard_at < _MAX_SILENCE for _, job in jobs)
-        waiting = sorted((pair for pair in jobs if not pair[1].is_working and self._may_work(*pair)), key=self._rank)
+        # A pair says more if each of its faults alone is survived.
+        trials = sorted(self._open_trials(), key=lambda trial: any(part.is_refuted for part in trial.parts))
+        ready = {job: trial for trial in trials for job in self._ready_jobs(trial)}
+        for job in self._scheduler.give_turns(ready):
+            if job.worker is None:
+                self._start(ready[job], job, rows=len(trials))
 
-        for trial, job in waiting[: max(self._cores - busy, 0)]:
-            if job.process is None:
-                # The job whose turn comes last makes room, and begins again then.
-                paused = [other for _, other in waiting if other.process is not None and not other.is_working]
-                if sum(other.process is not None for _, other in jobs) >= self._max_processes:
-                    if not paused:
-                        return
-                    self._release(paused[-1])
-
-                searches = len({trial for trial, _ in jobs})
-                memory = self._memory // min(searches, self._max_processes)
-                threads = max(self._cores // searches, 1)
-                job.process = JobProcess(self._question, trial.fault, job.engine, memory, threads)
-
-            job.process.give_turn(self._first_turn * _GROWTH**job.turns)
-            job.is_working = True
-            job.heard_at = time.monotonic()
-
-    def _may_work(self, trial: _Trial, job: _Job) -> bool:
+    def _ready_jobs(self, trial: Trial) -> list[Job]:
         """A fault only adds states. So while a program has no proof without faults, live runs get the time."""
-        has_live_runs = job is not trial.jobs[0] and not trial.jobs[0].is_over
-        return not has_live_runs or trial is self._first or self._first.search.is_over
+        jobs = [job for job in trial.jobs if not job.is_over]
+        return jobs if trial is self._first or self._first.search.is_over else jobs[:1]
 
-    def _rank(self, pair: tuple[_Trial, _Job]) -> tuple[int, bool, bool, bool]:
-        """Order the jobs. A pair says more if each of its faults alone is survived."""
-        trial, job = pair
-        return job.turns, bool(trial.parts), any(part.is_refuted for part in trial.parts), job.engine == SIMULATE
+    def _start(self, trial: Trial, job: Job, rows: int) -> None:
+        started = [other for one in self._trials for other in one.jobs if other.worker is not None]
+        if len(started) >= self._max_processes:  # the job whose turn comes last makes room
+            paused = [other for other in reversed(started) if not other.is_running]
+            max(paused, key=lambda other: other.rank).release()
+
+        memory = self._memory // min(rows, self._max_processes)
+        threads = max(self._cores // rows, 1)
+
+        def work(channel: Channel) -> None:
+            RowCheck(self._question, trial.fault, job.engine, channel).run(memory, threads)
+
+        job.worker = Worker(f"the row {job.name}", work, is_scheduled=True, is_quiet=False)
+        job.worker.set_paused(False)
 
     def _listen(self) -> None:
-        jobs = {job.process.connection: (t, job) for t in self._trials for job in t.jobs if job.process is not None}
-        for connection in wait(list(jobs), _POLL_SECONDS):
-            trial, job = jobs[connection]
-            if job.process is not None:  # unless the other job of its row has just ended it
-                killed = Report(row=self._question.row(trial.fault, Outcome.UNKNOWN, _KILLED), is_last=True)
-                self._receive(trial, job, job.process.receive() or killed)
+        trials = self._open_trials()
+        wait_for_message(job.worker for trial in trials for job in trial.jobs if job.worker is not None)
+        for trial in trials:
+            for job in trial.jobs:
+                self._listen_to(trial, job)
+            if (trial.is_decided or trial.is_over) and not trial.no_effect:
+                self._conclude(trial)
 
-    def _receive(self, trial: _Trial, job: _Job, report: Report) -> None:
-        job.heard_at = time.monotonic()
-        job.covered = report.covered or job.covered
+    def _listen_to(self, trial: Trial, job: Job) -> None:
+        if job.worker is None:
+            return
+        try:
+            for report in job.worker.messages():
+                self._receive(trial, job, report)
+        except GaveUp as loss:
+            job.end()
+            trial.losses.append(str(loss))
+            if not trial.is_shown and not trial.is_refuted and job is trial.search:  # its audit has not ended
+                trial.row = self._question.row(trial.fault, Outcome.UNKNOWN)
+        except (UsageError, ModelMistake) as mistake:
+            # A model may be invalid with one fault only, as if a program then calls what the virtual machine refuses.
+            if trial is self._first:
+                raise
+            trial.end()
+            if not trial.is_refuted:
+                trial.row = self._question.row(trial.fault, Outcome.MODEL_ERROR, " ".join(str(mistake).split()))
+
+    def _receive(self, trial: Trial, job: Job, report: Report) -> None:
+        trial.take(job, report)
         if report.idle is not None:
             self._idle = {name: reason for name, reason in self._idle.items() if name in report.idle}
-        if report.enabled is not None:
-            trial.enabled = report.enabled
-        if report.is_paused:
-            job.is_working = False
-            job.turns += 1
-        if report.is_last:
-            self._end(job)
+        if not report.is_last:
+            return
 
-        if report.row is not None:
-            trial.record = report.row.rendered.get(RECORD, trial.record)
-            if not trial.is_shown and (report.row.violations or not trial.is_refuted):
-                trial.row = report.row if report.is_last else replace(report.row, reason="")
+        job.end()
+        is_stuck = job is self._first.search and not trial.is_decided and not trial.is_refuted
+        if is_stuck and self._subject.has_live_runs:  # a search with a fault would meet the same obstacle
+            for other in self._trials:
+                other.search.end()
 
-        if report.problem is not None:
-            self._fail(trial, report.problem)
-        elif report.no_effect:
-            trial.no_effect = report.no_effect
-            self._end(*trial.jobs)
-        elif self._is_decided(trial, job, report):
-            self._show(trial)
-            self._end(*(one for one in trial.jobs if one is not trial.search or not self._question.records))
-        elif report.is_last and job is self._first.search:
-            self._end(*(other.search for other in self._trials if len(other.jobs) > 1))
-
-        if not trial.no_effect and all(one.is_over for one in trial.jobs):
-            self._show(trial)
-
-    def _is_decided(self, trial: _Trial, job: _Job, report: Report) -> bool:
-        """After a violation, live runs look for others until their turn ends, and a search until its second does."""
-        if trial.row is None:
-            return False
-        if trial.is_refuted:
-            has_had_time = job.engine == SIMULATE or job.turns > 1
-            return report.is_last or (report.is_paused and has_had_time)
-        return report.is_last and (trial.row.outcome is Outcome.HOLDS or bool(trial.row.holding))
-
-    def _fail(self, trial: _Trial, problem: Exception) -> None:
-        """A model may be invalid with one fault only, as if a program then calls what the virtual machine refuses."""
-        if trial is self._first or not isinstance(problem, UsageError | ModelMistake):
-            raise problem
-        if not trial.is_refuted:
-            trial.row = self._question.row(trial.fault, Outcome.MODEL_ERROR, " ".join(str(problem).split()))
-        self._end(*trial.jobs)
-
-    def _end(self, *jobs: _Job) -> None:
-        for job in jobs:
-            job.is_over = True
-            self._release(job)
-
-    def _release(self, job: _Job) -> None:
-        if job.process is not None:
-            job.process.stop()
-        job.process = None
-        job.is_working = False
+    def _conclude(self, trial: Trial) -> None:
+        """Show the row. Only a search that a suite needs goes on."""
+        self._show(trial)
+        for job in trial.jobs:
+            if job is not trial.search or not self._question.records:
+                job.end()
 
     # The result
 
-    def _show(self, trial: _Trial, stop: str = "") -> None:
+    def _show(self, trial: Trial, stop: str = "") -> None:
         """Make a row final. ``stop`` says why its jobs end early."""
         if trial.is_shown:
             return
-        row = trial.row or self._question.row(trial.fault, Outcome.UNKNOWN)
-
-        if row.outcome is Outcome.UNKNOWN and stop:
-            covered = " and ".join(job.covered for job in trial.jobs if job.covered)
-            if row.holding:
-                reason = f"{stop} for {', '.join(row.undecided)}; the other properties hold{row.caveat}"
-            elif covered:
-                reason = f"no violation in {covered}"
-            else:
-                reason = f"{stop} before anything was checked"
-            if row.reason:
-                reason += f". No proof: {row.reason}"
-            row = replace(row, reason=reason)
+        row = trial.row
+        self._scheduler.note(f"{trial.fault.name}: {row.outcome.value}")
+        if row.outcome is Outcome.UNKNOWN:
+            row = replace(row, reason=trial.why_unknown(stop))
 
         if trial is self._first and self._own_faults_of_first_row():
             row = replace(row, fault=NO_FURTHER_FAULT.name)
 
         # What the first row violates, too, says nothing about this fault.
-        known = self._first.row.violated if self._first.row and trial is not self._first else {}
+        known = self._first.row.violated if trial is not self._first else {}
         named = telling(self._question.cls, [name for name in row.violated if name not in known])
         named += telling(self._question.cls, [name for name in row.violated if name in known])
         violations = [row.violated[name] for name in named]
@@ -345,7 +263,7 @@ class FaultSchedule:
     def _table(self, deadline: Deadline) -> FaultTable:
         rows = []
         for trial in self._trials:
-            if trial.is_shown and trial.row is not None:
+            if trial.is_shown:
                 rows.append(replace(trial.row, rendered={**trial.row.rendered, RECORD: trial.record}))
 
         singles = [trial for trial in self._trials if not trial.parts and not trial.is_shown]

@@ -7,7 +7,7 @@ from conclave.base.deadline import Cause
 from conclave.base.numerals import plural
 from conclave.checking.hints.lints import lint_model, reading_notes
 from conclave.checking.sizes.growth_text import advice_on
-from conclave.checking.verdicts.unknown import SEARCH_ON, SMALLER, STOPPED_AT_ERROR, WILL_NOT_FIT, remedy_for
+from conclave.checking.verdicts.unknown import SMALLER, WILL_NOT_FIT, remedy_for
 from conclave.language.parameter_text import shown_parameters
 from conclave.language.properties import NO_MODEL_ERROR, Property, Scope
 from conclave.language.rules import RuleKind
@@ -17,7 +17,17 @@ from conclave.runs.interpreter import Interpreter
 from conclave.runs.refutation import confirm_violation
 from conclave.runs.replay import ReplayError, replay
 from conclave.runs.scope_text import Extent, Method, belongs_to_environment
-from conclave.runs.verdict import Outcome, RuleStatistics, Run, Statistics, Stop, Verdict, VerdictBuilder
+from conclave.runs.verdict import (
+    SEARCH_ON,
+    STOPPED_AT_ERROR,
+    Outcome,
+    RuleStatistics,
+    Run,
+    Statistics,
+    Stop,
+    Verdict,
+    VerdictBuilder,
+)
 from conclave.search.exploration import Exploration
 from conclave.transitions.system import TransitionSystem
 

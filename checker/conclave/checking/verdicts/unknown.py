@@ -10,10 +10,8 @@ from conclave.runs.memory_limit import memory_remedy
 from conclave.runs.request import Request
 from conclave.runs.verdict import Run, Stop, VerdictBuilder
 
-STOPPED_AT_ERROR = Stop(Cause.MODEL_ERROR, "the search stopped at a model error; fix it first")
 SMALLER = "choose smaller parameters"
 WILL_NOT_FIT = "it needs all states, and these will probably not fit into memory"
-SEARCH_ON = "add --exhaustive to search on"
 
 
 def remedy_for(cause: Cause) -> str:

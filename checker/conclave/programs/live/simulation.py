@@ -37,6 +37,7 @@ MAX_LENGTH = 30_000
 _LONG_FAULT = 1000
 """The steps for which a long fault lasts if no other node takes over."""
 _FIRST_SPAN = 30
+_SAMPLE_RUNS = 20
 _SHRINKING_STEPS = 500
 """For shorter runs that violate the same property; and as many again for leaving steps out."""
 _STATES_PER_MODEL = 20_000
@@ -67,6 +68,8 @@ class Tally:
     processor_seconds: float = 0.0
     longest: Duration | None = None
     """The longest duration met. None until the long plain run and the runs with long faults have ended."""
+    is_sample: bool = False
+    """Whether enough runs have ended to find a violation that is frequent. It does not depend on the clock."""
 
     def __str__(self) -> str:
         seconds = self.max_seconds
@@ -107,6 +110,7 @@ class LiveSimulation:
                 self.found.add(name)
                 yield self._shrunk(name, run.choices[: run.violations[name]])
                 self._open = [prop for prop in self._open if prop.name != name]
+            self.tally.is_sample = self.tally.runs >= _SAMPLE_RUNS or self.tally.steps >= LONG_RUN // 2
             yield None
 
     def _schedule(self) -> Iterator[Callable[[LiveRun], None]]:

@@ -21,18 +21,17 @@ from conclave.base.waiting import POLL_SECONDS
 from conclave.checking.engine import engines
 from conclave.checking.engines.auto.account import with_credits, with_next_step
 from conclave.checking.engines.auto.race import Entrant, Race
-from conclave.checking.verdicts.unknown import SEARCH_ON, STOPPED_AT_ERROR, WILL_NOT_FIT, all_unknown, out_of_time
+from conclave.checking.verdicts.unknown import WILL_NOT_FIT, all_unknown, out_of_time
 from conclave.language.properties import NO_MODEL_ERROR
 from conclave.runs.engine_names import EXPLORER
 from conclave.runs.merging import merge
 from conclave.runs.progress import Progress
 from conclave.runs.request import Request
-from conclave.runs.verdict import Outcome, Run, Stop, Verdict
+from conclave.runs.verdict import ALL_DECIDED, SEARCH_ON, STOPPED_AT_ERROR, Outcome, Run, Stop, Verdict
 
 if TYPE_CHECKING:
     from conclave.checking.engines.auto.worker import Answer
 
-ALL_DECIDED = Stop(Cause.NOT_NEEDED, f"the search ended when all that was asked was decided; {SEARCH_ON}")
 TOO_MANY_STATES = Stop(Cause.MEMORY, f"{WILL_NOT_FIT}; {SEARCH_ON}, with --disk DIR if need be")
 
 PATIENCE_SECONDS = 120.0

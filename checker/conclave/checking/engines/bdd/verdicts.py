@@ -20,7 +20,7 @@ from conclave.checking.engine import timed_run
 from conclave.checking.verdicts.certificates import save_certificate
 from conclave.checking.verdicts.states import inapplicable_properties
 from conclave.checking.verdicts.temporal import formula_errors
-from conclave.checking.verdicts.unknown import STOPPED_AT_ERROR, compilation_stopped, stopped_by
+from conclave.checking.verdicts.unknown import compilation_stopped, stopped_by
 from conclave.language.data.sizes import resized
 from conclave.language.formulas.formula import Formula
 from conclave.language.model import Model
@@ -35,7 +35,7 @@ from conclave.runs.refutation import confirm_violation
 from conclave.runs.replay import ReplayError, replay
 from conclave.runs.request import Request
 from conclave.runs.scope_text import Extent, Method
-from conclave.runs.verdict import Outcome, Run, Stop, Verdict, VerdictBuilder
+from conclave.runs.verdict import STOPPED_AT_ERROR, Outcome, Run, Stop, Verdict, VerdictBuilder
 from conclave.smt.certificate import CertificateSubject
 from conclave.smt.limits import Limits
 from conclave.smt.script import CertificateCheck

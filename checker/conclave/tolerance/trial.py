@@ -1,0 +1,132 @@
+"""What is known of one row of the table of faults, and when that is enough. It runs nothing itself."""
+
+from __future__ import annotations
+
+import math
+from dataclasses import dataclass, field, replace
+from typing import Any
+
+from conclave.base.scheduler import FIRST_TURN_SECONDS, Task
+from conclave.runs.engine_names import EXPLORER, SIMULATE
+from conclave.runs.verdict import Outcome
+from conclave.tolerance.faults import Fault
+from conclave.tolerance.job import RECORD, Report
+from conclave.tolerance.rows import FaultRow
+
+_EXTRA_TURNS = 6
+"""After a counterexample, a search looks for those of other properties for the length of this many first turns."""
+
+
+@dataclass(eq=False)
+class Job(Task):
+    """One engine on one row. ``covered`` is that of its last report."""
+
+    engine: str = EXPLORER
+    covered: str = ""
+    is_over: bool = False
+
+    def release(self) -> None:
+        """Free its memory. With another turn, it begins again."""
+        if self.worker is not None:
+            self.worker.stop()
+        self.worker = None
+
+    def end(self) -> None:
+        self.is_over = True
+        self.release()
+
+
+@dataclass(eq=False)
+class Trial:
+    """The work on one row.
+
+    row: what is known so far, which is final once it ``is_shown``.
+    parts: for a pair, its two faults.
+    no_effect, enabled: see ``Report``.
+    losses: why jobs have ended without an answer.
+    max_seconds: when the row is final, although some properties are undecided.
+    """
+
+    fault: Fault
+    jobs: list[Job]
+    row: FaultRow
+    parts: tuple[Trial, ...] = ()
+    is_shown: bool = False
+    no_effect: str = ""
+    enabled: frozenset[str] | None = None
+    record: Any = field(default=None, repr=False)
+    losses: list[str] = field(default_factory=list)
+    max_seconds: float = math.inf
+
+    @property
+    def is_refuted(self) -> bool:
+        return bool(self.row.violations)
+
+    @property
+    def is_over(self) -> bool:
+        return all(job.is_over for job in self.jobs)
+
+    @property
+    def is_decided(self) -> bool:
+        return self.seconds >= self.max_seconds
+
+    @property
+    def seconds(self) -> float:
+        return sum(job.seconds for job in self.jobs)
+
+    @property
+    def search(self) -> Job:
+        return self.jobs[-1]
+
+    def end(self) -> None:
+        for job in self.jobs:
+            job.end()
+
+    def take(self, job: Job, report: Report) -> None:
+        """Keep the row with the most violations. Rows cannot be merged, since their runs stay in the workers."""
+        job.covered = report.covered or job.covered
+        if report.enabled is not None:
+            self.enabled = report.enabled
+        if report.no_effect:
+            self.no_effect = report.no_effect
+            self.end()
+        if report.row is None:
+            return
+
+        self.record = report.row.rendered.get(RECORD, self.record)
+        if not self.is_shown and _weight(report.row) >= _weight(self.row):
+            self.row = report.row if report.is_last else replace(report.row, reason="")
+            turns = self._turns_left(job, report.is_last)
+            self.max_seconds = min(self.max_seconds, self.seconds + turns * FIRST_TURN_SECONDS)
+
+    def _turns_left(self, job: Job, has_ended: bool) -> float:
+        row = self.row
+        if not row.violations:
+            return 0 if has_ended and (row.outcome is Outcome.HOLDS or row.holding) else math.inf
+        if row.undecided and all(one.outcome is Outcome.MODEL_ERROR for one in row.violations):
+            return _EXTRA_TURNS  # the other job may find a violation before it meets the error
+        if has_ended:
+            return 0
+        return 1 if job.engine == SIMULATE else _EXTRA_TURNS
+
+    def why_unknown(self, stop: str) -> str:
+        """Say what was tried. ``stop`` says why the jobs end early, if they do."""
+        row = self.row
+        obstacles = "; ".join(filter(None, [row.reason, *self.losses]))
+        if not stop:
+            return obstacles
+
+        attempts = [f"{job.covered} ({max(job.seconds, 1):.0f} s)" for job in self.jobs if job.covered]
+        if row.holding:
+            undecided = ", ".join(row.undecided)
+            reason = f"{stop} for {undecided} after {self.seconds:.0f} s; the other properties hold{row.caveat}"
+        elif attempts:
+            reason = f"no violation in {' and '.join(attempts)}"
+        else:
+            reason = f"{stop} before anything was checked"
+        return f"{reason}. No proof: {obstacles}" if obstacles else reason
+
+
+def _weight(row: FaultRow) -> tuple[int, int]:
+    """A violated property counts for more than a model error."""
+    return sum(one.outcome is Outcome.VIOLATED for one in row.violations), len(row.violations)
