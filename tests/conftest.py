@@ -32,6 +32,7 @@ dependencies._STARTED_NS = (
 
 def pytest_addoption(parser: pytest.Parser) -> None:
     """What the command line of the tests has in addition."""
+    parser.addoption("--middle", action="store_true", help="take the repetitions, too; with -m middle, only those")
     parser.addoption("--full", action="store_true", help="take all random cases, and the tests that take longest")
 
 
@@ -47,12 +48,33 @@ def pytest_ignore_collect(collection_path: Path, config: pytest.Config) -> bool 
     return None if b"pytest.mark.quick" in collection_path.read_bytes() else True
 
 
+@pytest.hookimpl(tryfirst=True)  # -m has to see the marks that are added here
 def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item]) -> None:
-    """Leave out what is for ``--full``. Pages of the docs come first: they take longest, and no core is to wait."""
+    """Skip the larger selections. Pages of the docs come first: they take longest, and no core is to wait."""
     items.sort(key=lambda item: "test_docs.py" not in item.nodeid)
-    for item in items if not random_cases.is_full else ():
+    _mark_repetitions(items)
+    if random_cases.is_full:
+        return
+    names_tests = config.getoption("keyword") or any("::" in argument for argument in config.args)
+    takes_middle = config.getoption("middle") or names_tests
+    for item in items:
         if item.get_closest_marker("full"):
             item.add_marker(pytest.mark.skip(reason="takes long: pytest --full runs it"))
+        elif item.get_closest_marker("middle") and not takes_middle:
+            item.add_marker(pytest.mark.skip(reason="a repetition: pytest --middle runs it"))
+
+
+def _mark_repetitions(items: list[pytest.Item]) -> None:
+    """Give the mark ``middle`` to the cases outside the sample of their test."""
+    sampled: dict[tuple[str, int], list[pytest.Item]] = {}
+    for item in items:
+        sample = item.get_closest_marker("sample")
+        if sample and not item.get_closest_marker("full") and not item.get_closest_marker("middle"):
+            test = item.nodeid.partition("[")[0]
+            sampled.setdefault((test, sample.args[0]), []).append(item)
+    for (_, most), cases in sampled.items():
+        for item in set(cases) - set(random_cases.spread(cases, most)):
+            item.add_marker(pytest.mark.middle)
 
 
 @pytest.fixture

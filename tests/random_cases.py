@@ -1,4 +1,4 @@
-"""How many cases tests look at: a part by default, and all with ``pytest --full``."""
+"""How many cases tests look at: a part by default, more with ``pytest --middle``, and all with ``pytest --full``."""
 
 from __future__ import annotations
 
@@ -26,6 +26,19 @@ def some(every: Sequence[Case], most: int) -> Sequence[Case]:
 def share(every: Sequence[Case], turn: int) -> Sequence[Case]:
     """A quarter of some cases, another in each of four turns, or all in a full test."""
     return every if is_full else every[turn % 4 :: 4]
+
+
+def spread(every: Sequence[Case], most: int) -> Sequence[Case]:
+    """The cases that ``pytest.mark.sample(most)`` keeps by default: evenly spread, from the first to the last."""
+    if len(every) <= most:
+        return every
+    gaps = max(1, most - 1)
+    return [every[k * (len(every) - 1) // gaps] for k in range(most)]
+
+
+def middle(*case: Any) -> Any:
+    """A case for ``parametrize`` that repeats a behavior, and is left to ``pytest --middle``."""
+    return pytest.param(*case, marks=pytest.mark.middle)
 
 
 def large(*case: Any) -> Any:

@@ -77,3 +77,31 @@ def test_a_missing_python_is_reported(tmp_path: Path) -> None:
 def test_the_script_and_the_workflow_agree_on_the_newest_python() -> None:
     (newest,) = re.findall(r"^newest_python=(.*)$", (TOP / ".ci" / "run").read_text(), re.M)
     assert f', "{newest}"]' in (TOP / ".github" / "workflows" / "tests.yml").read_text()
+
+
+SELECTIONS = """
+import pytest
+
+@pytest.mark.sample(2)
+@pytest.mark.parametrize("case", [
+    *"abcd", pytest.param("e", marks=pytest.mark.middle), pytest.param("f", marks=pytest.mark.full)
+])
+def test_it(case):
+    pass
+"""
+
+
+@pytest.mark.parametrize(
+    ("options", "expected"), [("", "ad"), ("--middle -m middle", "bce"), ("-k test_it", "abcde"), ("--full", "abcdef")]
+)
+def test_the_selections_lose_and_repeat_no_case(options: str, expected: str, tmp_path: Path) -> None:
+    (tmp_path / "test_cases.py").write_text(SELECTIONS)
+    done = shell(tmp_path, f"PYTHONPATH='{TOP}' PYTEST_DISABLE_PLUGIN_AUTOLOAD=1 pytest -p tests.conftest -v {options}")
+    assert "".join(re.findall(r"\[(\w)\] PASSED", done.stdout)) == expected, done.stdout + done.stderr
+
+
+def test_the_script_runs_the_repetitions_and_does_not_fail_for_benchmarks() -> None:
+    script = (TOP / ".ci" / "run").read_text()
+    assert "--middle -m middle" in script
+    benchmarks = [line for line in script.splitlines() if "-m benchmarks" in line]
+    assert benchmarks and all("|| echo" in line for line in benchmarks)

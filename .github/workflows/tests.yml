@@ -42,7 +42,7 @@ jobs:
             3.11
       - name: Install the programs that tests compare with
         run: sudo apt-get update && sudo apt-get install -y etcd-server redis-server spin
-      - name: Default tests
+      - name: Default and middle tests
         if: github.event_name == 'pull_request' || (github.event_name == 'push' && github.ref_type == 'branch')
         run: .ci/run
       - name: Full tests
