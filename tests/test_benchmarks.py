@@ -50,6 +50,7 @@ def with_mistake(line: cases.Benchmark, right: str, wrong: str) -> cases.Benchma
     ],
     ids=str,
 )
+@pytest.mark.sample(2)
 def test_both_forms_have_the_counts_of_conclave(
     model: Bully | Ring | Paxos | KRaft | Viewstamped, tmp_path: Path
 ) -> None:
@@ -59,6 +60,7 @@ def test_both_forms_have_the_counts_of_conclave(
 
 
 @pytest.mark.parametrize("orders", [pytest.param(cr.one_order(5), marks=pytest.mark.full), cr.all_orders(3)], ids=len)
+@pytest.mark.middle
 def test_a_process_for_each_node_adds_only_known_states(orders: cr.Orders, tmp_path: Path) -> None:
     line = counted(cases.chang_roberts("", orders, 0, 0, reduced=1))
     states, transitions = cr.promela_extra(orders, per_node=True)

@@ -139,7 +139,15 @@ def _compact(text: str) -> str:
     return "".join(f"{line.rstrip()}\n" for line in text.splitlines() if line.strip())
 
 
-@pytest.mark.parametrize("page", PAGES, ids=lambda page: str(page.relative_to(TOP)))
+# The tests of the packages check the same models and programs as these pages.
+_REPEATING = {"conformance", "faults", "mistakes", "postgres", "programs", "proofs", "quantities", "stores", "bdd"}
+
+
+@pytest.mark.parametrize(
+    "page",
+    [random_cases.middle(page) if page.stem in _REPEATING else page for page in PAGES],
+    ids=lambda page: str(page.relative_to(TOP)),
+)
 def test_everything_works_as_it_is_written(
     page: Path, tmp_path: Path, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
 ) -> None:

@@ -99,6 +99,7 @@ def test_formulas_agree_on_every_type() -> None:
 
 
 @pytest.mark.parametrize("seed", range(FIRST, FIRST + PROGRAMS // 4))
+@pytest.mark.sample(1)
 def test_back_ends_agree_on_the_python_that_formulas_lack(seed: int) -> None:
     """tests/frontend/test_programs.py compares the same programs in CPython and the interpreter."""
     scope, chance = beside_python.load(source := everyday_program(seed)), random.Random(seed)

@@ -138,6 +138,7 @@ def compare(random: RandomModel, seed: int) -> Counter[str]:
 
 
 @pytest.mark.parametrize("first", range(FIRST, FIRST + SEEDS, CHUNK))
+@pytest.mark.middle
 def test_by_number(first: int) -> None:
     total: Counter[str] = Counter()
     for seed in range(first, min(first + CHUNK, FIRST + SEEDS)):

@@ -23,6 +23,7 @@ def test_the_package_takes_its_version_from_the_source() -> None:
 
 
 @pytest.mark.parametrize("engine", ["induction", large("bdd")])
+@pytest.mark.middle
 def test_a_certificate_is_accepted_with_any_version(engine: str, tmp_path: Path) -> None:
     file = tmp_path / "proof.smt2"
     assert (

@@ -37,6 +37,7 @@ def decision_tree(random, depth, is_plain):
 
 
 @pytest.mark.parametrize("seed", [0, *map(large, range(1, 6))])
+@pytest.mark.sample(2)
 def test_probabilities_are_those_of_the_decision_tree(tmp_path, seed):
     code, low, high = decision_tree(Random(seed), 2 + seed % 2, is_plain=seed % 2)
     start, header = [
@@ -113,6 +114,7 @@ def test_actors_that_become_quiescent_check_recovery_only_on_request(tmp_path):
         2,
     ),
 )
+@pytest.mark.sample(1)
 def test_the_suggested_bound_ends_the_search(tmp_path, monkeypatch, start, step, name):
     monkeypatch.setattr(endless_actors, "_BATCHES", ((2, 20),))  # the advice does not come from the random runs
     top = "@dataclasses.dataclass\nclass C:\n    seen: int = 0"

@@ -38,6 +38,7 @@ def summary(run):
 
 
 @pytest.mark.parametrize(("actor", "model", "n", "more", "faults"), CASES)
+@pytest.mark.sample(3)
 def test_same_as_the_shipped_model(actor, model, n, more, faults):
     shipped = check(model, n=n, engine="explorer", **more, **faults)
     assert summary(check(f"{EXAMPLES}/classics.py:{actor}", n=n, **faults)) == summary(shipped)
@@ -78,6 +79,7 @@ def test_the_adapter_is_short():
     assert len((EXAMPLES / "pysyncobj_adapter.py").read_text().splitlines()) < 100
 
 
+@pytest.mark.middle
 def test_the_lock_of_redis_py_is_lost_in_a_pause():
     trace = check(EXAMPLES / "redis_lock.py", properties="uniqueness", n=2, pauses=1).violated["uniqueness"].trace
     text = str(trace)

@@ -65,6 +65,7 @@ def line_at(position):
 
 
 @pytest.mark.parametrize("use", USES)
+@pytest.mark.sample(2)
 def test_a_result_that_ignores_its_conditions_is_refused(tmp_path, use):
     bodies = WRONG[:-1] if "return True" in use else WRONG
     for k, body in enumerate(share(bodies, USES.index(use))):

@@ -73,6 +73,7 @@ class Blocks(Actor):
 
 
 @pytest.mark.parametrize("kind", [Handlers, ForLoop, Nested, Blocks])
+@pytest.mark.sample(1)
 def test_a_loop_has_the_states_of_a_counter(kind):
     assert sizes(kind, n=2) == (4 * 4, 2 * 3 * 4, {"uniqueness": 6})
 
@@ -171,6 +172,7 @@ class Client(Actor):
         pytest.param({"duplicates": 1, "crashes": 1, "restarts": 1}, True, marks=pytest.mark.full),
     ],
 )
+@pytest.mark.sample(2)
 def test_a_lease(given, holds):
     run = check(Client, properties=("uniqueness", "store knows the leader"), n=2, threads=1, **given)
     assert len(run.violated) == (0 if holds else 2) and run.holds == holds

@@ -84,6 +84,7 @@ FLOWS = [
 
 @pytest.mark.parametrize("flow", FLOWS)
 @pytest.mark.parametrize("is_imported", [False, True])
+@pytest.mark.sample(3)
 def test_a_global_is_refused_exactly_if_real_processes_differ_in_it(tmp_path, flow, is_imported, monkeypatch):
     head = "import dataclasses, datetime, os, random, time, uuid\n"
     values = VALUES if flow == FLOWS[0] else some(VALUES, 3)  # two values that differ between processes, and a constant

@@ -33,6 +33,7 @@ def error_of(model, properties, engine="explorer", **options):
 
 
 @pytest.mark.parametrize("sabotage", some([*OF_STEPS], 3), ids=str)
+@pytest.mark.sample(1)
 def test_a_wrong_step_is_caught_in_a_branch_that_is_first_taken_after_100_000_states(
     sabotage, monkeypatch, coverage_alone
 ):
@@ -44,6 +45,7 @@ def test_a_wrong_step_is_caught_in_a_branch_that_is_first_taken_after_100_000_st
 
 @pytest.mark.parametrize("name", ["fine", "stays fine"])
 @pytest.mark.parametrize("sabotage", some([*OF_PREDICATES], 1), ids=str)
+@pytest.mark.sample(1)
 def test_a_wrong_predicate_is_caught_in_such_a_branch(sabotage, name, monkeypatch, coverage_alone):
     sabotage.apply(monkeypatch)
     message = error_of(model_with(DEEP, predicate=sabotage.line), [name])
@@ -75,6 +77,7 @@ def test_a_search_from_disk_is_audited_by_coverage(monkeypatch, tmp_path):
 
 
 @pytest.mark.parametrize("engine", ["bmc", "pdr", "induction", "bdd"])
+@pytest.mark.sample(1)
 def test_a_prover_is_audited_along_random_runs(engine, monkeypatch, long_runs):
     OF_STEPS[0].apply(monkeypatch)
     assert OF_STEPS[0].line in error_of(model_with(2, OF_STEPS[0].line), ["fine"], engine)
@@ -87,6 +90,7 @@ def test_a_proved_property_is_evaluated_in_python(engine, monkeypatch, long_runs
 
 
 @pytest.mark.parametrize("seed", range(cases(40)))
+@pytest.mark.sample(2)
 def test_random_runs_of_a_random_model_raise_no_false_alarm(seed, long_runs):
     from conclave.compiler.compile import compile_model
 

@@ -51,6 +51,7 @@ def compare_protocol(seed: int) -> Counter[str]:
 
 
 @pytest.mark.parametrize("first", [0, *map(large, range(10, 300, 10))])
+@pytest.mark.sample(4)
 def test_random_protocols(first: int) -> None:
     said = sum(map(compare_protocol, range(first, first + 10)), Counter())
     assert said["runs holds: holds by sets"] and said["runs violated: unknown"], said
@@ -87,6 +88,7 @@ def compare_model(seed: int) -> Counter[Outcome]:
 
 
 @pytest.mark.parametrize("first", [0, *map(large, range(15, 300, 15))])
+@pytest.mark.sample(3)
 def test_random_models_of_the_whole_language(first: int) -> None:
     assert len(sum(map(compare_model, range(first, first + 15)), Counter())) > 1
 
@@ -104,6 +106,7 @@ def is_proved(model, name: str) -> bool:
 @pytest.mark.parametrize(
     "catch", some([one for family in CAUGHT.values() for one in family], 1), ids=lambda c: c.mutant.__name__
 )
+@pytest.mark.middle
 def test_no_seeded_mistake_is_proved(catch) -> None:
     assert not is_proved(catch.model(), catch.violates)
 

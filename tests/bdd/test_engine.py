@@ -33,6 +33,7 @@ def run_of(model: Model, *names: str):
 @pytest.mark.parametrize(
     ("name", "parameters"), [("bully", {"n": 3}), ("chang-roberts", {"n": 4, "crashes": 1}), large("raft", {"n": 3})]
 )
+@pytest.mark.sample(1)
 def test_the_exact_encoding_has_the_states_of_the_explorer(name, parameters) -> None:
     model = find_model(name)(**parameters)
     attempt = Attempt(Encoding(compile_model(model), False), Abstraction.EXACT, 1 << 24, lambda: None)
@@ -43,6 +44,7 @@ def test_the_exact_encoding_has_the_states_of_the_explorer(name, parameters) -> 
 
 
 @pytest.mark.parametrize("n", [3, large(4), large(5)])
+@pytest.mark.sample(1)
 def test_bully_with_a_crash(n: int) -> None:
     """For four nodes, the explorer says the same of 214 312 819 states."""
     run = run_of(Bully(n=n, crashes=1), "uniqueness", "agreement", "termination", "recovery", "no dead end")
@@ -86,6 +88,7 @@ class M(Model):
         "sum(1 for _ in self.net.between(0, 1)) % 12 == 11",
     ],
 )
+@pytest.mark.sample(1)
 def test_a_link_without_a_capacity_may_hold_more_than_it_was_compiled_for(is_many: str) -> None:
     assert run_of(piling({}, is_many)(), "few").verdict("few").outcome is Outcome.VIOLATED
 
@@ -114,6 +117,7 @@ def test_a_small_run_does_not_import_the_library() -> None:
     assert subprocess.check_output([sys.executable, "-c", code], text=True).strip() == "False"
 
 
+@pytest.mark.middle
 def test_a_suite_expects_its_verdicts(tmp_path, capsys) -> None:
     from conclave.command.main import main
 
@@ -177,6 +181,7 @@ def test_z3_leaves_time_to_report_and_memory_for_the_diagrams(monkeypatch) -> No
 
 
 @pytest.mark.parametrize(("limit", "memory"), [(1500, None), large(2500, "64G")])
+@pytest.mark.sample(1)
 def test_the_diagrams_fit_into_a_limited_address_space(limit: int, memory: str | None) -> None:
     code = f"""
 import resource, conclave

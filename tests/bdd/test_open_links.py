@@ -115,6 +115,7 @@ def bodies(seed):
 
 @pytest.mark.parametrize("is_assertion", [False, True])
 @pytest.mark.parametrize("seed", [0, *map(large, range(1, 10))])
+@pytest.mark.sample(3)
 def test_nothing_is_proved_that_fails_with_many_messages(seed, is_assertion):
     name, proved = "no model error" if is_assertion else "short", []
     for body in share([*bodies(2 * seed + is_assertion)], 2 * is_assertion):
@@ -124,6 +125,7 @@ def test_nothing_is_proved_that_fails_with_many_messages(seed, is_assertion):
 
 
 @pytest.mark.parametrize("limit", [7, 8, 9])
+@pytest.mark.sample(1)
 def test_an_assertion_is_not_taken_for_a_check_of_capacity(limit):
     bound = model("return True", 12, in_step=f"assert self.net.count(0, 1) < {limit}")
     verdict = run_engine(Request(bound, memory=1 << 28, threads=1), "bdd").verdict("no model error")
@@ -162,6 +164,7 @@ def test_no_message_is_missed_on_a_link_that_a_step_empties_and_refills():
         "return self.sent > 0 or COUNT < 20",
     ],
 )
+@pytest.mark.sample(2)
 def test_quantifiers_and_thresholds_are_proved_with_sets(body):
     for answer in verdicts(model(body, 30)):
         assert answer.outcome is Outcome.HOLDS and "as sets" in answer.scope

@@ -99,6 +99,7 @@ def compare_model(
 
 
 @pytest.mark.parametrize("name", some([*MODELS], 4))
+@pytest.mark.sample(1)
 def test_models_with_random_fairness(name: str) -> None:
     verdicts = [holds for seed in range(2) for holds in compare(name, seed)]
     assert any(verdicts) and not all(verdicts)

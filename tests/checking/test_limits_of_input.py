@@ -100,6 +100,7 @@ def test_deep_methods_and_those_beyond_the_limit(shape, tmp_path):
     ],
     ids=len,
 )
+@pytest.mark.sample(1)
 def test_huge_loops(body, tmp_path):
     with pytest.raises(ModelMistake, match=r"loops.py:\d+:\d+: loops within each other have \d+ turns"):
         checked(indent(f"{body}\n", " " * 8), tmp_path / "loops.py")

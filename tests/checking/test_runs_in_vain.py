@@ -76,6 +76,7 @@ def source(bound: str) -> str:
 
 
 @pytest.mark.parametrize(("bound", "needed", "breaks"), list(product(BOUNDS, (1, 5), (False, True))))
+@pytest.mark.sample(2)
 def test_unknown_exactly_if_wider_bounds_would_not_help(bound, needed, breaks):
     run = check(define(source(bound))["Tries"], engine="explorer", needed=needed, breaks=breaks)
     for k, claim in enumerate((*OWED, *NOT_OWED)):

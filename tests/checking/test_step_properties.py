@@ -107,6 +107,7 @@ def test_random_models():
 
 
 @pytest.mark.parametrize("engine", ["bmc", "induction", "simulate"])
+@pytest.mark.sample(1)
 def test_other_engines_agree(engine):
     for seed in range(4):
         model, expected = random_case(seed)

@@ -121,6 +121,7 @@ def test_a_run_that_breaks_two_properties_is_drawn_once(repository: Path, capsys
     assert "  small and still small are violated in the new version:\n" in capsys.readouterr().out
 
 
+@pytest.mark.middle
 def test_variables_are_observed_on_request(repository: Path, capsys: pytest.CaptureFixture[str]) -> None:
     repository.write_text(MODEL.replace("self.x += 1", "self.x += 3"))
     words = ["diff", "main:counter.py:Counter", "counter.py"]

@@ -109,6 +109,7 @@ def raise_limit(files: dict[str, str]) -> None:
 
 
 @pytest.mark.parametrize("layout", some([*LAYOUTS], 4))
+@pytest.mark.sample(1)
 def test_a_change_is_found(
     layout: str, tmp_path: Path, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
 ) -> None:
@@ -143,6 +144,7 @@ def test_unchanged_models_are_not_compared_and_no_script_is_run(capsys: pytest.C
     assert not Path("ran").exists()
 
 
+@pytest.mark.middle
 def test_a_suite_in_another_folder_gives_the_configurations(capsys: pytest.CaptureFixture[str]) -> None:
     suite = 'model = "../models/m.py"\n[[configuration]]\nname = "one more"\nparameters = { more = 1 }\n'
     commit({"models/m.py": "LIMIT = 1" + CLASS, "specs/m.toml": suite})

@@ -58,6 +58,7 @@ def lengths(found: BehaviorDifference) -> tuple[int | None, int | None]:
     ),
     ids=lambda value: getattr(value, "__name__", None),
 )
+@pytest.mark.sample(1)
 def test_seeded_mistakes(mutant: type[Election], given: dict[str, Any]) -> None:
     original = mutant.__mro__[1]
     old, new = Version(original(**given), 1000), Version(mutant(**given), 1000)
@@ -65,6 +66,7 @@ def test_seeded_mistakes(mutant: type[Election], given: dict[str, Any]) -> None:
     assert lengths(compared(original(**given), mutant(**given))) == expected
 
 
+@pytest.mark.middle
 def test_random_models_without_a_rule() -> None:
     answers = []
     for seed in range(50):

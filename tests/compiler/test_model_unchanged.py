@@ -69,6 +69,7 @@ class Survivor(Election):
 
 
 @pytest.mark.parametrize("engine", ["explorer", "bmc", "bdd", "simulate", "pdr"])
+@pytest.mark.sample(2)
 def test_every_engine_replays_in_the_model_of_its_system(engine):
     model = Survivor(n=2, crashes=1)
     before = model.counting

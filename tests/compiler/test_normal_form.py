@@ -114,6 +114,7 @@ ENVIRONMENTS: list[dict[str, Any]] = [
 
 
 @pytest.mark.parametrize("environment", ENVIRONMENTS, ids=str)
+@pytest.mark.sample(1)
 def test_compiled_as_interpreted(environment: dict[str, Any]) -> None:
     model = Everywhere(n=2, **environment)
     problem, figures = difference(model, invariants_of(model), most=100)
@@ -152,6 +153,7 @@ class Alone(Crashes):
         self.term[i] += 1
 
 
+@pytest.mark.middle
 def test_random_models_with_unbounded_counters() -> None:
     """Every way to go through them finds the same: see ``tests/test_random_models.py``."""
     total: Counts[str] = Counts()

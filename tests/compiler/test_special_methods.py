@@ -97,6 +97,7 @@ def size_as_key(key):
 
 
 @pytest.mark.filterwarnings("ignore::DeprecationWarning")
+@pytest.mark.middle
 def test_random_classes_behave_as_in_python_or_are_refused() -> None:
     accepted = 0
     for seed in range(total := cases(800)):

@@ -53,6 +53,7 @@ def costs_of(run: Sequence[tuple[int, int]], fault: Any, actor: Any) -> tuple[in
 
 
 @pytest.mark.parametrize("seed", range(cases(300)))
+@pytest.mark.sample(10)
 def test_no_shortest_path_is_simpler(seed: int) -> None:
     graph, wanted, fault, actor = random_graph(seed)
     way = simplest_path(graph, wanted, fault, actor)

@@ -53,6 +53,7 @@ def test_it_is_accepted(proof: Path) -> None:
 
 
 @pytest.mark.parametrize("of", [Chosen, large(ItaiRodeh), large(Redlock)])
+@pytest.mark.sample(1)
 def test_lemmas_are_written_as_they_are_read(of: type[Model]) -> None:
     """Z3 reads some formulas in a simpler form than they were made in; on a ring, they need a remainder.
 
@@ -143,6 +144,7 @@ def proof_of_runs(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Path]:
     ("old", "new", "is_accepted"),
     [("", "", True), (r"(lemma 1. \(\) Bool\n).*?\n(?=\()", r"\1true)\n", False), ("order=any", "order=fifo", False)],
 )
+@pytest.mark.sample(2)
 def test_measures_are_those_of_the_model(
     proof_of_runs: Path, tmp_path: Path, old: str, new: str, is_accepted: bool
 ) -> None:

@@ -59,6 +59,7 @@ def test_two_majorities_have_a_node_in_common() -> None:
 
 
 @pytest.mark.parametrize("crashes", [0, large(1_000_000)])
+@pytest.mark.middle
 def test_bully_has_one_leader_while_nodes_stay_down(crashes: int) -> None:
     assert proved(Bully(crashes=crashes))
 
@@ -80,6 +81,7 @@ def test_bully_has_one_leader_while_nodes_stay_down(crashes: int) -> None:
         (small.OneVote, {"enough": 3}),
     ],
 )
+@pytest.mark.sample(2)
 def test_a_property_that_fails_for_some_n_is_not_proved(of: type[Model], parameters: dict[str, Any]) -> None:
     assert not proved(of(**parameters))
 
@@ -98,6 +100,7 @@ def test_false_properties_are_not_proved(of: type[Model]) -> None:
         large(Zookeeper, {"disk": False, "crashes": 2, "restarts": 2}),
     ],
 )
+@pytest.mark.sample(1)
 def test_a_property_that_some_fault_violates_is_not_proved(of: type[Model], parameters: dict[str, Any]) -> None:
     assert not proved(of(**parameters))
 
@@ -173,6 +176,7 @@ class Half(Zookeeper):
         large(Zookeeper, {"crashes": UNLIMITED, "restarts": UNLIMITED, "losses": UNLIMITED}, Half),
     ],
 )
+@pytest.mark.sample(2)
 def test_lemmas_of_a_model_prove_it_and_no_wrong_variant(
     of: type[Model], parameters: dict[str, Any], wrong: type[Model] | None
 ) -> None:

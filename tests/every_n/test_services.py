@@ -73,6 +73,7 @@ class Generous(Sentinel):
         (Promotion, {"wrong_suspicions": UNLIMITED, **NODES_FAIL}, Promotion.no_lost_write),
     ],
 )
+@pytest.mark.sample(2)
 def test_it_holds_for_every_n(of: type[Model], parameters: dict[str, Any], claim: Callable[[Any], bool]) -> None:
     assert isinstance(InvariantProver(of(**parameters)).prove(claim), dict)
 
@@ -99,6 +100,7 @@ def test_it_holds_for_every_n(of: type[Model], parameters: dict[str, Any], claim
         large(NoFencing, {"crashes": 1, "restarts": 1}, uniqueness),
     ],
 )
+@pytest.mark.sample(3)
 def test_false_properties_are_not_proved(
     of: type[Model], parameters: dict[str, Any], claim: Callable[[Any], bool]
 ) -> None:

@@ -75,6 +75,7 @@ def test_what_is_accepted_does_what_it_does_in_the_interpreter() -> None:
     assert accepted > total / 20
 
 
+@pytest.mark.middle
 def test_a_statement_that_is_accepted_with_a_value_does_what_it_does_in_the_interpreter() -> None:
     pairs, accepted = list(product(VALUES, USES)), 0
     for value, use in random.Random(0).sample(pairs, total := cases(600)):
@@ -130,6 +131,7 @@ set().discard(@) is None;
 """)
 
 
+@pytest.mark.middle
 def test_keys_are_refused_where_python_cannot_hash_them_and_nowhere_else() -> None:
     pairs = list(product(KEYS, HASHING))
     for key, use in random.Random(0).sample(pairs, min(cases(len(pairs)), len(pairs))):

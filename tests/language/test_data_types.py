@@ -111,6 +111,7 @@ def test_engines_find_what_the_interpreter_finds(engine: str) -> None:
     assert engine == "bmc" or run.figures.states == expected.states
 
 
+@pytest.mark.middle
 def test_symmetry_reduction_counts_the_same_states(monkeypatch: pytest.MonkeyPatch) -> None:
     whole, reduced = both(Asking(n=2), [], monkeypatch)
     assert isinstance(reduced.search, QuotientSearch)

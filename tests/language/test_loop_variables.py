@@ -70,6 +70,7 @@ def checked(tmp_path, body, starved=0, top="", bottom="", **options):
 
 
 @pytest.mark.parametrize("loop", some(BOUND_IN_TIME, 4))
+@pytest.mark.sample(1)
 def test_an_atom_has_the_value_of_its_iteration(tmp_path, loop):
     for predicate, starved in zip(PREDICATES, (0, 1, 0, 1), strict=True):
         assert "all are served" in checked(tmp_path, loop.replace("PREDICATE", predicate), starved).violated

@@ -164,12 +164,14 @@ class Replicas(Model):
     ],
     ids=lambda model: str(model.parameters),
 )
+@pytest.mark.sample(2)
 def test_compiled_steps_match_the_interpreter(model: Model) -> None:
     problem, figures = difference(model, invariants_of(model), most=300)
     assert not problem
     assert figures["states"] >= 20
 
 
+@pytest.mark.middle
 def test_random_models_with_a_party() -> None:
     """Every way to go through them finds the same: see ``tests/test_random_models.py``."""
     total: Counter[str] = Counter()

@@ -49,6 +49,7 @@ def compare_linear(seed: int, kind: str) -> bool:
 
 @pytest.mark.parametrize("chunk", some(range(CHUNKS), 2))
 @pytest.mark.parametrize("kind", KINDS)
+@pytest.mark.sample(2)
 def test_ltl(kind: str, chunk: int) -> None:
     verdicts = [compare_linear(seed, kind) for seed in range(chunk, EXAMPLES, CHUNKS)]
     assert 0.15 < sum(verdicts) / len(verdicts) < 0.85, "the random cases no longer tell right from wrong"

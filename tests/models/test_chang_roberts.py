@@ -35,6 +35,7 @@ def one_order(n: int) -> tuple[int, ...]:
 
 
 @pytest.mark.parametrize("n", EVERY_ORDER)
+@pytest.mark.sample(1)
 def test_size_over_every_order(n: int) -> None:
     run = run_of(ChangRoberts(n=n), "uniqueness", "validity", "agreement", "no stuck state")
     assert run.holds
@@ -44,6 +45,7 @@ def test_size_over_every_order(n: int) -> None:
 
 
 @pytest.mark.parametrize("n", [n for n in ONE_ORDER if n < 13 or random_cases.is_full])
+@pytest.mark.sample(1)
 def test_size_in_one_order(n: int) -> None:
     run = run_of(ChangRoberts(n=n, identities=one_order(n)), "uniqueness", "agreement")
     assert run.holds

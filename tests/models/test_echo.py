@@ -32,6 +32,7 @@ def test_the_most_on_a_line_of_two() -> None:
     assert fewest_and_most(Echo(n=2, edges=(0, 1))) == (4, 5)
 
 
+@pytest.mark.middle
 def test_every_network_of_three_nodes() -> None:
     """A triangle, which is the ring, or one of three lines."""
 
@@ -52,6 +53,7 @@ def test_every_network_of_three_nodes() -> None:
         {"n": 4, "edges": (0, 1, 1, 2, 2, 0, 2, 3), "identities": (2, 3, 1, 4)},
     ],
 )
+@pytest.mark.sample(1)
 def test_all_holds_in_any_shape(given: dict[str, Any]) -> None:
     assert not refuted(Echo(**given))
 

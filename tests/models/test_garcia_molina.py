@@ -37,6 +37,7 @@ def test_a_normal_system_rests(n: int) -> None:
         large({"n": 3, "crashes": 1, "restarts": 1, "order": ANY, "duplicates": 1}),
     ],
 )
+@pytest.mark.sample(1)
 def test_assertion_1_survives_restarts_and_the_textbook_form_does_not(given: dict[str, Any]) -> None:
     """All but validity holds: a higher node that is back does not lead at once."""
     assert refuted(GarciaMolina(**given)) == {"validity"}
@@ -63,6 +64,7 @@ def lengths(model: GarciaMolina) -> dict[str, int | None]:
         {"n": 2, "wrong_suspicions": 1},
     ],
 )
+@pytest.mark.middle
 def test_questions_that_change_nothing_change_nothing(given: dict[str, Any]) -> None:
     """All states are compared, since a node that keeps asking is never quiescent."""
     assert lengths(GarciaMolina(**given, asks_in_vain=True)) == lengths(GarciaMolina(**given))

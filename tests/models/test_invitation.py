@@ -29,6 +29,7 @@ def test_messages_without_faults(n: int) -> None:
         large({"wrong_suspicions": 2}),
     ],
 )
+@pytest.mark.sample(1)
 def test_eventually_one_group_remains(faults: dict[str, Any]) -> None:
     assert not refuted(Invitation(n=3, **faults))
 
@@ -37,6 +38,7 @@ def test_impatient_coordinators_may_invite_each_other_forever() -> None:
     assert refuted(Invitation(n=3, patient=False)) == {"assertion 4"}
 
 
+@pytest.mark.middle
 def test_a_node_that_accepts_its_own_invitation_is_stuck() -> None:
     given: dict[str, Any] = {"n": 3, "patient": False, "wrong_suspicions": 1}
     assert refuted(Invitation(**given), "no stuck state", "no dead end") == {"no stuck state", "no dead end"}

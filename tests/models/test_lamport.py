@@ -104,6 +104,7 @@ def test_a_total_order_leaves_one_leader_and_followers(given: dict[str, int]) ->
         large({"n": 2, "crashes": 1, "restarts": 1, "order": ANY, "duplicates": 1}),
     ],
 )
+@pytest.mark.sample(2)
 def test_with_perfect_time_outs_everything_holds(given: dict[str, Any]) -> None:
     run = run_of(Lamport(**given))
     assert run.holds

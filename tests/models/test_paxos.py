@@ -28,6 +28,7 @@ def test_messages_of_an_elected_proposer(n: int) -> None:
         {"n": 2, "elected": True, "wrong_suspicions": 1},
     ],
 )
+@pytest.mark.sample(1)
 def test_an_elected_proposer_decides(given: dict[str, Any]) -> None:
     assert refuted(Paxos(**given)) == set()
 
@@ -42,6 +43,7 @@ def test_two_may_lead_which_is_not_claimed() -> None:
     assert length_of_refutation(Paxos(n=3), "uniqueness") == 6
 
 
+@pytest.mark.middle
 def test_the_disk_is_needed() -> None:
     """A ballot of the first proposer takes 5 steps. It crashes; the other one, too, and comes back: 3. Then 5 more."""
     given: dict[str, Any] = {"n": 3, "elected": True, "crashes": 2, "restarts": 1}

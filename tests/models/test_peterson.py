@@ -11,6 +11,7 @@ from tests.models.verdicts import refuted
 
 @pytest.mark.parametrize("form", Form)
 @pytest.mark.parametrize("n", [1, 2, 5])
+@pytest.mark.sample(2)
 def test_all_holds_where_nothing_fails(n: int, form: Form) -> None:
     assert not refuted(Peterson(n=n, form=form))
 

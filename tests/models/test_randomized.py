@@ -45,6 +45,7 @@ def test_chance_that_a_round_decides(n: int, numbers: int, chance: str) -> None:
 
 
 @pytest.mark.parametrize("order", [{}, large({"order": ANY})])
+@pytest.mark.middle
 def test_rounds_drift_apart_by_one_at_most(order: dict[str, Any]) -> None:
     """So that rounds modulo two are enough: with five numbers, no two undecided nodes are ever further apart."""
     model = Randomized(n=3, rounds=5, numbers=1, **order)
@@ -65,6 +66,7 @@ def test_rounds_drift_apart_by_one_at_most(order: dict[str, Any]) -> None:
 
 
 @pytest.mark.parametrize("given", [{"n": 2, "numbers": 4}, {"n": 3}, {"n": 3, "numbers": 3}, {"n": 3, "order": ANY}])
+@pytest.mark.sample(1)
 def test_only_infinitely_many_ties_prevent_termination(given: dict[str, Any]) -> None:
     run = run_of(Randomized(**given))
     assert {verdict.property for verdict in run.verdicts if verdict.outcome.value != "holds"} == {"termination"}

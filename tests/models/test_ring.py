@@ -46,6 +46,7 @@ def test_a_node_alone_sends_nothing() -> None:
         {"n": 3, "losses": 1},
     ],
 )
+@pytest.mark.sample(2)
 def test_all_holds_where_no_message_is_missed(given: dict[str, Any]) -> None:
     """Or where time-outs or somebody else's election make up for it."""
     assert refuted(Ring(**given)) == set()

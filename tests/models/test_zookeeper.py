@@ -66,10 +66,12 @@ def test_a_restarted_server_joins_the_leader_of_a_majority() -> None:
 @pytest.mark.parametrize(
     "given", [large({"partitions": 1}), large({"losses": 1}), large({"final_wait": False}), {"led": True, "crashes": 1}]
 )
+@pytest.mark.sample(1)
 def test_all_holds_while_disks_keep_their_logs(given: dict[str, Any]) -> None:
     assert refuted(Zookeeper(n=3, **given)) <= {"validity"}
 
 
+@pytest.mark.middle
 def test_a_leader_without_its_log_is_elected_again() -> None:
     """It crashes, comes back, looks for a leader and asks two, who both answer that it is the one."""
     model = Zookeeper(n=3, led=True, crashes=1, restarts=1, disk=False)

@@ -60,6 +60,7 @@ def some_states(system: TransitionSystem, most: int) -> list[CellState]:
 
 
 @pytest.mark.parametrize(("of", "bindings"), CASES)
+@pytest.mark.sample(2)
 def test_skipped_successors_are_omitted(of: type[Model], bindings: dict[str, Any]) -> None:
     system = compile_model(of(**bindings))
     native = compile_native(system)
@@ -83,6 +84,7 @@ def test_skipped_successors_are_omitted(of: type[Model], bindings: dict[str, Any
 
 
 @pytest.mark.parametrize(("of", "bindings"), some(CASES, 4))
+@pytest.mark.sample(1)
 def test_steps_and_checks_are_those_of_slow_evaluation(of: type[Model], bindings: dict[str, Any]) -> None:
     system = compile_model(of(**bindings))
     faults = undefined = 0
@@ -109,6 +111,7 @@ def test_steps_and_checks_are_those_of_slow_evaluation(of: type[Model], bindings
 
 
 @pytest.mark.parametrize(("of", "bindings"), some(CASES, 4))
+@pytest.mark.sample(1)
 def test_steps_are_those_of_the_interpreter(of: type[Model], bindings: dict[str, Any]) -> None:
     model = of(**bindings)
     system = compile_model(model)

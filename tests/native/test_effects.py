@@ -136,6 +136,7 @@ def low_limits(monkeypatch: pytest.MonkeyPatch, seed: int) -> None:
 
 
 @pytest.mark.parametrize("seed", range(cases(100)))
+@pytest.mark.sample(3)
 def test_steps_and_errors_are_those_of_the_interpreter(seed: int, tmp_path: Path) -> None:
     system = compile_model(handlers(seed, tmp_path), [])
     native = compile_native(system, optimized=seed % 8 == 0, is_probed=seed % 2 == 0)
@@ -227,6 +228,7 @@ class Glances(Model):
 
 
 @pytest.mark.parametrize("seed", range(cases(60)))
+@pytest.mark.sample(3)
 def test_probes_record_exactly_the_branches_taken(seed: int, tmp_path: Path) -> None:
     system = compile_model(handlers(seed, tmp_path) if seed else Glances(), [])
     native = compile_native(system, optimized=False, is_probed=True)

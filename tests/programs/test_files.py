@@ -125,6 +125,7 @@ PROTOCOLS = {
 
 
 @pytest.mark.parametrize("name", [*list(PROTOCOLS)[:2], *map(large, list(PROTOCOLS)[2:])])
+@pytest.mark.sample(2)
 def test_ways_to_lock(tmp_path, name):
     main, holds = PROTOCOLS[name]
     run = search(tmp_path, main, SHARED, n=2, crashes=1, restarts=1)

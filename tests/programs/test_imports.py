@@ -106,6 +106,7 @@ _LARGE = ("aiohttp.web", "boto3", "fastapi", "httpx", "kubernetes", "pymongo", "
 
 
 @pytest.mark.parametrize("name", ["flask", "kazoo.client", "pymysql", "requests", "six.moves", *map(large, _LARGE)])
+@pytest.mark.sample(3)
 def test_packages_are_imported_once_for_all_processes(jobs, name):
     top = name.partition(".")[0]
     if importlib.util.find_spec(top) is None:
@@ -178,6 +179,7 @@ def random_tree(random, directory, top):
 
 
 @pytest.mark.parametrize("place", ["own", "site-packages"])
+@pytest.mark.sample(1)
 def test_random_packages_are_imported_as_by_python(jobs, tmp_path, place):
     sources = []
     for seed in range(cases(60)):

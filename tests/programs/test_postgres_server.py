@@ -297,6 +297,7 @@ def unordered(result):
 
 @pytest.mark.parametrize("seed", range(cases(40)))
 @pytest.mark.parametrize("templates", [ROWS, f"{ROWS}|{TABLES}|{TABLES}", LOCKS], ids=["rows", "tables", "locks"])
+@pytest.mark.sample(4)
 def test_sessions_get_the_answers_of_postgresql_and_wait_when_they_do_there(real, templates, seed):
     replay(retuned(lambda world: script_of(seed, templates, world)), real)
 
@@ -509,6 +510,7 @@ def test_a_missing_package_is_named(monkeypatch):
         ),
     ],
 )
+@pytest.mark.sample(4)
 def test_a_client_has_two_leaders_only_with_its_mistake(path, wrong):
     pytest.importorskip("pg8000")
     run = check(f"{ROOT}/{path}", n=2, wrong=wrong, engine="explorer")

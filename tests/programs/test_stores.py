@@ -70,6 +70,7 @@ def test_a_server_may_choose_in_a_live_run():
     assert "no answer" in check(f"{SAMPLES}:Asking", engine="simulate", properties="no answer", n=1).violated
 
 
+@pytest.mark.middle
 def test_a_leader_of_kazoo_outlives_its_session_in_a_pause():
     pytest.importorskip("kazoo")
     run = check(f"{SAMPLES}:Election", engine="simulate", pauses=1, seconds=300)
@@ -114,6 +115,7 @@ def test_a_mistake_is_named(name, words):
 @pytest.mark.parametrize(
     ("port", "server"), [(2181, "ZooKeeper"), large(5432, "Postgres"), large(6379, "Redis"), large(8001, "Kubernetes")]
 )
+@pytest.mark.sample(1)
 def test_a_port_without_a_listener_gets_the_line_of_its_party(port, server):
     (warning,) = (one for one in search("Alone", port=port).warnings if one.kind == "missing server")
     assert f'Party("{server.lower()}", actor={server}Server)' in warning.remedy

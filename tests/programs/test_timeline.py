@@ -38,6 +38,7 @@ def test_a_lost_heartbeat_explains_the_node_that_takes_over():
 
 
 @pytest.mark.parametrize("renewals", [1, Random(2).randrange(10, 20)])
+@pytest.mark.sample(1)
 def test_only_repetitions_are_folded(renewals):
     text = str(verdict_of("Forgotten", n=2, renewals=renewals).trace)
     assert re.search(r"^ ?0 s +node 0 .* SET leader 0 NX EX 2 → OK +leads$", text, re.M)

@@ -44,6 +44,7 @@ def scope_of_check(one: Published, memory: int, **options: Any) -> str:
 
 
 @pytest.mark.parametrize("one", some(PUBLISHED, 8), ids=name_of)
+@pytest.mark.sample(2)
 def test_in_memory(one: Published) -> None:
     assert "from disk" not in scope_of_check(one, MEMORY)
 

@@ -14,10 +14,10 @@ import pytest
 
 from conclave.checking.loading.corrections import CORRECTIONS, corrections_of
 from conclave.checking.loading.find_model import find_model
-from conclave.suites.check_suites import SuiteOptions, check_one
-from conclave.suites.suite import read_suite, suite_files
 from conclave.command.common import EXIT_FAILED, EXIT_OK
 from conclave.command.main import main
+from conclave.suites.check_suites import SuiteOptions, check_one
+from conclave.suites.suite import read_suite, suite_files
 from tests.released.subclasses import result_of
 
 HERE = Path(__file__).parent
@@ -36,6 +36,7 @@ def is_corrected(model: str, release: str, in_steps: bool = False) -> bool:
 
 
 @pytest.mark.parametrize(("release", "name", "parameters", "properties", "recorded"), SUBCLASSES)
+@pytest.mark.sample(10)
 def test_a_subclass_gives_what_it_gave(
     release: str, name: str, parameters: dict, properties: list[str], recorded: dict
 ) -> None:

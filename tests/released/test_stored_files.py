@@ -39,6 +39,7 @@ def test_a_copy_of_a_shipped_model_finds_what_it_imports(kept: Path) -> None:
     exec((kept / "imports.txt").read_text(), {})
 
 
+@pytest.mark.sample(2)
 def test_a_suite_is_as_expected_and_recording_only_adds_the_properties(
     kept: Path, capsys: pytest.CaptureFixture[str]
 ) -> None:
@@ -50,6 +51,7 @@ def test_a_suite_is_as_expected_and_recording_only_adds_the_properties(
 
 
 @pytest.mark.parametrize("kept", [RELEASES[0], *map(large, RELEASES[1:])], indirect=True)
+@pytest.mark.middle
 def test_the_tests_of_a_new_project_pass(kept: Path) -> None:
     """The releases wrote the same tests under different names, so one stands for all by default."""
     command = [sys.executable, "-m", "pytest", "-p", "no:cacheprovider", "test_greeting.py"]
@@ -58,6 +60,7 @@ def test_the_tests_of_a_new_project_pass(kept: Path) -> None:
 
 
 @pytest.mark.parametrize("certificate", [name if name in OLDEST_OF_EACH_KIND else large(name) for name in CERTIFICATES])
+@pytest.mark.sample(4)
 def test_a_certificate_is_accepted(certificate: str) -> None:
     """By a process of its own, as for users: Z3 may write the same formula in another order after others."""
     path = HERE / certificate
@@ -88,6 +91,7 @@ def as_if_large_and_begun(seconds: float, folder: Path, monkeypatch: pytest.Monk
 
 @pytest.mark.parametrize("kind", CHECKPOINTS)
 @pytest.mark.parametrize("is_large", [False, True])
+@pytest.mark.sample(4)
 def test_a_checkpoint_is_resumed(
     kind: str, is_large: bool, kept: Path, capsys: pytest.CaptureFixture[str], monkeypatch: pytest.MonkeyPatch
 ) -> None:
@@ -108,6 +112,7 @@ def test_a_checkpoint_is_resumed(
 
 @pytest.mark.parametrize("kind", CHECKPOINTS)
 @pytest.mark.parametrize("begun", [-1000, 10])
+@pytest.mark.sample(4)
 def test_a_checkpoint_of_a_changed_model_is_refused(
     kind: str, begun: int, kept: Path, capsys: pytest.CaptureFixture[str], monkeypatch: pytest.MonkeyPatch
 ) -> None:

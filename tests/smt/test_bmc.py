@@ -195,6 +195,7 @@ class HardSolver(Z3Solver):
 
 
 @pytest.mark.parametrize("length", [2, 3, 4])
+@pytest.mark.sample(1)
 def test_enumerated_steps_do_not_count_as_checked_rounds(length: int, monkeypatch: pytest.MonkeyPatch) -> None:
     """The unrolling was extended for another property, and enumeration stops early, at any depth."""
     system = compile_model(Fork(rounds=length))

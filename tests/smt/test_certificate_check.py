@@ -95,6 +95,7 @@ TAMPERED = {
 
 
 @pytest.mark.parametrize("how", TAMPERED)
+@pytest.mark.sample(4)
 def test_tampered(text: str, how: str) -> None:
     changed = TAMPERED[how](text)
     assert changed != text

@@ -43,6 +43,7 @@ def outcomes_by_interpreter(system: TransitionSystem, cells: CellState) -> dict[
 @pytest.mark.parametrize("name", some([*SAMPLES], 4))
 @given(data=st.data())
 @RELAXED
+@pytest.mark.sample(1)
 def test_relation_holds_for_the_successor_alone(name: str, data: st.DataObject) -> None:
     system, encoding = sample(name), encoding_of(name)
     cells = data.draw(states_of(system))
@@ -71,6 +72,7 @@ def test_relation_holds_for_the_successor_alone(name: str, data: st.DataObject) 
 @pytest.mark.parametrize("name", some([*SAMPLES], 4))
 @given(data=st.data())
 @RELAXED
+@pytest.mark.sample(1)
 def test_well_typed_are_the_states_of_the_types(name: str, data: st.DataObject) -> None:
     """Random bits are well-typed exactly if they are the encoding of a value of the types."""
     system, encoding = sample(name), encoding_of(name)

@@ -83,6 +83,7 @@ def test_every_state_is_listed_on_its_level(name: str) -> None:
 
 
 @pytest.mark.parametrize("name", some([*SOUND], 2))
+@pytest.mark.sample(1)
 def test_the_run_to_a_state_is_a_shortest_one(name: str) -> None:
     system = compile_model(SOUND[name], [])
     reached = explore(system)

@@ -259,6 +259,7 @@ def test_lamport_is_proved_from_its_lemmas() -> None:
 
 @pytest.mark.parametrize("n", [2, pytest.param(5, marks=pytest.mark.full)])
 @pytest.mark.parametrize(("model", "name"), far_lamports.VIOLATED.items())
+@pytest.mark.sample(2)
 def test_inherited_lemmas_prove_no_variant_that_needs_all_nodes_to_fail(model: type[Model], name: str, n: int) -> None:
     assert proved(model(n=n, reach=n - 2, crashes=1), (name,)) == {}
 
@@ -272,6 +273,7 @@ def test_the_variants_are_wrong_just_with_far_nodes(model: type[Model], name: st
 
 
 @pytest.mark.parametrize("mutant", some(mutants_of(Lamport), 1), ids=lambda mutant: f"byte {mutant.start}")
+@pytest.mark.middle
 def test_no_mutant_of_lamport_has_a_false_proof(mutant: Mutant) -> None:
     with suppress(ModelMistake):  # a mutant need not be a valid model
         model = mutant.load()(n=2, crashes=1)

@@ -92,6 +92,7 @@ def test_an_unchanged_certificate_is_accepted() -> None:
 
 @given(place=st.integers(0, len(TOKENS) - 1), other=st.integers(0, len(TOKENS) - 1), how=st.sampled_from("drs2n"))
 @RELAXED
+@pytest.mark.middle
 def test_a_changed_token(place: int, other: int, how: str) -> None:
     """A word left out, replaced by another, exchanged with it, written twice, or negated."""
     first, second = sorted((TOKENS[place], TOKENS[other]), key=lambda token: token.start())

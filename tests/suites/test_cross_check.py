@@ -57,6 +57,7 @@ EVERY = [
 
 
 @pytest.mark.parametrize("mutant", some(EVERY, 2), ids=lambda mutant: mutant.__name__)
+@pytest.mark.middle
 def test_mutants(mutant: type[Election]) -> None:
     run, opinions = cross_checked(mutant(n=2), 0.6)
     if not any(

@@ -226,6 +226,7 @@ class Mine(Model):
     ("start", "model"),
     [("fork", "mine.py"), large("fork", f"{COIN}:Counter"), large("spawn", "mine.py"), ("spawn", f"{COIN}:Counter")],
 )
+@pytest.mark.sample(2)
 def test_models_of_ones_own_in_several_processes(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch, start: str, model: str
 ) -> None:
@@ -250,6 +251,7 @@ def runs_of(checked: SuiteResult) -> list[object]:
 
 @pytest.mark.skipif(not sys.platform.startswith("linux"), reason="needs processes that are forked")
 @pytest.mark.parametrize("kills", [1, 9])
+@pytest.mark.sample(1)
 def test_a_process_that_is_killed(tmp_path: Path, monkeypatch: pytest.MonkeyPatch, kills: int) -> None:
     """Its configuration is checked again, alone; where that does not help either, the others are checked still."""
     text = CHANG_ROBERTS + '[[configuration]]\nname = "killed"\nparameters = { n = 2 }\n'

@@ -176,6 +176,7 @@ def test_false_liveness_gets_a_counterexample_instead_of_the_advice_to_write_a_m
 
 
 @pytest.mark.parametrize("seed", range(cases(16)))
+@pytest.mark.sample(1)
 def test_a_refusal_names_the_line_of_every_obstacle(seed: int) -> None:
     random = Random(seed)
     change = random.choice(["found.add(i)", "found.discard(i)", "found.update({i})"])

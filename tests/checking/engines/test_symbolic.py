@@ -126,6 +126,7 @@ def compare(name: str, seed: int) -> list[Outcome]:
 
 
 @pytest.mark.parametrize("name", some([*MODELS], 4))
+@pytest.mark.sample(1)
 def test_lassos_are_found_exactly_where_the_explorer_finds_some(name: str) -> None:
     outcomes = [outcome for seed in range(cases(3)) for outcome in compare(name, seed)]
     assert Outcome.VIOLATED in outcomes
@@ -140,6 +141,7 @@ ELECTIONS: dict[str, tuple[Model, int]] = {
 
 
 @pytest.mark.parametrize("title", some([*ELECTIONS], 2))
+@pytest.mark.sample(1)
 def test_elections(title: str) -> None:
     model, depth = ELECTIONS[title]
     names = [one.name for one in temporal_in(election) if one.name != "no dead end"]

@@ -92,6 +92,7 @@ def test_a_line_that_no_step_runs_is_named(tmp_path: Path, statement: str) -> No
 
 
 @pytest.mark.parametrize("seed", [*range(cases(24)), *map(large, range(24, 48))])
+@pytest.mark.sample(4)
 def test_random_models(seed: int) -> None:
     random = model_of(seed + 1, size=1)
     compare((random if seed % 2 else with_counters(random, seed + 1)).model)
@@ -129,6 +130,7 @@ SHIPPED = [
 
 
 @pytest.mark.parametrize(("name", "parameters", "options"), some(SHIPPED, 2))
+@pytest.mark.sample(1)
 def test_shipped_models(name: str, parameters: dict[str, int], options: dict[str, Any]) -> None:
     compare(lambda: find_model(name)(**parameters), **options)
 
@@ -144,6 +146,7 @@ def test_shipped_models(name: str, parameters: dict[str, int], options: dict[str
         large("self.phase[i] = sum(1 for k in range(10**9)) % 2"),
     ],
 )
+@pytest.mark.sample(2)
 def test_what_the_compiler_refuses_stays_refused(tmp_path: Path, statement: str) -> None:
     last = "        self.chosen[i] = keep\n"
     model = gossip(tmp_path, 0, last, f"{last}        {statement}\n")

@@ -51,6 +51,7 @@ def is_always(found: Average, value: Fraction | int) -> bool:
 
 
 @pytest.mark.parametrize(("n", "numbers"), [(2, 2), (2, 5), (3, 2), (3, 4)])
+@pytest.mark.sample(1)
 def test_round_probability_matches_the_formula(n: int, numbers: int) -> None:
     found = chances("randomized", n=n, numbers=numbers)
     decides = n * sum(Fraction(v - 1, numbers) ** (n - 1) / numbers for v in range(1, numbers + 1))

@@ -97,6 +97,7 @@ def all_states(model):
 
 
 @pytest.mark.parametrize("seed", range(4))
+@pytest.mark.sample(1)
 def test_found_sizes_change_no_verdict_and_no_count(seed):
     chance = random.Random(seed)
     shape = ([FIFO, ANY][seed % 2], seed // 2, chance.randrange(1, 7), chance.choice([-7, -1, 2, 9]))
@@ -114,6 +115,7 @@ def test_an_open_link_is_never_too_full_to_duplicate(order):
 
 
 @pytest.mark.parametrize("engine", ["bmc", "pdr", "simulate"])
+@pytest.mark.sample(1)
 def test_other_engines_find_sizes_too(engine):
     run = check(burst(count=5), engine=engine, properties="not all")
     assert len(run.violated["not all"].trace) >= 10
@@ -264,6 +266,7 @@ class Pile(Model):
 """
 
 
+@pytest.mark.middle
 def test_commands_work_with_found_sizes(tmp_path, monkeypatch, capsys):
     monkeypatch.chdir(tmp_path)
     (tmp_path / "pile.py").write_text(SOURCE)

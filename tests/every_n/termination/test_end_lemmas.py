@@ -41,6 +41,7 @@ def _soon(monkeypatch: pytest.MonkeyPatch) -> None:
 
 
 @pytest.mark.parametrize("seed", range(10))
+@pytest.mark.sample(2)
 def test_a_least_violation_exists_just_if_the_formula_is_false(seed: int) -> None:
     random = Random(seed)
     size = 3
@@ -84,6 +85,7 @@ class WithEndLemma(Defers):
 
 @pytest.mark.usefixtures("_soon")
 @pytest.mark.parametrize("of", [WithInvariant, WithEndLemma])
+@pytest.mark.sample(1)
 def test_one_of_finitely_many_nodes_is_the_highest(of: type[Election], tmp_path: Path) -> None:
     file = tmp_path / "proof.smt2"
     options = ["--engine", "every-n", "--property", DONE, "--certificate", str(file)]
@@ -95,6 +97,7 @@ def test_one_of_finitely_many_nodes_is_the_highest(of: type[Election], tmp_path:
 @pytest.mark.usefixtures("_soon")
 @pytest.mark.parametrize("at_end", [False, True])
 @pytest.mark.parametrize("few", [0, 1, 5])
+@pytest.mark.sample(2)
 def test_a_lemma_that_holds_only_for_few_nodes_is_not_proved(few: int, at_end: bool) -> None:
     class Stops(endless.Ends):
         @rule(i=Election.Node)
@@ -173,6 +176,7 @@ def test_only_the_model_limits_a_counter() -> None:
 
 
 @pytest.mark.parametrize("of", [Bully, large(Lamport)])
+@pytest.mark.sample(1)
 def test_elections_recover(of: Any) -> None:
     found, endings = endings_of(of(crashes=2), "recovery")
     assert endings.fulfilled == NNF_FALSE  # every run has to end, or else the leader might change forever

@@ -67,6 +67,7 @@ def test_infinite_runs_and_bad_ends_are_not_proved(of: type[Model], why: str) ->
         proof_of(of())
 
 
+@pytest.mark.middle
 def test_all_follow_the_highest_where_elections_have_ended() -> None:
     found, endings = endings_of(Bully(), "agreement")
     found.validate(found.prove("agreement", endings))

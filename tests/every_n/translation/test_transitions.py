@@ -71,6 +71,7 @@ def walked(model: Model, most: int, seed: int = 0) -> list[State]:
         3,
     ),
 )
+@pytest.mark.sample(1)
 def test_formulas_allow_what_the_interpreter_does_and_nothing_else(
     of: type[Model], n: int, parameters: dict[str, Any]
 ) -> None:
@@ -90,6 +91,7 @@ def test_formulas_allow_what_the_interpreter_does_and_nothing_else(
     assert extra == [] or UNLIMITED in parameters.values()  # there, how many messages are on their way is not told
 
 
+@pytest.mark.middle
 def test_formulas_of_random_rules_allow_what_the_interpreter_does() -> None:
     compared = 0
     for seed in range(cases(60)):

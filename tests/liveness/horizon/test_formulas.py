@@ -59,6 +59,7 @@ def denied(rng: Random) -> f.Formula:
 @pytest.mark.parametrize(
     "kind", [common_formula, partial(random_formula, temporal=2), partial(branching_formula, depth=2), denied]
 )
+@pytest.mark.sample(1)
 def test_no_formula_is_refuted_by_a_bound(kind: Callable[[Random], f.Formula]) -> None:
     refuted, number = 0, cases(1600)
     for seed in range(number):

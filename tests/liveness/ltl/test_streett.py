@@ -50,6 +50,7 @@ def with_premises(rng):
 
 
 @pytest.mark.parametrize("sets", [30, 1])
+@pytest.mark.sample(1)
 def test_random_premises(sets, monkeypatch):
     monkeypatch.setitem(test_against_oracle.KINDS, "premises", with_premises)
     if sets == 1:  # one response in each round of the loop

@@ -129,7 +129,8 @@ def test_client_disconnect_prints_nothing(server: LiveServer, capfd: pytest.Capt
             with socket.create_connection(("127.0.0.1", server.server_port)) as client:
                 client.sendall(data)
                 client.setsockopt(socket.SOL_SOCKET, socket.SO_LINGER, struct.pack("ii", 1, 0))  # a reset, no good-bye
-    assert len(asked(server, "start")["initial"]) == 1
+        # The answer also empties the server's backlog. If that overflows, a client waits a second to connect.
+        assert len(asked(server, "start")["initial"]) == 1
     assert capfd.readouterr().err == ""
 
 

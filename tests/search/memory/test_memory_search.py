@@ -33,6 +33,7 @@ def run(machine: Machine, masks: tuple[int, int, int] = (0, 0, 0), relevant=None
     ("n", "states", "transitions", "depth"),
     [(3, 150, 300, 6), (4, 1892, 4912, 10), (5, 29410, 93880, 15), (6, 541992, 2057160, 21)],
 )
+@pytest.mark.sample(1)
 def test_chang_roberts_all_orders(n: int, states: int, transitions: int, depth: int) -> None:
     machine = chang_roberts([list(order) for order in permutations(range(1, n + 1))])
     search = run(machine, (1, 4, 4))

@@ -91,6 +91,7 @@ def demand_nearest_error(search: Any, level: dict[tuple[int, ...], int], failed:
 
 @settings(max_examples=cases(250), suppress_health_check=[HealthCheck.function_scoped_fixture])
 @given(st.integers(0, 1 << 32), st.booleans(), st.sampled_from([1, 2]))
+@pytest.mark.middle
 def test_random_components(seed: int, faults: bool, threads: int) -> None:
     machine = components(seed, faults)
     level, failed = levels_of(machine)
@@ -498,6 +499,7 @@ def test_models_with_queues(model: Any) -> None:
 
 
 @pytest.mark.parametrize("model", [*SMALL, *LARGER], ids=lambda model: type(model).__name__)
+@pytest.mark.sample(2)
 def test_left_commuting_steps_commute(model: Any) -> None:
     assert demand_both_orders(model, 700) > 0
 
@@ -567,6 +569,7 @@ class Clocks(Model):
 
 
 @pytest.mark.parametrize("seed", range(cases(40)))
+@pytest.mark.sample(2)
 def test_counters_near_the_horizon(seed: int) -> None:
     pick = Random(seed).randint
     model = Clocks(spread=pick(2, 3), ahead=pick(0, 7), follower=pick(0, 2), ticks=pick(2, 5))

@@ -31,6 +31,7 @@ from tests.search.memory.test_tree_tuning import ORDER, run
 
 @pytest.mark.parametrize("threads", [large(1), 2])
 @pytest.mark.parametrize("tags", [large(0), 3 << 30, large((1 << 32) - 1)])
+@pytest.mark.sample(2)
 def test_tags_of_some_bits(monkeypatch: pytest.MonkeyPatch, tags: int, threads: int) -> None:
     """None, as in a dictionary of as many rows as can be numbered, or two, or all that are free; small tables grow."""
     before = everything(run(chang_roberts(ORDER)))
@@ -57,6 +58,7 @@ def test_random_components(seed: int) -> None:
 
 
 @pytest.mark.parametrize("threads", [large(1), 2])
+@pytest.mark.sample(1)
 def test_pairs_of_any_width(monkeypatch: pytest.MonkeyPatch, threads: int) -> None:
     """Rows of pairs get wider as there are more rows to name."""
     machine = chang_roberts([list(order) for order in permutations(range(1, 6))])
@@ -134,6 +136,7 @@ class Doors(Model):
 
 
 @pytest.mark.parametrize("n", [250, 260, large(520)])
+@pytest.mark.sample(1)
 def test_states_of_very_many_words(n: int) -> None:
     """More than one leaf for each bit of a mask would have room for, and leaves of more than eight words."""
     exploration = explore(Request(Doors(n=n), memory=1 << 30))

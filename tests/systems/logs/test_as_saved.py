@@ -63,6 +63,7 @@ def test_from_any_time_on(tmp_path: Path, system: str) -> None:
 
 
 @pytest.mark.parametrize("system", some([*FORMATS], 3))
+@pytest.mark.sample(1)
 def test_work_grows_with_the_length(tmp_path: Path, system: str) -> None:
     tried = []
     for times in (17, 34):

@@ -43,6 +43,7 @@ def explained(folder: Path, capsys, system: str, lines: list[str], *more: str) -
 
 
 @pytest.mark.parametrize("system", some([*SYSTEMS], 3))
+@pytest.mark.sample(1)
 def test_a_few_lines_of_one_member_are_inconclusive(tmp_path: Path, system: str) -> None:
     """All samples have several members. Only a holder of Patroni's lock needs no other member."""
     places = matches(system, r"(?i)elect|vote|leader|term|lock")
@@ -112,6 +113,7 @@ IMPLIES_LEADER = [
 
 
 @pytest.mark.parametrize(("system", "pattern"), IMPLIES_LEADER)
+@pytest.mark.sample(2)
 def test_the_leader_before_the_excerpt_is_shown(tmp_path: Path, system: str, pattern: str) -> None:
     places = some(matches(system, pattern), 5)
     for number, (sample, _, _, match) in enumerate(places):
@@ -133,6 +135,7 @@ def test_the_leader_before_the_excerpt_is_shown(tmp_path: Path, system: str, pat
         ("consul", "[DEBUG] raft: Votes needed: {majority}"),
     ],
 )
+@pytest.mark.sample(2)
 def test_a_number_implies_the_size(tmp_path: Path, capsys, system: str, line: str, size: int) -> None:
     lines = ["2026-01-01 10:00:00 " + line.format(size=size, majority=size // 2 + 1)]
     status, output = explained(tmp_path, capsys, system, lines)
@@ -217,6 +220,7 @@ OLD_SENTINEL = [(r"(\d+ \w{3}) \d{4} ", r"\1 ")]
         ("sentinel", OLD_SENTINEL),
     ],
 )
+@pytest.mark.sample(2)
 def test_an_older_wording_gives_the_same_leaders(tmp_path: Path, system: str, wording: list[tuple[str, str]]) -> None:
     def reworded(line: str) -> list[str]:
         for pattern, replacement in wording:

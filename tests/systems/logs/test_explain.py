@@ -32,6 +32,7 @@ def explained(name: str, logs: Logs) -> Explanation:
 @pytest.mark.parametrize("name", MODELS)
 @given(seed=st.integers(0, 10_000), steps=st.integers(1, 30))
 @settings(max_examples=8)
+@pytest.mark.sample(1)
 def test_runs_of_a_model_are_explained(name: str, seed: int, steps: int) -> None:
     parameters, variables = MODELS[name]
     logs = told_run(find_model(name)(**parameters), Random(seed), steps, variables)

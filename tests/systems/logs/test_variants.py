@@ -32,12 +32,14 @@ SYSTEMS = sorted(set(map(system_of, HEALTHY)))
         }
     ),
 )
+@pytest.mark.sample(3)
 def test_a_healthy_cluster_is_explained(tmp_path: Path, sample: str) -> None:
     status, found = judged(sample, HEALTHY[sample], tmp_path)
     assert status == 0, (found.breaches, found.doubts)
 
 
 @pytest.mark.parametrize(("variant", "system"), some(list(product(VARIANTS, SYSTEMS)), 20))
+@pytest.mark.sample(3)
 def test_no_variant_is_reported_as_a_violation(tmp_path: Path, system: str, variant: str) -> None:
     names = [name for name in (HEALTHY if cases(4) > 1 else SHORT) if system_of(name) == system]
     for seed in range(cases(4) ** 2):
