@@ -24,7 +24,7 @@ def compare(seed: int, folder: Path, ways: list[str]) -> Counter[str]:
     """Hold some ways to check a protocol against the plain explorer, and count what they have used."""
     file = folder / f"protocol_{seed}.py"  # workers load the model from its file
     file.write_text(observed_protocol(seed).source)
-    request = Request(find_model(str(file))(), memory=MEMORY, max_states=MAX_STATES)
+    request = Request(find_model(str(file))(), memory=MEMORY, max_states=MAX_STATES, is_bounded=True)
     truth = run_engine(replace(request, options={"exhaustive": True, "no_symmetry": True}), "explorer")
     if not truth.figures.complete:  # a model error ends a search wherever it is met first
         return Counter()

@@ -107,6 +107,7 @@ def test_a_bound_that_passes_none_on_is_refused(tmp_path):
         large("return True if self.votes < 2 else None"),
     ],
 )
+@pytest.mark.sample(2)
 def test_emptiness_and_none_on_some_paths_count_as_false(tmp_path, body):
     assert "validity" in checked(tmp_path, f"{VOTES}def is_rightful(self):\n    {body}").violated
     plain = checked(tmp_path, f"{VOTES}def is_within(self):\n    return self.votes < 2")
@@ -123,6 +124,7 @@ def test_a_bound_that_excludes_the_start_is_named(tmp_path):
     ["def on_timeout(self, timer):", large("def on_message(self, sender, message):"), large("async def run(self):")],
 )
 @pytest.mark.parametrize("call", ["self.win()", "self.sleep(1)", "later = self.win()", "return self.win()"])
+@pytest.mark.sample(2)
 def test_a_coroutine_that_is_never_awaited(tmp_path, header, call):
     run = checked(tmp_path, f"{VOTES}async def win(self):\n    self.leader = self.me\n{header}\n    {call}")
     [warning] = [warning for warning in run.warnings if warning.kind == "never awaited"]

@@ -3,9 +3,11 @@
 from __future__ import annotations
 
 import json
+import time
+from collections.abc import Callable
 from itertools import takewhile
 from pathlib import Path
-from threading import Timer
+from types import SimpleNamespace
 
 import pytest
 
@@ -85,12 +87,25 @@ def test_unreadable_logs(logs: list[str], capsys: pytest.CaptureFixture[str], li
     assert words in capsys.readouterr().err
 
 
-def test_logs_are_followed(logs: list[str], capsys: pytest.CaptureFixture[str]) -> None:
+def between_reads(monkeypatch: pytest.MonkeyPatch, *actions: Callable[[], object]) -> None:
+    """Let --follow do one action in each pause instead of waiting, so that the machine's speed does not matter."""
+    pending = list(actions)
+
+    def pause(seconds: float) -> None:
+        if pending:
+            pending.pop(0)()
+
+    monkeypatch.setattr(follow, "time", SimpleNamespace(monotonic=time.monotonic, sleep=pause))
+
+
+def test_logs_are_followed(
+    logs: list[str], capsys: pytest.CaptureFixture[str], monkeypatch: pytest.MonkeyPatch
+) -> None:
     def write() -> None:
         with Path("c.log").open("a") as file:
             file.write('{"node": "c", "step": "timeout", "has": {"term": 7}}\n')
 
-    Timer(1.0, write).start()
+    between_reads(monkeypatch, write)
     assert main(["explain", "raft", *logs, "--follow"]) == 1
     told = capsys.readouterr()
     assert "7 steps are explained" in told.err
@@ -101,7 +116,8 @@ def test_a_log_that_comes_later_than_others_is_waited_for(
     tmp_path: Path, capsys: pytest.CaptureFixture[str], monkeypatch: pytest.MonkeyPatch
 ) -> None:
     """s1 has heard of a new primary from s2, whose log does not tell of the promotion yet."""
-    monkeypatch.setattr(follow, "LAG_SECONDS", 1.5)
+    monkeypatch.setattr(follow, "LAG_SECONDS", 1e-6)
+    between_reads(monkeypatch)
     for file in sorted((ETCD.parent / "sentinel").glob("*.log")):
         lines = file.read_text().splitlines(keepends=True)
         (tmp_path / file.name).write_text("".join(takewhile(lambda line: "+elected" not in line, lines)))
@@ -111,10 +127,12 @@ def test_a_log_that_comes_later_than_others_is_waited_for(
     assert "add the rest" in told.out
 
 
-def test_a_log_that_is_empty_still_is_waited_for(logs: list[str], capsys: pytest.CaptureFixture[str]) -> None:
+def test_a_log_that_is_empty_still_is_waited_for(
+    logs: list[str], capsys: pytest.CaptureFixture[str], monkeypatch: pytest.MonkeyPatch
+) -> None:
     wrong = '{"node": "c", "step": "timeout", "has": {"term": 7}}\n'
     Path("c.log").write_text("")
-    Timer(1.0, Path("c.log").write_text, [wrong]).start()
+    between_reads(monkeypatch, lambda: Path("c.log").write_text(wrong))
     assert main(["explain", "raft", *logs, "--follow"]) == 1
     told = capsys.readouterr()
     assert "waiting: c.log cannot be read" in told.err

@@ -182,9 +182,14 @@ def test_the_memory_limit_ends_a_run_as_unknown(capsys: pytest.CaptureFixture[st
 def test_an_interrupted_run_reports_its_progress() -> None:
     words = ["run", "chang-roberts", "n=17", "identities=" + ",".join(str(3 * i % 17 + 1) for i in range(17))]
     script = (
-        "import os, signal, sys, threading\n"
+        "import os, signal, sys, threading, time\n"
         "from conclave.command.main import main\n"
-        "threading.Timer(1, os.kill, (os.getpid(), signal.SIGINT)).start()\n"
+        "def interrupt():\n"
+        "    while signal.getsignal(signal.SIGINT) is signal.default_int_handler:\n"
+        "        time.sleep(0.01)\n"
+        "    time.sleep(0.3)\n"
+        "    os.kill(os.getpid(), signal.SIGINT)\n"
+        "threading.Thread(target=interrupt, daemon=True).start()\n"
         f"sys.exit(main({words}))\n"
     )
     done = subprocess.run([sys.executable, "-c", script], capture_output=True, text=True, timeout=60)

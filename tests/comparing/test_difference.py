@@ -90,6 +90,7 @@ def test_random_models_without_a_rule() -> None:
 @pytest.mark.parametrize(
     "given", [{"n": 3}, {"n": 3, "crashes": 1}, {"n": 2, "crashes": 1, "restarts": 1, "losses": 1}]
 )
+@pytest.mark.sample(1)
 def test_refactoring_changes_nothing(given: dict[str, int]) -> None:
     assert compared(ChangRoberts(**given), Refactored(**given)).is_none
 

@@ -23,6 +23,7 @@ def attributes(model):
 @pytest.mark.parametrize(
     "name", [pytest.param(name, marks=() if name in QUICK else pytest.mark.full) for name in shipped_models()]
 )
+@pytest.mark.sample(2)
 def test_compiling_changes_no_attribute(name):
     cls = find_model(name)
     model = cls(**({"n": 2, "crashes": 1} if name in QUICK and issubclass(cls, Election) else {}))

@@ -29,7 +29,7 @@ MEMORY = 1 << 30
 def compare_protocol(seed: int, is_symmetric: bool = False, is_ring: bool = False) -> Counter[str]:
     """Compare the engines on a random protocol, and count what the reduced search has shown."""
     made, shown = protocol(seed, is_symmetric, is_ring), Counter[str]()
-    request = Request(made.model(), memory=MEMORY, threads=1, has_company=True, max_states=100_000)
+    request = Request(made.model(), memory=MEMORY, threads=1, has_company=True, max_states=100_000, is_bounded=True)
     reduced = run_engine(replace(request, options={"reduced_only": True}), "por")
     if reduced.figures is None or reduced.figures.states > request.max_states:
         return Counter(["no reduction"])

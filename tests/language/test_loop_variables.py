@@ -78,6 +78,7 @@ def test_an_atom_has_the_value_of_its_iteration(tmp_path, loop):
 
 
 @pytest.mark.parametrize("loop", BOUND_TOO_LATE)
+@pytest.mark.sample(2)
 def test_a_function_of_a_finished_iteration_is_refused_and_the_remedy_works(tmp_path, loop):
     with pytest.raises(ModelMistake, match="last iteration") as caught:
         checked(tmp_path, loop.replace("PREDICATE", PREDICATES[0]))

@@ -60,7 +60,9 @@ def explored(catch: Catch, memory: int, threads: int, **options: Any) -> Run:
     names = dict.fromkeys([*(one.name for one in state_properties(model)), catch.violates])
     asked = [name for name in names if name != NO_MODEL_ERROR.name]
     return run_engine(
-        Request(model, catch.name, asked, memory, threads=threads, options={"exhaustive": True, **options})
+        Request(
+            model, catch.name, asked, memory, threads=threads, options={"exhaustive": True, **options}, is_bounded=True
+        )
     )
 
 

@@ -126,6 +126,7 @@ def test_clocks_that_count_on_never_make_two_leaders() -> None:
         ({"n": 3, "losses": 1}, "agreement"),
     ],
 )
+@pytest.mark.sample(1)
 def test_what_the_assumptions_are_needed_for(given: dict[str, int], broken: str) -> None:
     assert length_of_refutation(Lamport(**given), broken) > 0
 

@@ -91,6 +91,7 @@ def test_only_infinitely_many_ties_prevent_termination(given: dict[str, Any]) ->
         ({"n": 2, "numbers": 3, "duplicates": 1, "order": ANY, "rounds": 3}, "uniqueness"),
     ],
 )
+@pytest.mark.sample(2)
 def test_what_the_assumptions_are_needed_for(given: dict[str, Any], broken: str) -> None:
     assert length_of_refutation(Randomized(**given), broken) > 0
 

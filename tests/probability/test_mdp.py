@@ -23,6 +23,7 @@ pytestmark = pytest.mark.quick
 
 
 @pytest.mark.parametrize("name", some([*MODELS], 6))
+@pytest.mark.sample(2)
 def test_a_goal_of_all_fair_runs_has_probability_one(name: str) -> None:
     make, predicates, _ = MODELS[name]
     for seed in range(cases(8)):

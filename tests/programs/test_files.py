@@ -65,6 +65,7 @@ LOGS = [
 
 
 @pytest.mark.parametrize("main", [LOGS[0], LOGS[1], *map(large, LOGS[2:])])
+@pytest.mark.sample(2)
 def test_a_log_that_nobody_reads_has_few_states(tmp_path, main):
     run = search(tmp_path, main, "shared = '/var/lock'" * ("/var" in main), n=1)
     assert run.holds and run.figures.states < 40

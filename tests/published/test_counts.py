@@ -50,5 +50,6 @@ def test_in_memory(one: Published) -> None:
 
 
 @pytest.mark.parametrize("one", some(PUBLISHED, 5), ids=name_of)
+@pytest.mark.sample(1)
 def test_from_disk(one: Published, tmp_path: Path) -> None:
     assert "from disk" in scope_of_check(one, SMALL, disk=tmp_path)

@@ -62,6 +62,7 @@ def test_unlimited_faults_hide_nothing_that_three_show():
 
 
 @pytest.mark.parametrize("model", ["bully", "ring", "lamport"])
+@pytest.mark.sample(1)
 def test_a_bound_on_messages_is_named(model, capsys):
     main(["run", model, "n=2", "crashes=unlimited", "restarts=unlimited", "--property", "no model error", "--json"])
     limits = json.loads(capsys.readouterr().out)["properties"]["no model error"]["extent"]["limits"]

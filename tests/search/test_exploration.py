@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import gc
 import time
+from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
@@ -157,6 +158,15 @@ def test_the_cost_of_many_properties(tmp_path: Path) -> None:
     assert sum(number >= 0 for number in exploration.search.first_violation) == 750
 
 
+@pytest.fixture
+def small_heap() -> Iterator[None]:
+    """Hide the objects of other tests from the collector, which would scan them in each collection."""
+    gc.freeze()
+    yield
+    gc.unfreeze()
+
+
+@pytest.mark.usefixtures("small_heap")
 def test_searches_that_are_garbage_do_not_use_up_the_address_space() -> None:
     request, capacities = Request(ChangRoberts(n=2), memory=64 << 30, threads=1), set()
     with without_collector():

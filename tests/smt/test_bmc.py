@@ -70,6 +70,7 @@ CASES = [(name, title) for name in MODELS for title in PROPERTIES if title != "f
 
 
 @pytest.mark.parametrize(("name", "title"), some(CASES, 6))
+@pytest.mark.sample(2)
 def test_outcome_is_that_of_breadth_first_search(name: str, title: str) -> None:
     prop = PROPERTIES[title]
     system = compile_model(MODELS[name], [prop])
@@ -82,6 +83,7 @@ def test_outcome_is_that_of_breadth_first_search(name: str, title: str) -> None:
 
 
 @pytest.mark.parametrize("name", some([*MODELS], 4))
+@pytest.mark.sample(1)
 def test_every_state_is_reached(name: str) -> None:
     """Also where orders of steps are left out, in no more rounds than a shortest run has steps."""
     system = compile_model(MODELS[name], [])

@@ -106,6 +106,7 @@ def _is_of_its_types(system: TransitionSystem, cells: CellState) -> bool:
 
 
 @pytest.mark.parametrize("name", SAMPLES)
+@pytest.mark.sample(2)
 def test_initial_states_are_those_of_the_model(name: str) -> None:
     system, encoding = sample(name), encoding_of(name)
     expected = set(system.initial_states())
@@ -122,6 +123,7 @@ def test_initial_states_are_those_of_the_model(name: str) -> None:
 @pytest.mark.parametrize("name", some([*SAMPLES], 4))
 @given(data=st.data())
 @RELAXED
+@pytest.mark.sample(1)
 def test_scope_and_violation_conditions(name: str, data: st.DataObject) -> None:
     system, encoding = sample(name), encoding_of(name)
     cells = data.draw(states_of(system))

@@ -69,6 +69,7 @@ def sizes(reached: Reached) -> list[int]:
 
 
 @pytest.mark.parametrize("name", SOUND)
+@pytest.mark.sample(1)
 def test_every_state_is_listed_on_its_level(name: str) -> None:
     system = compile_model(SOUND[name], [])
     wanted = sizes(explore(system))
@@ -158,6 +159,7 @@ def test_only_few_initial_states_are_listed() -> None:
 @pytest.mark.parametrize("name", some([*SAMPLES], 4))
 @given(data=st.data())
 @RELAXED
+@pytest.mark.sample(1)
 def test_states_are_packed_and_back(name: str, data: st.DataObject) -> None:
     batches = BatchEvaluator(sample(name))
     rows = batches.rows(data.draw(st.lists(states_of(sample(name)), max_size=5)))

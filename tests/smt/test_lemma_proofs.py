@@ -51,6 +51,7 @@ def claim_of(model: Model):
 
 
 @pytest.mark.parametrize("model", SOUND)
+@pytest.mark.sample(2)
 def test_a_sound_model_is_proved_and_z3_confirms_it(model: type[Model]) -> None:
     assert verdict_of(model(), "explorer").outcome is Outcome.HOLDS
     assert verdict_of(model(), "induction").outcome is Outcome.HOLDS

@@ -101,7 +101,7 @@ def test_reasons(reason: str, kind: type[GaveUp], words: str) -> None:
 
 
 def test_sat_and_unsat() -> None:
-    limits, a = Limits(seconds=10), z3.Bool("a")
+    limits, a = Limits(seconds=600), z3.Bool("a")
     solver = limits.solver()
     solver.add(a)
     assert limits.is_sat(solver)

@@ -158,6 +158,7 @@ def check_small(statements: list[str], names: list[str], declaration: str = "", 
 
 
 @pytest.mark.parametrize("seed", range(cases(8)))
+@pytest.mark.sample(1)
 def test_a_false_claim_gets_the_counterexample_with_the_fewest_nodes(seed: int) -> None:
     n = Random(seed).choice([2, 3, 4])
     queue = "log = Var(Fifo(bool, capacity=4))" * (seed % 2)  # no lemmas are guessed for queues

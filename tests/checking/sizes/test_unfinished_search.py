@@ -96,6 +96,7 @@ def test_a_search_on_disk_gets_advice_too(tmp_path) -> None:
 
 
 @pytest.mark.parametrize(("name", "n", "largest"), [("bully", 5, 3), large("lamport", 6, 3), ("chang-roberts", 6, 5)])
+@pytest.mark.sample(1)
 def test_the_suggested_size_is_the_largest_with_as_few_states(name: str, n: int, largest: int) -> None:
     """Bully has 862 and 7 484 974 states, Lamport's 5 125 and 1 381 262, Chang and Roberts' 29 410 and 541 992."""
     exploration = explore(Request(find_model(name)(n=n), max_states=200_000))

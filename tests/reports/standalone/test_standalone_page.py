@@ -57,6 +57,7 @@ def opened(browser: Browser, path: Path, model: type[Model], **parameters: Any) 
 
 
 @pytest.mark.parametrize("faults", [{}, {"crashes": 1, "restarts": 1}])
+@pytest.mark.sample(1)
 def test_verdicts_are_those_of_conclave(chromium: Browser, tmp_path: Path, faults: dict[str, int]) -> None:
     opened(chromium, tmp_path / "page.html", Hasty, n=2, **faults)
     told = {

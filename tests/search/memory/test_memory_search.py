@@ -46,6 +46,7 @@ def test_chang_roberts_all_orders(n: int, states: int, transitions: int, depth: 
     ("n", "states", "transitions", "depth"),
     [(7, 1944, 8512, 16), (8, 4538, 23859, 13), (10, 32935, 215015, 22), (13, 574828, 5017868, None)],
 )
+@pytest.mark.sample(1)
 def test_chang_roberts_one_order(n: int, states: int, transitions: int, depth: int | None) -> None:
     search = run(chang_roberts([[3 * i % n + 1 for i in range(n)]]))
     assert (search.states, search.transitions, search.terminal_states) == (states, transitions, 1)

@@ -131,6 +131,7 @@ def test_random_components(seed: int, faults: bool, threads: int) -> None:
         (Ring(n=4), 13032, 30692, 32),
     ],
 )
+@pytest.mark.sample(1)
 def test_known_sizes(model: Any, states: int, transitions: int, depth: int) -> None:
     search, _ = searched(compile_model(model, []))
     assert (search.states, search.transitions, search.depth) == (states, transitions, depth)
@@ -494,6 +495,7 @@ def demand_all_levels(model: Any, most: int) -> bool:
 @pytest.mark.parametrize(
     "model", some([*SMALL, COUNTING, Bully(n=2, crashes=1, restarts=1)], 3), ids=lambda model: type(model).__name__
 )
+@pytest.mark.sample(1)
 def test_models_with_queues(model: Any) -> None:
     assert demand_all_levels(model, 20_000)
 

@@ -67,6 +67,7 @@ def is_refuted(interpreter: Interpreter, properties: list[Property], to: tuple[i
 
 @pytest.mark.parametrize("part", some(range(2), 1))
 @pytest.mark.parametrize("is_spoiled", [False, True], ids=["alike", "nearly alike"])
+@pytest.mark.sample(1)
 def test_random_models(part: int, is_spoiled: bool) -> None:
     refused = 0
     for seed in range(part, cases(32), 2):

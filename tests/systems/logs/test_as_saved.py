@@ -23,6 +23,7 @@ WRAPS: dict[str, Callable[[str, str], str]] = {
 
 @pytest.mark.parametrize("system", ["hand_over", "zookeeper"])
 @pytest.mark.parametrize("wrap", WRAPS)
+@pytest.mark.sample(2)
 def test_wrapped(tmp_path: Path, system: str, wrap: str) -> None:
     lines = {name: [WRAPS[wrap](name, line) for line in log] for name, log in lines_of(system).items()}
     found = explained_lines(system, lines, tmp_path)
@@ -47,6 +48,7 @@ def test_rotated_files(tmp_path: Path) -> None:
 
 
 @pytest.mark.parametrize("system", ["etcd", large("hand_over"), large("zookeeper")])
+@pytest.mark.sample(1)
 def test_from_any_time_on(tmp_path: Path, system: str) -> None:
     """Each log begins where the last one did, as with ``--since``."""
     logs = lines_of(system)

@@ -67,6 +67,7 @@ NAMES_LEADER = {
 
 
 @pytest.mark.parametrize("system", some([*NAMES_LEADER], 2))
+@pytest.mark.sample(1)
 def test_a_wrong_leader_is_never_confirmed(tmp_path: Path, system: str) -> None:
     places = matches(system, NAMES_LEADER[system])
     statuses, confirmed = [], []

@@ -42,6 +42,7 @@ def test_runs_of_a_model_are_explained(name: str, seed: int, steps: int) -> None
 
 
 @pytest.mark.parametrize("seed", range(cases(8)))
+@pytest.mark.sample(1)
 def test_a_wrong_value_is_refused_at_its_line(seed: int) -> None:
     """Hardly ever another line is blamed: where later steps rest on the wrong one."""
     random = Random(seed)

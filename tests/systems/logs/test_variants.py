@@ -51,6 +51,7 @@ def test_no_variant_is_reported_as_a_violation(tmp_path: Path, system: str, vari
 
 
 @pytest.mark.parametrize("system", some([*SYSTEMS], 4))
+@pytest.mark.sample(1)
 def test_no_cut_breaks_a_rule(tmp_path: Path, system: str) -> None:
     """Without the search, many more cuts can be tried: each log on its own, and some logs left out."""
     for sample in some([name for name in SHORT if system_of(name) == system], 2):
@@ -66,6 +67,7 @@ def test_no_cut_breaks_a_rule(tmp_path: Path, system: str) -> None:
 
 
 @pytest.mark.parametrize("system", some([*SYSTEMS], 4))
+@pytest.mark.sample(1)
 def test_no_log_contradicts_itself_wherever_it_begins(tmp_path: Path, system: str) -> None:
     for sample in some([name for name in SHORT if system_of(name) == system], 2):
         files = LogFiles(saved(HEALTHY[sample], tmp_path / sample), GROUPS.get(sample, ""))
