@@ -50,7 +50,6 @@ def with_mistake(line: cases.Benchmark, right: str, wrong: str) -> cases.Benchma
     ],
     ids=str,
 )
-@pytest.mark.sample(2)
 def test_both_forms_have_the_counts_of_conclave(
     model: Bully | Ring | Paxos | KRaft | Viewstamped, tmp_path: Path
 ) -> None:

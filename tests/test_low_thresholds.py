@@ -58,7 +58,6 @@ def compare(seed: int, folder: Path, ways: list[str]) -> Counter[str]:
 
 
 @pytest.mark.parametrize("first", [1, *map(large, range(3, 200, 2))])
-@pytest.mark.sample(10)
 def test_reductions_together(first: int, tmp_path: Path) -> None:
     ways = ["default alone", "default on disk", "por"]
     used = sum((compare(seed, tmp_path, ways) for seed in range(first, first + 2)), Counter())
@@ -70,6 +69,5 @@ def test_a_representative_does_not_leave_the_local_invariant(tmp_path: Path) -> 
 
 
 @pytest.mark.parametrize("seed", [ASYMMETRIC_RESETS, *map(large, range(12))])
-@pytest.mark.sample(2)
 def test_default_engine_with_all_workers(seed: int, tmp_path: Path) -> None:
     compare(seed, tmp_path, ["default"])

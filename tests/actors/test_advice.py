@@ -37,7 +37,6 @@ def decision_tree(random, depth, is_plain):
 
 
 @pytest.mark.parametrize("seed", [0, *map(large, range(1, 6))])
-@pytest.mark.sample(2)
 def test_probabilities_are_those_of_the_decision_tree(tmp_path, seed):
     code, low, high = decision_tree(Random(seed), 2 + seed % 2, is_plain=seed % 2)
     start, header = [

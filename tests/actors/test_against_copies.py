@@ -41,7 +41,6 @@ def case(seed):
 @pytest.mark.parametrize(
     "seed", [*range(4, 6), *(pytest.param(k, marks=pytest.mark.full) for k in (0, 1, 2, 3, *range(6, 28)))]
 )
-@pytest.mark.sample(4)
 def test_same_as_a_search_that_copies(seed, monkeypatch):
     text, n, faults, expected = case(seed)
     if seed % 2:  # then every size has to be found by searching again

@@ -38,7 +38,6 @@ def summary(run):
 
 
 @pytest.mark.parametrize(("actor", "model", "n", "more", "faults"), CASES)
-@pytest.mark.sample(3)
 def test_same_as_the_shipped_model(actor, model, n, more, faults):
     shipped = check(model, n=n, engine="explorer", **more, **faults)
     assert summary(check(f"{EXAMPLES}/classics.py:{actor}", n=n, **faults)) == summary(shipped)

@@ -107,7 +107,6 @@ def test_a_bound_that_passes_none_on_is_refused(tmp_path):
         large("return True if self.votes < 2 else None"),
     ],
 )
-@pytest.mark.sample(2)
 def test_emptiness_and_none_on_some_paths_count_as_false(tmp_path, body):
     assert "validity" in checked(tmp_path, f"{VOTES}def is_rightful(self):\n    {body}").violated
     plain = checked(tmp_path, f"{VOTES}def is_within(self):\n    return self.votes < 2")

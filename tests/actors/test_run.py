@@ -172,7 +172,6 @@ class Client(Actor):
         pytest.param({"duplicates": 1, "crashes": 1, "restarts": 1}, True, marks=pytest.mark.full),
     ],
 )
-@pytest.mark.sample(2)
 def test_a_lease(given, holds):
     run = check(Client, properties=("uniqueness", "store knows the leader"), n=2, threads=1, **given)
     assert len(run.violated) == (0 if holds else 2) and run.holds == holds

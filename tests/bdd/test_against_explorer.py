@@ -51,7 +51,7 @@ def compare_protocol(seed: int) -> Counter[str]:
 
 
 @pytest.mark.parametrize("first", [0, *map(large, range(10, 300, 10))])
-@pytest.mark.sample(4)
+@pytest.mark.middle
 def test_random_protocols(first: int) -> None:
     said = sum(map(compare_protocol, range(first, first + 10)), Counter())
     assert said["runs holds: holds by sets"] and said["runs violated: unknown"], said
@@ -88,7 +88,6 @@ def compare_model(seed: int) -> Counter[Outcome]:
 
 
 @pytest.mark.parametrize("first", [0, *map(large, range(15, 300, 15))])
-@pytest.mark.sample(3)
 def test_random_models_of_the_whole_language(first: int) -> None:
     assert len(sum(map(compare_model, range(first, first + 15)), Counter())) > 1
 

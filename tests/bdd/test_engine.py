@@ -44,7 +44,7 @@ def test_the_exact_encoding_has_the_states_of_the_explorer(name, parameters) -> 
 
 
 @pytest.mark.parametrize("n", [3, large(4), large(5)])
-@pytest.mark.sample(1)
+@pytest.mark.middle
 def test_bully_with_a_crash(n: int) -> None:
     """For four nodes, the explorer says the same of 214 312 819 states."""
     run = run_of(Bully(n=n, crashes=1), "uniqueness", "agreement", "termination", "recovery", "no dead end")
@@ -181,7 +181,6 @@ def test_z3_leaves_time_to_report_and_memory_for_the_diagrams(monkeypatch) -> No
 
 
 @pytest.mark.parametrize(("limit", "memory"), [(1500, None), large(2500, "64G")])
-@pytest.mark.sample(1)
 def test_the_diagrams_fit_into_a_limited_address_space(limit: int, memory: str | None) -> None:
     code = f"""
 import resource, conclave

@@ -82,7 +82,6 @@ def proved_with_sets(model, name: str) -> bool:
         large(wrapping, 0, 0, "uniqueness"),
     ],
 )
-@pytest.mark.sample(2)
 def test_it_is_proved_with_four_nodes_alone(mistake, node: int, crashes: int, name: str) -> None:
     with_three = mistake(2, node // 3)(n=3, crashes=crashes)
     assert run_engine(Request(with_three, "model", [name]), "explorer").verdict(name).outcome is Outcome.VIOLATED

@@ -115,7 +115,6 @@ def bodies(seed):
 
 @pytest.mark.parametrize("is_assertion", [False, True])
 @pytest.mark.parametrize("seed", [0, *map(large, range(1, 10))])
-@pytest.mark.sample(3)
 def test_nothing_is_proved_that_fails_with_many_messages(seed, is_assertion):
     name, proved = "no model error" if is_assertion else "short", []
     for body in share([*bodies(2 * seed + is_assertion)], 2 * is_assertion):

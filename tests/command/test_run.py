@@ -38,7 +38,6 @@ def stop(directory: Path, memory: str, how: signal.Signals) -> str:
 
 
 @pytest.mark.parametrize("memory", ["6M", large("1G")])
-@pytest.mark.sample(1)
 def test_a_search_goes_on_after_each_kill(memory: str, tmp_path: Path) -> None:
     directory = tmp_path / "kept"
     for _ in range(2):

@@ -91,7 +91,6 @@ def test_a_line_for_each_configuration_that_has_changed(tmp_path: Path, capsys: 
 
 @pytest.mark.skipif(sys.platform == "win32", reason="needs process groups")
 @pytest.mark.parametrize("names", [large(["."]), large(["suites"]), ["suites", "counter.toml"]])
-@pytest.mark.sample(1)
 def test_folders_of_suites_are_watched(tmp_path: Path, names: list[str]) -> None:
     (tmp_path / "suites").mkdir()
     (tmp_path / "counter.py").write_text(MODEL)

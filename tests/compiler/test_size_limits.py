@@ -47,7 +47,6 @@ def test_a_rule_with_a_million_choices(tmp_path: Path) -> None:
 @pytest.mark.parametrize(
     "first", [module._ESTIMATES[0], large(module._Estimate(1, 0.4, 0.0))], ids=["at once", "at the second estimate"]
 )
-@pytest.mark.sample(1)
 def test_a_model_that_takes_minutes_to_compile(monkeypatch: pytest.MonkeyPatch, first: tuple) -> None:
     monkeypatch.setattr(module, "_ESTIMATES", (first, *module._ESTIMATES[1:]))
     monkeypatch.setattr(module, "_ESTIMATE_AFTER_SECONDS", 0.3)

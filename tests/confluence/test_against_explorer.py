@@ -60,7 +60,6 @@ def compare_protocol(seed: int, is_symmetric: bool = False, is_ring: bool = Fals
 
 
 @pytest.mark.parametrize("first", [0, *map(large, range(20, 2000, 20))])
-@pytest.mark.sample(10)
 def test_random_protocols(first: int) -> None:
     shown = sum(map(compare_protocol, range(first, first + 20)), Counter())
     assert shown["fewer states"] and shown["states holds"], shown
@@ -110,7 +109,6 @@ def compare_actors(seed: int) -> bool:
 
 @pytest.mark.filterwarnings("ignore:no node leads", "ignore:the model has only one state")
 @pytest.mark.parametrize("seed", [1, *map(large, [0, *range(2, 100)])])
-@pytest.mark.sample(10)
 def test_random_actors(seed: int) -> None:
     is_reduced = compare_actors(seed)
     assert is_reduced or seed != 1

@@ -371,7 +371,6 @@ def test_a_counterexample_is_shortened_but_not_called_shortest() -> None:
     ("name", "parameters", "sampled"),
     [("franklin", {"n": 5}, 4_920), large("ring", {"n": 3, "crashes": 1}, 61_390)],
 )
-@pytest.mark.sample(1)
 def test_no_more_states_than_with_sampled_conditions(name: str, parameters: dict, sampled: int) -> None:
     """The figures are those of an independent search that tested the same conditions on random states."""
     run = check(name, engine="por", options={"reduced_only": True}, **parameters)

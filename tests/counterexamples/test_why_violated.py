@@ -87,7 +87,6 @@ def test_blocking_steps_are_relevant() -> None:
         ("raft-votes-despite-leader", "Nodes 0 and 2 never reach each other."),
     ],
 )
-@pytest.mark.sample(2)
 def test_the_causes_of_real_mistakes(name: str, words: str) -> None:
     mistake: Any = find_model(name)
     (verdict,) = check(name, properties=mistake.shows, **mistake.where).violated.values()

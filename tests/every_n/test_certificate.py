@@ -53,7 +53,6 @@ def test_it_is_accepted(proof: Path) -> None:
 
 
 @pytest.mark.parametrize("of", [Chosen, large(ItaiRodeh), large(Redlock)])
-@pytest.mark.sample(1)
 def test_lemmas_are_written_as_they_are_read(of: type[Model]) -> None:
     """Z3 reads some formulas in a simpler form than they were made in; on a ring, they need a remainder.
 

@@ -100,7 +100,7 @@ def test_false_properties_are_not_proved(of: type[Model]) -> None:
         large(Zookeeper, {"disk": False, "crashes": 2, "restarts": 2}),
     ],
 )
-@pytest.mark.sample(1)
+@pytest.mark.middle
 def test_a_property_that_some_fault_violates_is_not_proved(of: type[Model], parameters: dict[str, Any]) -> None:
     assert not proved(of(**parameters))
 
@@ -176,7 +176,6 @@ class Half(Zookeeper):
         large(Zookeeper, {"crashes": UNLIMITED, "restarts": UNLIMITED, "losses": UNLIMITED}, Half),
     ],
 )
-@pytest.mark.sample(2)
 def test_lemmas_of_a_model_prove_it_and_no_wrong_variant(
     of: type[Model], parameters: dict[str, Any], wrong: type[Model] | None
 ) -> None:

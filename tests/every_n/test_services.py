@@ -100,7 +100,6 @@ def test_it_holds_for_every_n(of: type[Model], parameters: dict[str, Any], claim
         large(NoFencing, {"crashes": 1, "restarts": 1}, uniqueness),
     ],
 )
-@pytest.mark.sample(3)
 def test_false_properties_are_not_proved(
     of: type[Model], parameters: dict[str, Any], claim: Callable[[Any], bool]
 ) -> None:

@@ -79,7 +79,6 @@ def test_a_gained_name_of_the_environment_is_free(base, name):
 
 
 @pytest.mark.parametrize("is_thorough", [False, pytest.param(True, marks=pytest.mark.full)])
-@pytest.mark.sample(1)
 def test_a_gained_name_of_a_shipped_model_is_free(is_thorough):
     for base, name in OF_SHIPPED:
         is_for_proofs = name not in reachable_names(base, [*base.rule_names, *base.invariant_names, *FIRST["Election"]])

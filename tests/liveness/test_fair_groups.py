@@ -122,7 +122,6 @@ def by_spin(table, directory):
 
 @pytest.mark.skipif(not (shutil.which("spin") and shutil.which("gcc")), reason="SPIN is not installed")
 @pytest.mark.parametrize("seed", [*SEEDS, *(pytest.param(seed, marks=pytest.mark.full) for seed in range(100, 120))])
-@pytest.mark.sample(3)
 def test_weak_fairness_per_node_is_that_of_spin(seed, tmp_path):
     table = random_table(seed)
     expected = by_spin(table, tmp_path)
@@ -149,7 +148,6 @@ def test_a_group_is_equivalent_to_its_ltl_premise(kind, per):
 
 
 @pytest.mark.parametrize("fair", ["weak per node", pytest.param("strong per rule", marks=pytest.mark.full)])
-@pytest.mark.sample(1)
 def test_bounded_search_finds_the_same_lassos(fair):
     model = system(random_table(SEEDS[0]), fair)
     assert check(model, engine="bmc", options={"depth": 4}).violated.keys() == check(model).violated.keys()

@@ -46,7 +46,6 @@ def test_assertion_1_survives_restarts_and_the_textbook_form_does_not(given: dic
 
 
 @pytest.mark.parametrize("given", [{"n": 3, "crashes": 2}, large({"n": 4, "crashes": 1})])
-@pytest.mark.sample(1)
 def test_all_holds_while_nodes_stay_down(given: dict[str, Any]) -> None:
     assert refuted(GarciaMolina(**given)) == set()
 

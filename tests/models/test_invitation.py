@@ -29,7 +29,6 @@ def test_messages_without_faults(n: int) -> None:
         large({"wrong_suspicions": 2}),
     ],
 )
-@pytest.mark.sample(1)
 def test_eventually_one_group_remains(faults: dict[str, Any]) -> None:
     assert not refuted(Invitation(n=3, **faults))
 

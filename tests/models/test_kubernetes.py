@@ -12,7 +12,6 @@ from tests.random_cases import large
 
 @pytest.mark.parametrize("drift", [0, 1])
 @pytest.mark.parametrize(("renew", "retry"), [(2, 1), large(3, 1), large(3, 2)])
-@pytest.mark.sample(2)
 def test_a_lease_has_to_outlast_retry_period_and_renew_deadline(renew: int, retry: int, drift: int) -> None:
     """By more than clocks drift apart."""
     for lease in range(renew + 1, renew + retry + 4):

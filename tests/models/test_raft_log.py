@@ -68,7 +68,6 @@ def violated(base: type[RaftLog], mistake: type, properties: Sequence[str]) -> s
         large(LogLost, "leader completeness"),
     ],
 )
-@pytest.mark.sample(1)
 def test_request_and_answer_in_one_step_lose_no_violation(mistake: type, shown: str) -> None:
     assert violated(RaftLogMessages, mistake, [shown]) == {shown}
     assert violated(RaftLog, mistake, [shown]) == {shown}

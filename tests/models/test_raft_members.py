@@ -35,7 +35,6 @@ def has_change_under_way(model, i):
 
 
 @pytest.mark.parametrize("cls", [Recorded, large(RecordedJoint)])
-@pytest.mark.sample(1)
 def test_a_leader_is_required_if_a_majority_of_the_committed_members_is_up(cls):
     model = cls(n=3, members=2, learners=True, entries=4, early_timeouts=0)
     interpreter, random, with_stale_node = Interpreter(model), Random(0), 0

@@ -66,7 +66,6 @@ def test_a_restarted_server_joins_the_leader_of_a_majority() -> None:
 @pytest.mark.parametrize(
     "given", [large({"partitions": 1}), large({"losses": 1}), large({"final_wait": False}), {"led": True, "crashes": 1}]
 )
-@pytest.mark.sample(1)
 def test_all_holds_while_disks_keep_their_logs(given: dict[str, Any]) -> None:
     assert refuted(Zookeeper(n=3, **given)) <= {"validity"}
 

@@ -65,7 +65,6 @@ LOGS = [
 
 
 @pytest.mark.parametrize("main", [LOGS[0], LOGS[1], *map(large, LOGS[2:])])
-@pytest.mark.sample(2)
 def test_a_log_that_nobody_reads_has_few_states(tmp_path, main):
     run = search(tmp_path, main, "shared = '/var/lock'" * ("/var" in main), n=1)
     assert run.holds and run.figures.states < 40
@@ -126,7 +125,6 @@ PROTOCOLS = {
 
 
 @pytest.mark.parametrize("name", [*list(PROTOCOLS)[:2], *map(large, list(PROTOCOLS)[2:])])
-@pytest.mark.sample(2)
 def test_ways_to_lock(tmp_path, name):
     main, holds = PROTOCOLS[name]
     run = search(tmp_path, main, SHARED, n=2, crashes=1, restarts=1)

@@ -65,7 +65,6 @@ def heartbeats(seed):
 
 
 @pytest.mark.parametrize("seed", [0, 1, *map(large, range(2, 30))])
-@pytest.mark.sample(4)
 def test_live_runs_have_the_verdict_of_the_search(tmp_path, seed):
     body, faults = heartbeats(seed)
     asked = {"properties": "uniqueness", "n": 2, **faults}
@@ -109,7 +108,6 @@ def live_runs(model, seed, count):
 
 
 @pytest.mark.parametrize("seed", [pytest.param(1, marks=pytest.mark.quick), 2, *map(large, range(3, 30))])
-@pytest.mark.sample(4)
 def test_each_live_run_is_a_run_of_the_search(tmp_path, seed):
     body, faults = heartbeats(seed)
     model_class = find_model(str(program(tmp_path, body)))
@@ -160,7 +158,6 @@ def test_a_state_that_cannot_be_read_is_unknown_with_its_variable_and_line(tmp_p
 
 
 @pytest.mark.parametrize("faults", [{}, large({"pauses": 1})], ids=str)
-@pytest.mark.sample(1)
 def test_a_violation_beyond_the_reach_of_the_search_is_found(tmp_path, faults):
     path = program(tmp_path, COUNTING.format(held=None, rounds=600, leader="self.me"))
     verdict = check(path, n=2, properties="uniqueness", **faults).violated["uniqueness"]
@@ -168,7 +165,7 @@ def test_a_violation_beyond_the_reach_of_the_search_is_found(tmp_path, faults):
 
 
 @pytest.mark.parametrize("lease", [2, large(3), large(5)])
-@pytest.mark.sample(1)
+@pytest.mark.middle
 def test_a_pause_between_the_check_of_a_lease_and_its_renewal_is_found(tmp_path, lease):
     """The leader must resume after another node has taken the key, and within the second that it had left."""
     body = f"""

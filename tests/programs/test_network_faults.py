@@ -27,7 +27,6 @@ CUT_OFF = {"executed without a reply", "connecting hangs", "reset", "both fail"}
         large("late_starts", set()),
     ],
 )
-@pytest.mark.sample(2)
 def test_what_a_client_of_a_party_may_see(fault, possible):
     run = check(f"{FAULTS}:Client", engine="explorer", properties=EVENTS, **{fault: 1})
     assert run.verdict("no model error").outcome is Outcome.HOLDS
@@ -45,7 +44,6 @@ def test_what_a_client_of_a_party_may_see(fault, possible):
     ],
     ids=str,
 )
-@pytest.mark.sample(2)
 def test_a_connection_never_has_a_gap_and_never_seems_complete_after_a_fault(faults):
     assert check(f"{FAULTS}:Stream", engine="explorer", **faults).holds
 

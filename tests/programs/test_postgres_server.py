@@ -510,7 +510,6 @@ def test_a_missing_package_is_named(monkeypatch):
         ),
     ],
 )
-@pytest.mark.sample(4)
 def test_a_client_has_two_leaders_only_with_its_mistake(path, wrong):
     pytest.importorskip("pg8000")
     run = check(f"{ROOT}/{path}", n=2, wrong=wrong, engine="explorer")

@@ -65,7 +65,6 @@ def full(*case):
     ],
     ids=str,
 )
-@pytest.mark.sample(4)
 def test_verdicts(program, parameters, holds):
     name = program if isinstance(program, Path) else f"{PROGRAMS}/checks.py:{program}"
     run = check(name, properties="uniqueness", engine="explorer", **parameters)
@@ -80,7 +79,6 @@ def test_raftos_forgets_its_vote():
 
 
 @pytest.mark.parametrize("how", [1, full(2)])
-@pytest.mark.sample(1)
 def test_a_file_that_is_not_synced_or_is_written_in_place_may_be_empty_after_a_crash(how):
     verdict = check(f"{PROGRAMS}/checks.py:Asyncio", how=how, **RESTART).verdict("no model error")
     assert verdict.outcome is Outcome.MODEL_ERROR and "JSONDecodeError" in verdict.reason

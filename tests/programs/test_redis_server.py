@@ -235,7 +235,6 @@ def test_a_missing_package_is_named(monkeypatch):
     "style", ["Watching", *(pytest.param(s, marks=pytest.mark.full) for s in ("Renewing", "Fencing", "Awaiting"))]
 )
 @pytest.mark.parametrize("wrong", [False, True])
-@pytest.mark.sample(2)
 def test_a_client_has_two_leaders_only_with_its_mistake(style, wrong):
     run = check(f"{Path(__file__).parent}/samples/redis_clients.py:{style}", wrong=wrong)
     assert (list(run.violated), run.holds) == (["uniqueness"] * wrong, not wrong)

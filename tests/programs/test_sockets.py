@@ -146,7 +146,6 @@ def run_for_real(calls, n, stack):
 
 @pytest.mark.parametrize("n", [1, 2])
 @pytest.mark.parametrize("seed", [0, *map(large, range(1, 20))])
-@pytest.mark.sample(5)
 def test_sockets_answer_as_on_linux(tmp_path, n, seed):
     random = Random(f"{seed} {n}")
     kinds = [streams, datagrams, streams, pairs if n == 1 else datagrams, streams]

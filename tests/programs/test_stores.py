@@ -115,7 +115,6 @@ def test_a_mistake_is_named(name, words):
 @pytest.mark.parametrize(
     ("port", "server"), [(2181, "ZooKeeper"), large(5432, "Postgres"), large(6379, "Redis"), large(8001, "Kubernetes")]
 )
-@pytest.mark.sample(1)
 def test_a_port_without_a_listener_gets_the_line_of_its_party(port, server):
     (warning,) = (one for one in search("Alone", port=port).warnings if one.kind == "missing server")
     assert f'Party("{server.lower()}", actor={server}Server)' in warning.remedy

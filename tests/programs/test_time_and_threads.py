@@ -284,7 +284,6 @@ def live_verdict(path, name, **parameters):
 @pytest.mark.parametrize(
     ("clock", "skew", "is_violated"), [large("time", 1, False), ("time", 3, True), ("monotonic", 0, True)]
 )
-@pytest.mark.sample(2)
 def test_clocks_of_two_machines_differ(tmp_path, clock, skew, is_violated):
     verdict = live_verdict(write_program(tmp_path, LEASE.replace("CLOCK", clock)), "uniqueness", n=2, skew=skew)
     assert (verdict.trace is not None) == is_violated
@@ -294,7 +293,6 @@ def test_clocks_of_two_machines_differ(tmp_path, clock, skew, is_violated):
 @pytest.mark.parametrize(
     ("n", "budget", "engine"), [(1, 1, "simulate"), large(2, 1, "explorer"), large(2, 2, "explorer")]
 )
-@pytest.mark.sample(1)
 def test_preemptions_are_counted_for_the_whole_run(tmp_path, n, budget, engine):
     path = write_program(tmp_path, RACE, members=CALM)
     verdict = check(path, properties="calm", engine=engine, n=n, preemptions=budget).verdict("calm")
@@ -429,7 +427,6 @@ def real_outcomes(directory, numbers):
 
 
 @pytest.mark.parametrize("seed", [0, *map(large, range(1, 20))])
-@pytest.mark.sample(3)
 def test_what_a_generated_program_really_does_is_an_outcome(tmp_path, seed):
     random = Random(seed)
     bodies = [generated_program(random, is_async=k % 2) for k in range(10)]

@@ -36,7 +36,6 @@ def is_corrected(model: str, release: str, in_steps: bool = False) -> bool:
 
 
 @pytest.mark.parametrize(("release", "name", "parameters", "properties", "recorded"), SUBCLASSES)
-@pytest.mark.sample(10)
 def test_a_subclass_gives_what_it_gave(
     release: str, name: str, parameters: dict, properties: list[str], recorded: dict
 ) -> None:

@@ -224,7 +224,6 @@ return found;
 
 
 @pytest.mark.parametrize("n", [large(3), large(5), 7])
-@pytest.mark.sample(1)
 def test_nothing_overlaps_on_the_screen(chromium: Browser, tmp_path: Path, n: int) -> None:
     for seed in range(3):
         trace = busy_run(n, seed)

@@ -109,7 +109,6 @@ for words in 2, 20, 40, 100, 600:
 
 
 @pytest.mark.parametrize("calls", [large(0), 1, large(3), large(6)])
-@pytest.mark.sample(1)
 def test_a_failed_reservation_keeps_what_the_search_has_found(calls: int, monkeypatch) -> None:
     from conclave import check
     from conclave.search.memory import allocation, memory_search

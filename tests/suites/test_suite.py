@@ -226,7 +226,6 @@ class Mine(Model):
     ("start", "model"),
     [("fork", "mine.py"), large("fork", f"{COIN}:Counter"), large("spawn", "mine.py"), ("spawn", f"{COIN}:Counter")],
 )
-@pytest.mark.sample(2)
 def test_models_of_ones_own_in_several_processes(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch, start: str, model: str
 ) -> None:

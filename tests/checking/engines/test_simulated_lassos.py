@@ -34,7 +34,7 @@ def compare(seed: int) -> Counter[str]:
 
 
 @pytest.mark.parametrize("first", [0, *map(large, range(10, 200, 10))])
-@pytest.mark.sample(3)
+@pytest.mark.middle
 def test_random_protocols(first: int) -> None:
     said = sum(map(compare, range(first, first + 10)), Counter())
     assert said["holds: unknown"] and said["violated: violated"] > 2 * said["violated: unknown"], said
@@ -48,7 +48,6 @@ def test_a_variant_of_lamports_that_needs_five_nodes(variant, loops: bool) -> No
 
 
 @pytest.mark.parametrize("name", ["raft", *(large(name) for name in shipped_models() if name != "raft")])
-@pytest.mark.sample(4)
 def test_shipped_models_with_their_counters_and_horizons(name: str) -> None:
     kind = find_model(name)
     model = kind(crashes=1) if "crashes" in kind().declared_parameters else kind()

@@ -146,7 +146,6 @@ def test_shipped_models(name: str, parameters: dict[str, int], options: dict[str
         large("self.phase[i] = sum(1 for k in range(10**9)) % 2"),
     ],
 )
-@pytest.mark.sample(2)
 def test_what_the_compiler_refuses_stays_refused(tmp_path: Path, statement: str) -> None:
     last = "        self.chosen[i] = keep\n"
     model = gossip(tmp_path, 0, last, f"{last}        {statement}\n")

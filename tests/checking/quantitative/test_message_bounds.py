@@ -52,7 +52,6 @@ def test_chang_roberts_over_all_orders(n: int) -> None:
 
 
 @pytest.mark.parametrize("n", [3, large(4), large(5)])
-@pytest.mark.sample(1)
 def test_chang_roberts_where_all_stand(n: int) -> None:
     found = costs(AllStand(n=n))
     assert found["messages"].fewest.value == 2 * n - 1

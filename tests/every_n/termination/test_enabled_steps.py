@@ -82,7 +82,6 @@ def cases(seed):
 
 
 @pytest.mark.parametrize("seed", [0, *map(large, range(1, 6))])
-@pytest.mark.sample(2)
 def test_runs_are_proved_to_end_well_exactly_if_they_do(seed, monkeypatch):
     monkeypatch.setattr(
         "conclave.every_n.termination.prover.describe_example", lambda *_: None
@@ -101,7 +100,6 @@ def test_runs_are_proved_to_end_well_exactly_if_they_do(seed, monkeypatch):
 
 
 @pytest.mark.parametrize("seed", [0, *map(large, range(1, 6))])
-@pytest.mark.sample(2)
 def test_a_prompt_step_holds_time_back_only_if_it_is_enabled(seed):
     outcomes = set()
     for declared, condition in [

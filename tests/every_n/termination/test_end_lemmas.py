@@ -176,7 +176,7 @@ def test_only_the_model_limits_a_counter() -> None:
 
 
 @pytest.mark.parametrize("of", [Bully, large(Lamport)])
-@pytest.mark.sample(1)
+@pytest.mark.middle
 def test_elections_recover(of: Any) -> None:
     found, endings = endings_of(of(crashes=2), "recovery")
     assert endings.fulfilled == NNF_FALSE  # every run has to end, or else the leader might change forever

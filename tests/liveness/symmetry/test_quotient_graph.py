@@ -48,7 +48,6 @@ def at_once(monkeypatch: pytest.MonkeyPatch) -> None:
 
 
 @pytest.mark.parametrize("part", [0, large(1)])
-@pytest.mark.sample(1)
 def test_random_models(part: int) -> None:
     """Fair or not, with loops that nodes go round under other names; every counterexample is replayed."""
     decided = 0
@@ -66,7 +65,6 @@ def test_random_models(part: int) -> None:
 
 
 @pytest.mark.parametrize("model", [large(Randomized(n=3)), RaftElection(n=3)], ids=["randomized", "raft"])
-@pytest.mark.sample(1)
 def test_elections_need_no_more_than_representatives(model: Randomized | RaftElection) -> None:
     request = Request(model, "model", (), MEMORY, threads=1)
     some, whole = run_engine(request), run_engine(replace(request, options={"no_symmetry": True}))

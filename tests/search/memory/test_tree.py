@@ -31,7 +31,6 @@ from tests.search.memory.test_tree_tuning import ORDER, run
 
 @pytest.mark.parametrize("threads", [large(1), 2])
 @pytest.mark.parametrize("tags", [large(0), 3 << 30, large((1 << 32) - 1)])
-@pytest.mark.sample(2)
 def test_tags_of_some_bits(monkeypatch: pytest.MonkeyPatch, tags: int, threads: int) -> None:
     """None, as in a dictionary of as many rows as can be numbered, or two, or all that are free; small tables grow."""
     before = everything(run(chang_roberts(ORDER)))
@@ -58,7 +57,6 @@ def test_random_components(seed: int) -> None:
 
 
 @pytest.mark.parametrize("threads", [large(1), 2])
-@pytest.mark.sample(1)
 def test_pairs_of_any_width(monkeypatch: pytest.MonkeyPatch, threads: int) -> None:
     """Rows of pairs get wider as there are more rows to name."""
     machine = chang_roberts([list(order) for order in permutations(range(1, 6))])

@@ -86,7 +86,6 @@ def test_a_counterexample_is_a_run_of_the_model(monkeypatch: pytest.MonkeyPatch)
 
 
 @pytest.mark.parametrize("part", [0, large(1)])
-@pytest.mark.sample(1)
 def test_random_models(part: int, monkeypatch: pytest.MonkeyPatch) -> None:
     reduced = 0
     for seed in range(part, cases(48), 2):

@@ -48,7 +48,6 @@ def test_rotated_files(tmp_path: Path) -> None:
 
 
 @pytest.mark.parametrize("system", ["etcd", large("hand_over"), large("zookeeper")])
-@pytest.mark.sample(1)
 def test_from_any_time_on(tmp_path: Path, system: str) -> None:
     """Each log begins where the last one did, as with ``--since``."""
     logs = lines_of(system)
