@@ -16,8 +16,9 @@ from benchmarks.questions import HELD_OUT
 from benchmarks.recording import Recording, load
 from conclave.base.scheduler import Scheduler
 from conclave.checking.engine import engines
-from conclave.checking.engines.auto.race import Entrant, Race
-from conclave.runs.engine_names import BDD, EXPLORER
+from conclave.checking.engines.auto.race import HEAD_START_SECONDS, Entrant, Race
+from conclave.runs.engine_names import EVERY_N, EXPLORER
+from conclave.smt.effort import INDUCTION
 
 CORES = 2
 SPEED_UP = 1.5
@@ -30,7 +31,7 @@ _MAX_TICKS = 2000
 def replay(recordings: Mapping[str, Recording], only: str = "") -> float:
     """Return the seconds until the question is decided, by all engines or by ``only`` one."""
     entrants = [
-        Entrant(name, engine.role.time_share, decidable=frozenset(recordings[name].decidable))
+        Entrant(name, role=engine.role, decidable=frozenset(recordings[name].decidable))
         for name, engine in engines().items()
         if engine.role is not None and name in recordings
     ]
@@ -44,10 +45,11 @@ def replay(recordings: Mapping[str, Recording], only: str = "") -> float:
 
         forecast = recordings[EXPLORER].estimate_at(work[EXPLORER], 0.0)
         race.take_forecast(race.explorer.seconds, math.inf if forecast is None else forecast / SPEED_UP)
-        running = scheduler.give_turns(task for task in race.tasks() if only in ("", task.name))
+        tasks = race.tasks() if only or race.explorer.seconds >= HEAD_START_SECONDS else [race.explorer]
+        running = scheduler.give_turns(task for task in tasks if only in ("", task.name))
         for task in running:
             recording = recordings[task.name]
-            is_parallel = len(running) == 1 and task.cores > 1 and task.name != BDD
+            is_parallel = len(running) == 1 and task.name in (EXPLORER, EVERY_N, INDUCTION)
             work[task.name] += _TICK * (SPEED_UP if is_parallel else 1)
             race.undecided -= {name for name, at in recording.decided.items() if at <= work[task.name]}
             if isinstance(task, Entrant):

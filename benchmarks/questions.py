@@ -50,6 +50,14 @@ QUESTIONS = (
     "drafts/vr.py n=3 crashes=1",
     f"drafts/kraft.py n=5 {UNIQUENESS}",
     f"drafts/hasty.py n=5 crashes=1 {UNIQUENESS}",
+    f"zookeeper n=3 crashes=1 restarts=1 {TERMINATION}",
+    f"raft-log n=4 terms=2 reads=true {UNIQUENESS}",
+    f"garcia-molina n=6 crashes=4 {THREE}",
+    f"raft n=3 early_timeouts=unlimited {TERMINATION}",
+    "drafts/vr.py n=4 crashes=1 wrong_suspicions=2",
+    f"zookeeper n=4 room=1 {TERMINATION}",
+    "paxos n=5 crashes=1 restarts=1 disk=false --property one-value",
+    "drafts/kraft.py n=3 crashes=1 max_epoch=3",
 )
 HELD_OUT = QUESTIONS[3::4]
 """The policy is not tuned on these."""

@@ -18,7 +18,7 @@ if TYPE_CHECKING:
     from conclave.base.worker import Worker
 
 FIRST_TURN_SECONDS = 1.0
-TRUST = 8.0
+TRUST = 4.0
 """An estimate counts as a turn that is this many times shorter. ``benchmarks.policy`` has the data for both values."""
 
 log = logging.getLogger("conclave.scheduler")

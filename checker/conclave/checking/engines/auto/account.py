@@ -49,7 +49,9 @@ def with_next_step(result: Run, race: Race) -> Run:
     notes = list(result.notes)
     if candidates:
         # Random runs find most of what they can find early, and prove nothing.
-        best = max(candidates, key=lambda entrant: (entrant.is_promising, entrant.name != SIMULATE, entrant.share))
+        best = max(
+            candidates, key=lambda entrant: (entrant.name != SIMULATE, entrant.role.usual_seconds * entrant.share)
+        )
         parameters = [f"{name}={value}" for name, value in result.parameters.items()]
         selection = [word for name in stated if name in best.decidable for word in ("--property", name)]
         command = shlex.join(["conclave", "run", result.name, *parameters, "--engine", best.name, *selection])

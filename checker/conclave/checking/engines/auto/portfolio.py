@@ -15,12 +15,12 @@ from typing import TYPE_CHECKING, Any
 from conclave.base.cores import usable_cores
 from conclave.base.deadline import Cause, Deadline, GaveUp, OutOfTime, cancel_alarm, check_deadlines
 from conclave.base.errors import ConclaveError, ModelMistake, UsageError
-from conclave.base.scheduler import FIRST_TURN_SECONDS, Scheduler, Task
+from conclave.base.scheduler import Scheduler, Task
 from conclave.base.thresholds import has_low_thresholds, threshold
 from conclave.base.waiting import POLL_SECONDS
 from conclave.checking.engine import engines
 from conclave.checking.engines.auto.account import with_credits, with_next_step
-from conclave.checking.engines.auto.race import Entrant, Race
+from conclave.checking.engines.auto.race import HEAD_START_SECONDS, Entrant, Race
 from conclave.checking.verdicts.unknown import WILL_NOT_FIT, all_unknown, out_of_time
 from conclave.language.properties import NO_MODEL_ERROR
 from conclave.runs.engine_names import EXPLORER
@@ -40,7 +40,7 @@ PATIENCE_SECONDS = 120.0
 
 def entrants_for(request: Request) -> list[Entrant]:
     return [
-        Entrant(name, engine.role.time_share, decidable=engine.decidable(request))
+        Entrant(name, role=engine.role, decidable=engine.decidable(request))
         for name, engine in engines().items()
         if engine.role is not None
     ]
@@ -58,6 +58,7 @@ class Portfolio:
         self._next_poll = math.inf
 
         self._progress = Progress(request.title, 0, 0, 0, 0, memory=0, limit=request.memory, rate=0, seconds=0)
+        self._has_workers = False
         self._is_searching = True
         self._activity = ""
         self._answers: list[Answer] = []
@@ -72,7 +73,7 @@ class Portfolio:
         self._scheduler.give_turns([self._race.explorer])
         try:
             result = self._search(search)
-            if any(verdict.cause is Cause.MEMORY for verdict in result.verdicts) and self._race.entrants:
+            if any(verdict.cause is Cause.MEMORY for verdict in result.verdicts) and self._has_workers:
                 result = self._go_on_without_explorer(result)
         finally:
             self._next_poll = math.inf
@@ -83,7 +84,7 @@ class Portfolio:
 
         if self._bug is not None:
             raise self._bug
-        if not self._race.entrants:
+        if not self._has_workers:
             return result
         if self._request.deadline.remaining == 0:
             cancel_alarm()  # the workers' verdicts still count
@@ -99,7 +100,7 @@ class Portfolio:
             callbacks["on_verdict"] = self._report
         try:
             # With low thresholds the others come first: the explorer would finish a small model before they begin.
-            self._race.explorer.seconds = threshold(0.0, low=4.0)
+            self._race.explorer.seconds = threshold(0.0, low=16.0)
             self._await_turn()
             result = search(replace(request, deadline=self._deadline, **callbacks))
         except (GaveUp, KeyboardInterrupt) as problem:
@@ -140,12 +141,15 @@ class Portfolio:
         """Return whether no other engine would get a turn yet. Most checks end before any is forked."""
         explorer = self._race.explorer
         self._scheduler.give_turns([explorer])
-        first_rank = FIRST_TURN_SECONDS / max(engine.role.time_share for engine in engines().values() if engine.role)
-        return self._pace * explorer.seconds < FIRST_TURN_SECONDS or explorer.rank <= first_rank
+        if self._pace * explorer.seconds < HEAD_START_SECONDS:
+            return True
+
+        self._race.entrants = self._race.entrants or entrants_for(self._request)
+        return all(explorer.rank <= task.rank for task in self._race.tasks())
 
     def _await_turn(self) -> None:
         """Return when the explorer may go on. It waits only here, where no limit of its own counts the time."""
-        if not self._race.entrants:
+        if not self._has_workers:
             if self._is_explorer_enough() and not has_low_thresholds():
                 return
             self._start_workers()
@@ -180,6 +184,7 @@ class Portfolio:
         from conclave.native.kernels.load_kernels import load_kernels
 
         load_kernels()  # a worker must not be paused while it holds the lock of their cache
+        self._has_workers = True
         self._race.entrants = entrants_for(self._request)
         for entrant in self._race.useful:
             role = engines()[entrant.name].role

@@ -4,17 +4,27 @@ from __future__ import annotations
 
 import math
 from collections.abc import Iterable
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 
 from conclave.base.scheduler import Task
-from conclave.runs.engine_names import EXPLORER
+from conclave.checking.engine import PortfolioRole
+from conclave.language.properties import NO_MODEL_ERROR
+from conclave.runs.engine_names import EXPLORER, POR
 
-EXPLORER_SHARE = 1.0
+HEAD_START_SECONDS = 1.5
+"""The explorer works alone for this much processor time. Most checks end in it, with the same output each time."""
+EXPLORER_SHARE = 0.25
+"""It counts only if the explorer does not expect to finish, and can at best refute a property."""
 MIN_EXPECTED_FACTOR = 1.5
-PROMISE_FACTOR = 1.0
-"""An engine that reports a proof as likely is expected to take this many times its present turn."""
+"""Whatever the forecast says, a search that is still running is expected to take this many times as long."""
+PROMISE_FACTOR = 2.0
+"""For the share of an engine that reports progress towards a proof. Many such proofs fail all the same."""
+OVERDUE_FACTOR = 1 / 8
+"""For the share of an engine that has had its usual time."""
+PARTIAL_FACTOR = 1 / 16
+"""For the share of an engine whose answers would hardly spare the explorer a search that it is going to finish."""
 _PARALLEL_CORES = 2
-"""A search or a proof can use all cores. It counts as this many, so that a larger machine runs all engines at once."""
+"""The explorer can use all cores. It counts as this many, so that a larger machine runs all engines at once."""
 
 
 @dataclass(eq=False)
@@ -25,7 +35,8 @@ class Entrant(Task):
     ending: why it takes no more turns.
     """
 
-    decidable: frozenset[str] = frozenset()
+    role: PortfolioRole = field(kw_only=True)
+    decidable: frozenset[str] = field(kw_only=True)
     is_promising: bool = False
     ending: str = ""
 
@@ -51,13 +62,22 @@ class Race:
         self.explorer.expected_seconds = max(expected, MIN_EXPECTED_FACTOR * work)
 
     def tasks(self) -> list[Task]:
-        """Return the tasks that compete for the cores, with their estimates."""
-        for entrant in self.useful:
-            is_trusted = entrant.is_promising and self._saves_time(entrant)
-            entrant.expected_seconds = PROMISE_FACTOR * entrant.end_of_turn if is_trusted else math.inf
-            entrant.cores = _PARALLEL_CORES if is_trusted else 1
-        return [self.explorer, *self.useful]
+        """Return the tasks that compete for the cores, with their present shares."""
+        useful = self.useful
+        for entrant in useful:
+            entrant.share = self._share_of(entrant)
+        return [self.explorer, *useful]
 
-    def _saves_time(self, entrant: Entrant) -> bool:
-        """A proof of some properties is worth nothing if the explorer needs all states for another, and gets them."""
-        return not self.will_explorer_finish or self.undecided <= entrant.decidable
+    def _share_of(self, entrant: Entrant) -> float:
+        share = entrant.role.time_share
+        if entrant.is_promising:
+            share *= PROMISE_FACTOR
+        if entrant.seconds >= entrant.role.usual_seconds:
+            share *= OVERDUE_FACTOR
+
+        likely = entrant.decidable
+        if entrant.name != POR:  # an engine without a list of states rarely excludes all model errors
+            likely -= {NO_MODEL_ERROR.name}
+        if self.will_explorer_finish and not self.undecided <= likely:
+            share *= PARTIAL_FACTOR
+        return share

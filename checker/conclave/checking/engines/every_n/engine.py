@@ -42,7 +42,7 @@ class EveryNEngine(Engine):
     name = EVERY_N
     summary = "proofs for every number of nodes (ignores n=)"
     options = (CERTIFICATE,)
-    role = PortfolioRole(time_share=1, memory_share=0.25)
+    role = PortfolioRole(time_share=2, usual_seconds=16, memory_share=0.25)
 
     def supports(self, formula: Formula | None) -> bool:
         return formula is None
@@ -51,7 +51,7 @@ class EveryNEngine(Engine):
         return frozenset(_provable(request))
 
     def check(self, request: Request) -> Run:
-        with sharing_work(cores_for_proofs(request, _is_promising)):
+        with sharing_work(cores_for_proofs(request)):
             if request.is_beside_explorer:
                 return self._prove_in_turn(request)
             return self._check(request)

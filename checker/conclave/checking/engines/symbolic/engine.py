@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import time
-from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterator, Mapping, Sequence
 from contextlib import ExitStack, suppress
 from dataclasses import dataclass, replace
 from functools import lru_cache, partial
@@ -399,7 +399,7 @@ class BoundedSearchEngine(SymbolicEngine):
     name = BOUNDED
     summary = "bounded model checking up to --depth, with Z3 or CaDiCaL"
     options = (*SymbolicEngine.options, TRY_PROOFS)
-    role = PortfolioRole(time_share=0.5, memory_share=0.25, options={TRY_PROOFS.name: True})
+    role = PortfolioRole(time_share=0.25, usual_seconds=16, memory_share=0.25, options={TRY_PROOFS.name: True})
 
     def stages(self, request: Request, full: Effort) -> list[tuple[str, Effort]]:
         """Start with small depths, so that a hard property does not delay the others."""
@@ -424,7 +424,7 @@ class InductionEngine(SymbolicEngine):
     name = INDUCTION
     summary = "k-induction with the model's lemmas; liveness if all runs end"
     options = (*SymbolicEngine.options, NO_LEMMAS)
-    role = PortfolioRole(time_share=0.25, memory_share=0.25)
+    role = PortfolioRole(time_share=1, usual_seconds=4, memory_share=0.25)
 
     def decidable(self, request: Request) -> frozenset[str]:
         return request.selection.names - {NO_MODEL_ERROR.name}
@@ -432,7 +432,7 @@ class InductionEngine(SymbolicEngine):
     def check(self, request: Request) -> Run:
         from conclave.checking.engines.symbolic.lemma_verdicts import provable_formulas
 
-        with sharing_work(cores_for_proofs(request, has_fitting_lemmas)):
+        with sharing_work(cores_for_proofs(request)):
             if request.is_beside_explorer:
                 return self._prove_from_lemmas(request)
             if request.option(NO_LEMMAS) or not provable_formulas(request.selection):
@@ -505,9 +505,8 @@ class InductionEngine(SymbolicEngine):
         return timed_run(request, model, merged.values(), notes, interrupted=interrupted, left_out=left_out)
 
 
-def cores_for_proofs(request: Request, is_promising: Callable[[Request], bool]) -> int:
-    """Return how many cores a proof may use. The explorer gives up its own only for a promising one."""
-    if request.has_company or (request.is_beside_explorer and not is_promising(request)):
+def cores_for_proofs(request: Request) -> int:
+    if request.has_company:
         return 1
     return request.threads or usable_cores()
 
