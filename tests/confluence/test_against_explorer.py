@@ -109,7 +109,8 @@ def compare_actors(seed: int) -> bool:
 
 @pytest.mark.filterwarnings("ignore:no node leads", "ignore:the model has only one state")
 @pytest.mark.parametrize("seed", [1, *map(large, [0, *range(2, 100)])])
-def test_random_actors(seed: int) -> None:
+def test_random_actors(seed: int, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr("conclave.confluence.reduction.COSTLY_NODES", float("inf"))
     is_reduced = compare_actors(seed)
     assert is_reduced or seed != 1
 
@@ -127,3 +128,10 @@ def test_shipped_mistakes_are_found(name: str) -> None:
     mistake = find_model(name)
     model = mistake(**parameters_from_keywords(mistake, mistake.where))
     assert mistake.shows in run_engine(Request(model, "model", [mistake.shows], MEMORY), "por").violated
+
+
+@pytest.mark.filterwarnings("ignore:no node leads", "ignore:the model has only one state")
+@pytest.mark.parametrize("seed", [1, *map(large, range(2, 12))])
+def test_the_explorer_answers_for_actors_if_the_proof_is_costly(seed: int, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr("conclave.confluence.reduction.COSTLY_NODES", 0)
+    assert not compare_actors(seed)

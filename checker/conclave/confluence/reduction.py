@@ -11,11 +11,14 @@ from conclave.confluence.commutation import AbstractSystem
 from conclave.confluence.conditions import eager_condition
 from conclave.confluence.stubborn_sets import StubbornSet
 from conclave.runs.horizon import HORIZONS
+from conclave.runs.subject import subject_of
 from conclave.transitions.expr import Expr
 from conclave.transitions.system import SHARED, Reduction, TransitionSystem
 
 COSTLY_NODES = 400_000
 """If one part of a proof adds this many BDD nodes, the rest is likely to take as long as a million states."""
+_ACTOR_FACTOR = 16
+"""The proof for actors is repeated whenever their tables grow, and is several times as large each time."""
 
 
 def find_reduction(
@@ -33,6 +36,7 @@ def find_reduction(
     instances = [instance for instance in system.instances if system.rules[instance.rule] not in HORIZONS]
     abstract = AbstractSystem(system, instances, visible, observed, open_links, memory)
 
+    weight = 1 if subject_of(system.model).has_compiled_steps else _ACTOR_FACTOR
     is_costly = False
     nodes = 0
 
@@ -40,7 +44,7 @@ def find_reduction(
         nonlocal is_costly, nodes
         earlier = nodes
         nodes = abstract.variables.manager.approx_num_inner_nodes()
-        if not is_costly and nodes - earlier >= COSTLY_NODES:
+        if not is_costly and weight * (nodes - earlier) >= COSTLY_NODES:
             is_costly = True
             yield
 

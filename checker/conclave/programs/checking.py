@@ -16,7 +16,6 @@ from conclave.base.numerals import format_count, plural
 from conclave.base.scheduler import FIRST_TURN_SECONDS, Scheduler, Task
 from conclave.base.waiting import POLL_SECONDS
 from conclave.base.worker import WorkerFailed, wait_for_message
-from conclave.language.model import Model
 from conclave.language.parameter_text import shown_parameters
 from conclave.language.properties import NO_MODEL_ERROR, Property, TemporalProperty
 from conclave.programs.horizon import ends_too_early
@@ -41,7 +40,6 @@ _FINISHING_TURNS = 5
 """A search that has refuted all that was asked may still end in this time, and then has exact counts."""
 _MAX_SEARCHABLE_LENGTH = 250
 """A counterexample that is still longer after shrinking is beyond such a short search."""
-_SUPERSEDED = Stop(Cause.INCONCLUSIVE, "a live run says more")
 
 Search = Callable[[Request], Run]
 """Binds the model of a request for a search, and searches. May raise ``HiddenState``."""
@@ -257,7 +255,7 @@ class RunThenProve:
             name: live for name, live in self._verdicts.found.items() if name in own and _says_more(live, own[name])
         }
         for name in better:
-            own[name] = replace(own[name], outcome=Outcome.UNKNOWN, trace=None, **_SUPERSEDED._asdict())
+            own[name] = replace(own[name], outcome=Outcome.UNKNOWN, trace=None, cause=Cause.INCONCLUSIVE)
         result = merge(replace(searched, verdicts=tuple(own.values())), list(better.values()))
 
         verdicts = tuple(v if v.is_final else self._explained(v, result) for v in result.verdicts)
@@ -358,7 +356,7 @@ def _undecided(request: Request, stop: Stop) -> Run:
 
 
 def _result(request: Request, verdicts: tuple[Verdict, ...], *, notes: tuple[str, ...], interrupted: bool) -> Run:
-    model: Model = request.model
+    model = request.model
     return Run(
         model,
         request.name,

@@ -10,12 +10,14 @@ from conclave.base.deadline import Cause
 from conclave.checking.engine import Engine, PortfolioRole
 from conclave.checking.engines.bdd.engine import has_bdd_library, require_bdd_library
 from conclave.checking.engines.explorer.engine import NO_SYMMETRY, ExplorerEngine
+from conclave.checking.run_engine import check_with_open_sizes
 from conclave.language.data.sizes import open_sizes
 from conclave.language.network import fifo_networks
 from conclave.language.properties import NO_MODEL_ERROR
-from conclave.runs.engine_names import POR
+from conclave.runs.engine_names import EXPLORER, POR
 from conclave.runs.progress import Progress
 from conclave.runs.request import Option, Request
+from conclave.runs.subject import subject_of
 from conclave.runs.verdict import Outcome, Run
 
 if TYPE_CHECKING:
@@ -136,12 +138,15 @@ def _answer_if_small(request: Request, system: TransitionSystem | None) -> None:
     # Detecting symmetry takes longer than so short a search. If that fails, the reduced one reports the violations.
     attempt = replace(request, options={NO_SYMMETRY.name: True}, on_progress=watch, on_verdict=None)
     try:
-        result = ExplorerEngine().check_compiled(attempt, system)
+        if subject_of(request.model).has_compiled_steps:
+            result = ExplorerEngine().check_compiled(attempt, system)
+        else:  # the first sizes of actors hardly ever suffice
+            result = check_with_open_sizes(attempt, EXPLORER)
     except _ManyStates:
         return
 
     # The reduction keeps links short, so it may get along with the present sizes.
-    has_overflow = any(verdict.overflow for verdict in result.verdicts)
+    has_overflow = any(verdict.overflow or verdict.exceeded for verdict in result.verdicts)
     is_out_of_memory = any(verdict.cause is Cause.MEMORY for verdict in result.verdicts)
     if not has_overflow and not is_out_of_memory:
         raise _Answered(result)

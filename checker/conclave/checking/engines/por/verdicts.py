@@ -172,7 +172,7 @@ class ReducedCheck:
         while self._reduction is None:
             with interruptible(self._request.deadline):
                 self._reduction = next(proof)
-            if self._reduction is None and self._is_compiled:
+            if self._reduction is None:
                 self._on_costly_proof()
 
         if not any(self._reduction):
