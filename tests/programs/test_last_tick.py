@@ -6,9 +6,9 @@ import pytest
 
 from conclave import check
 from conclave.base.deadline import Cause
+from conclave.base.worker import WorkerFailed
 from conclave.programs.live import simulation
 from conclave.runs.limits import LimitKind
-from conclave.runs.verdict import Outcome
 from tests.programs.one_process import Cases, functions
 from tests.programs.test_programs import write_program
 from tests.random_cases import large
@@ -146,8 +146,8 @@ def test_a_wait_that_begins_after_the_last_tick_counts(tmp_path):
 
 def test_nothing_holds_if_the_long_runs_fail(tmp_path, monkeypatch):
     monkeypatch.setattr(simulation, "run_plainly", None)
-    verdict = check(takeover(tmp_path, "False"), n=2).verdict("uniqueness")
-    assert verdict.outcome is Outcome.UNKNOWN and "ended early" in verdict.reason
+    with pytest.raises(WorkerFailed, match="TypeError"):
+        check(takeover(tmp_path, "False"), n=2)
 
 
 def test_a_leader_changes_after_the_last_step(tmp_path):
