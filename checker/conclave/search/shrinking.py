@@ -6,6 +6,7 @@ from collections.abc import Callable, Sequence
 from typing import TYPE_CHECKING
 
 from conclave.base.deadline import GaveUp
+from conclave.base.shrinking import shrink_by_halving
 from conclave.language.model import State
 from conclave.language.properties import NO_MODEL_ERROR, Property
 from conclave.language.steps import Step
@@ -46,29 +47,19 @@ def delete_steps(
     """
     import numpy as np
 
-    size = len(path) // 2
+    def without(run: Labels, first: int, end: int) -> Labels | None:
+        nonlocal budget
+        if budget <= 0:
+            return None
+        budget -= len(run)
+        try:
+            length = violating_length(walker.follow(start, np.delete(run, slice(first, end))))
+        except GaveUp:
+            budget = 0
+            return None
+        return walker.path(length) if length >= 0 else None
 
-    while size and budget > 0:
-        old_length = len(path)
-        first = 0
-        while first < len(path) and budget > 0:
-            budget -= len(path)
-            try:
-                end = violating_length(walker.follow(start, np.delete(path, slice(first, first + size))))
-            except GaveUp:
-                return path
-
-            # If the shorter run is still a counterexample, the next chunk has moved into this place.
-            if end >= 0:
-                path = walker.path(end)
-            else:
-                first += size
-
-        # A deletion can make an earlier step dispensable, so single steps are tried for as long as that helps.
-        should_repeat = size == 1 and len(path) < old_length
-        if not should_repeat:
-            size //= 2
-    return path
+    return shrink_by_halving(path, without, len)
 
 
 def replay_labels(system: TransitionSystem, start: State, path: Labels, fails: bool) -> Trace:

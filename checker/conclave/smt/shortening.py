@@ -7,6 +7,7 @@ unrolling with enough rounds to contain every shorter run.
 from collections.abc import Sequence
 
 from conclave.base.deadline import GaveUp, Interrupted, check_deadlines
+from conclave.base.shrinking import shrink_by_windows
 from conclave.language.properties import Scope
 from conclave.smt.circuit import FALSE, TRUE
 from conclave.smt.goal import FAILURE_KINDS, FailingRun, SafetyGoal
@@ -14,35 +15,26 @@ from conclave.smt.rounds import RoundUnrolling
 from conclave.transitions.evaluate_expr import evaluate
 from conclave.transitions.system import CellState
 
-DELETION_SIZES = (8, 4, 2, 1)
-"""Numbers of consecutive steps to try deleting."""
-
 
 def shrink_run(goal: SafetyGoal, start: CellState, run: Sequence[int]) -> FailingRun:
     """Delete steps from ``run`` while it fails in the same way. Its last state must fail."""
-    best, states = _replay(goal, start, run)
+    taken, states = _replay(goal, start, run)
     kind = next((kind for kind in FAILURE_KINDS if _fails_as(goal, states[-1], kind)), None)
     assert kind is not None, "nothing is wrong at the end of a run that was to show it"
 
-    # One deletion can make another possible, so repeat until a pass deletes nothing.
-    previous_length = None
-    while len(best) != previous_length:
-        previous_length = len(best)
-        for size in DELETION_SIZES:
-            k = 0
-            while k + size <= len(best):
-                rest, rest_states = _replay(goal, states[k], best[k + size :])
-                if _fails_as(goal, rest_states[-1], kind):
-                    best = best[:k] + rest
-                    states = states[:k] + rest_states
-                else:
-                    k += 1
+    def without(longer: FailingRun, first: int, end: int) -> FailingRun | None:
+        rest, cells = _replay(goal, longer.cells[first], longer.instances[end:])
+        if not _fails_as(goal, cells[-1], kind):
+            return None
+        return FailingRun(kind, (*longer.cells[:first], *cells), (*longer.instances[:first], *rest))
 
-    if kind == "fault":
-        # The run ends with the step that has the model error.
-        errors = evaluate([instance.error for instance in goal.encoding.system.instances], states[-1])
-        best.append(next(k for k, error in enumerate(errors) if error))
-    return FailingRun(kind, tuple(states), tuple(best))
+    best = shrink_by_windows(FailingRun(kind, tuple(states), tuple(taken)), without, lambda run: len(run.instances))
+    if kind != "fault":
+        return best
+    # The run ends with the step that has the model error.
+    errors = evaluate([instance.error for instance in goal.encoding.system.instances], best.cells[-1])
+    failing = next(k for k, error in enumerate(errors) if error)
+    return FailingRun(kind, best.cells, (*best.instances, failing))
 
 
 def _replay(goal: SafetyGoal, start: CellState, run: Sequence[int]) -> tuple[list[int], list[CellState]]:

@@ -3,14 +3,13 @@
 from contextlib import suppress
 
 from conclave.base.errors import ModelFault
+from conclave.base.shrinking import shrink_by_windows
 from conclave.checking.beyond.stepper import LOOK_UP, Move, OutOfWork, Stepper, Vertex, Walk
 from conclave.language.properties import NO_MODEL_ERROR, Property, is_checked_if_enabled
 from conclave.language.steps import Step
 from conclave.runs.interpreter import FAILED_ASSERTION
 from conclave.runs.refutation import is_in_scope
 from conclave.runs.step_properties import EveryStep
-
-_DELETION_SIZES = (8, 4, 2, 1)
 
 
 class BadStateSearch:
@@ -33,22 +32,15 @@ class BadStateSearch:
 
     def shorten(self) -> None:
         """Delete steps, and those that depend on them, while the walk still ends in a bad state."""
-        previous = None
-        with suppress(OutOfWork):
-            while self.found is not previous:
-                previous = self.found
-                for size in _DELETION_SIZES:
-                    self._delete_steps(size)
-
-    def _delete_steps(self, size: int) -> None:
         assert self.found is not None
-        k = 0
-        while k + size <= len(self.found.edges):
-            walk = self.found.prefix(k)
-            for move in (*self.found.moves(k + size), *self.found.last.errors):
-                self._stepper.follow(walk, [move])
-            if not self.inspect(walk.prefix(len(self.found.edges) - 1)):
-                k += 1
+        with suppress(OutOfWork):
+            shrink_by_windows(self.found, self._without, lambda walk: len(walk.edges))
+
+    def _without(self, longer: Walk, first: int, end: int) -> Walk | None:
+        walk = longer.prefix(first)
+        for move in (*longer.moves(end), *longer.last.errors):
+            self._stepper.follow(walk, [move])
+        return self.found if self.inspect(walk.prefix(len(longer.edges) - 1)) else None
 
     def _violates(self, vertex: Vertex) -> bool:
         prop = self._property

@@ -6,34 +6,26 @@ loosely, and the urgent steps that it lacks are filled in. Steps vanish with the
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Callable, Sequence
 
+from conclave.base.shrinking import shrink_by_halving
 from conclave.programs.live.run import Choice, LiveRun
 from conclave.programs.live.swarm import take_any_urgent
 
 
 def shrink(choices: Sequence[Choice], name: str, new_run: Callable[[], LiveRun], budget: int) -> list[Choice]:
     """Return a run that violates the property ``name`` and is no longer than the given one, within ``budget`` steps."""
-    best = list(choices)
-    size = len(best) // 2
-    while size and budget >= len(best):
-        improved = False
-        for candidate in _without_chunks(best, size):
-            run = new_run()
-            _follow_loosely(run, candidate, name, max_length=len(best) - 1)
-            budget -= len(run.steps) + 1
-            if name in run.violations:
-                best = run.choices[: run.violations[name]]
-                improved = True
-            if improved or budget < len(best):
-                break
-        size = min(size, len(best) // 2) if improved else size // 2
-    return best
 
+    def without(best: list[Choice], first: int, end: int) -> list[Choice] | None:
+        nonlocal budget
+        if budget < len(best):
+            return None
+        run = new_run()
+        _follow_loosely(run, best[:first] + best[end:], name, max_length=len(best) - 1)
+        budget -= len(run.steps) + 1
+        return run.choices[: run.violations[name]] if name in run.violations else None
 
-def _without_chunks(choices: list[Choice], size: int) -> Iterator[list[Choice]]:
-    for first in range(0, len(choices), size):
-        yield choices[:first] + choices[first + size :]
+    return shrink_by_halving(list(choices), without, len)
 
 
 def _follow_loosely(run: LiveRun, choices: Sequence[Choice], name: str, max_length: int) -> None:

@@ -10,6 +10,7 @@ from typing import Any
 
 from conclave.base.errors import UsageError
 from conclave.base.numerals import plural
+from conclave.base.shrinking import shrink_by_halving
 from conclave.language.model import did_you_mean
 from conclave.language.parameter_text import title_of
 from conclave.language.steps import Step
@@ -80,22 +81,10 @@ def shrink(setup: ConformanceSetup, difference: Difference) -> Difference:
     if difference.is_timeout:
         return difference  # every replay that reproduces it would wait for the timeout
 
-    size = len(difference.path) // 2
-    while size:
-        old_length = len(difference.path)
-        first = 0
-        while first < len(difference.path):
-            remaining = [*difference.path[:first], *difference.path[first + size :]]
-            shorter = replay_steps(setup, difference.start, remaining)
-            if shorter is None:
-                first += size
-            else:
-                difference = shorter
+    def without(run: Difference, first: int, end: int) -> Difference | None:
+        return replay_steps(setup, run.start, [*run.path[:first], *run.path[end:]])
 
-        # Single steps are tried for as long as that helps.
-        if size > 1 or len(difference.path) >= old_length:
-            size //= 2
-    return difference
+    return shrink_by_halving(difference, without, lambda run: len(run.path))
 
 
 def replay_steps(setup: ConformanceSetup, start: PackedState, steps: Sequence[Step]) -> Difference | None:
