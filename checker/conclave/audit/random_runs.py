@@ -1,12 +1,9 @@
-"""The audit for engines that list no states: random runs in Python, with the proved properties evaluated along them.
-
-Each run draws its own weights for the rules (swarm testing). Uniform choices would rarely fill a link, since messages
-would be delivered as fast as they are sent.
-"""
+"""The audit for engines that list no states: it evaluates the proved properties along random runs in Python."""
 
 from collections import defaultdict
 from collections.abc import Callable, Iterable, Sequence
-from functools import partial
+from functools import lru_cache, partial
+from itertools import islice
 from random import Random
 
 from conclave.audit.comparison import StateComparison, time_budget, value_of
@@ -18,14 +15,12 @@ from conclave.language.properties import NO_MODEL_ERROR, Property, is_checked_if
 from conclave.language.steps import Argument, Step
 from conclave.runs.interpreter import Interpreter, StepOutcome, instance_arguments
 from conclave.runs.random_states import random_initial_state
+from conclave.runs.swarm import random_run
 from conclave.transitions.evaluate_expr import evaluate
 from conclave.transitions.system import CellState, Instance, TransitionSystem
 
 _MIN_SECONDS = 0.025
 _MAX_RUN_LENGTH = 200
-
-_WEIGHT_DECADES = 1.5
-"""The weight of a rule is at most this many powers of ten above or below 1."""
 
 _PREDICATES_EVERY = 8
 """Steps between two comparisons of the predicates that are not state properties, such as atoms of formulas."""
@@ -89,24 +84,21 @@ class _RandomRuns:
         self._contradictions = contradictions
         self._comparison = None if system is None else StateComparison(system)
         self._interpreter = Interpreter(model)
+        self._rules = {rule.name: rule for rule in model.rules}
         self._properties = [prop for prop in properties if prop.name != NO_MODEL_ERROR.name]
 
         self._instances: defaultdict[tuple[str, tuple[Argument, ...]], list[Instance]] = defaultdict(list)
         if system is not None:
+            self._encode = lru_cache(maxsize=1)(system.encode)
             for instance in system.instances:
                 self._instances[system.rules[instance.rule].name, instance.arguments].append(instance)
 
     def run(self, has_time: Callable[[], bool]) -> bool:
         """Simulate one run, and return whether it ends because an open size is too small."""
-        random = self._random
-        state = random_initial_state(self.model, self._random)
-        weights = {rule.name: 10 ** random.uniform(-_WEIGHT_DECADES, _WEIGHT_DECADES) for rule in self.model.rules}
-
-        for length in range(_MAX_RUN_LENGTH):
-            # Sorting by exponential draws is a weighted shuffle: a rule comes first in proportion to its weight.
-            rules = sorted(self.model.rules, key=lambda rule: random.expovariate(weights[rule.name]))
-            rule, outcome = self._enabled_step(state, rules)
-            self._check_properties(state, rule)
+        start = random_initial_state(self.model, self._random)
+        run = random_run(self._interpreter, start, self._random, self._perform)
+        for length, (state, outcome) in enumerate(islice(run, _MAX_RUN_LENGTH)):
+            self._check_properties(state, None if outcome is None else self._rules[outcome.step.rule])
             if length % _PREDICATES_EVERY == _PREDICATES_EVERY // 2:
                 self._compare_predicates(state)
 
@@ -117,33 +109,22 @@ class _RandomRuns:
             if outcome.fault is not None:
                 error = partial(error_discrepancy, self.model, state, outcome.step, outcome.fault)
                 self._contradictions.setdefault(NO_MODEL_ERROR.name, error)
-            if outcome.state is None:
-                break
-            state = outcome.state
         return False
 
     def _compare_predicates(self, state: State) -> None:
         if self._comparison is None:
             return
-        cells = self._comparison.system.encode(state)
+        cells = self._encode(state)
         for predicate in self._comparison.system.later_predicates:
             self._comparison.check_predicate(state, predicate, value_of(predicate, cells))
 
-    def _enabled_step(self, state: State, rules: Sequence[Rule]) -> tuple[Rule | None, StepOutcome | None]:
-        """Take a random enabled step of the first rule that has one, comparing every attempted step."""
-        cells = () if self._comparison is None else self._comparison.system.encode(state)
-
-        for rule in rules:
-            steps = list(self._interpreter.steps(state, [rule]))
-            for step in self._random.sample(steps, len(steps)):
-                if self._comparison is None:
-                    outcome = self._interpreter.perform(state, step)
-                else:
-                    compiled = self._compiled_outcome(self._comparison.system, rule, step, cells)
-                    outcome = next(iter(self._comparison.check_steps(state, cells, [step], compiled)), None)
-                if outcome is not None:
-                    return rule, outcome
-        return None, None
+    def _perform(self, state: State, step: Step) -> StepOutcome | None:
+        """Try a step, and compare the result with that of the compiled model."""
+        if self._comparison is None:
+            return self._interpreter.perform(state, step)
+        cells = self._encode(state)
+        compiled = self._compiled_outcome(self._comparison.system, self._rules[step.rule], step, cells)
+        return next(iter(self._comparison.check_steps(state, cells, [step], compiled)), None)
 
     def _compiled_outcome(
         self, system: TransitionSystem, rule: Rule, step: Step, cells: CellState
@@ -183,7 +164,6 @@ class _RandomRuns:
 
     def _is_in_scope(self, prop: Property, state: State) -> bool:
         """Return whether a state is in the scope of a property, such as the quiescent states."""
-        rules = {rule.name: rule for rule in self.model.rules}
         return all(
-            is_checked_if_enabled(rules[step.rule], prop.scope) for step in self._interpreter.enabled_steps(state)
+            is_checked_if_enabled(self._rules[step.rule], prop.scope) for step in self._interpreter.enabled_steps(state)
         )

@@ -34,7 +34,7 @@ class EncodedStep:
     ``sends``: the messages that the step adds to each abstracted link.
     """
 
-    name: str
+    instance_name: str
     instance: Instance
     rule: Rule
     block: LabelBlock
@@ -44,6 +44,10 @@ class EncodedStep:
     error: Expr
     updates: Mapping[EncodedVariable, Expr] = field(default_factory=dict)
     sends: Mapping[int, list[Entry]] = field(default_factory=dict)
+
+    @property
+    def name(self) -> str:
+        return self.instance_name if self.head is None else f"{self.instance_name} of message {self.head}"
 
     @property
     def link(self) -> int | None:
@@ -240,9 +244,8 @@ class Encoding:
             sent = [part for entries in sends.values() for entry in entries for part in entry]
 
             precondition = terms.and_(precondition, flattener.constraint([guard, error, *updates.values(), *sent]))
-            title = name if head is None else f"{name} of message {head}"
             yield EncodedStep(
-                name=title,
+                instance_name=name,
                 instance=instance,
                 rule=rule,
                 block=block,

@@ -136,7 +136,7 @@ def fairness_constraints(encoding: Encoding, shape: BadRuns) -> dict[str, Fairne
         constraints[f"recurring {k}"] = FairnessConstraint(encoding.condition(expr), {})
 
     for key, steps in _fairness_groups(encoding).items():
-        name = steps[0].name.partition(" of message")[0]
+        name = steps[0].instance_name
         disabled = terms.and_(*encoding.all_disabled(frozenset(steps).__contains__))
         link = key.queue if isinstance(key, LabelBlock) else None
         # Fairness applies to the message at the head, which other steps may remove.

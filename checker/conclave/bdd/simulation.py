@@ -9,6 +9,7 @@ from __future__ import annotations
 import random
 from collections import defaultdict
 from collections.abc import Iterator, Sequence
+from itertools import islice
 from typing import Any
 
 import z3
@@ -18,9 +19,8 @@ from conclave.bdd.encoding import EncodedStep, Encoding
 from conclave.bdd.proof import Diagram
 from conclave.bdd.variables import EncodedVariable, Role
 from conclave.language.model import RuleAction
-from conclave.language.rules import RuleKind
-from conclave.language.steps import Step
 from conclave.runs.interpreter import Interpreter
+from conclave.runs.swarm import random_run
 from conclave.smt import numbers, queue_slots
 from conclave.smt.numbers import Number, Term
 from conclave.smt.queue_slots import SlotQueue
@@ -37,8 +37,6 @@ LONGEST_RUN = 60
 """Number of steps in a single random run."""
 MAX_STARTS = 100
 """Random runs begin in one of the first initial states, up to this many."""
-FAULT_HANDICAP = 10
-"""Factor on the random sort key of a fault, so that runs mostly take other steps."""
 SIMULATION_PREFIX = "the encoding has"
 """Name prefix of the simulation obligations."""
 
@@ -191,7 +189,7 @@ class Simulation(dict[int, Any]):
 
         read = [instance.guard, instance.error, *instance.updates.values()]
         cells = cells_in(read) | instance.updates.keys() | {link or 0}
-        return self._obligation(steps[0].name.partition(" of message")[0], cells, z3.And(True, *conjuncts))
+        return self._obligation(steps[0].instance_name, cells, z3.And(True, *conjuncts))
 
     def _after(self, cell: int, expr: Expr, step: EncodedStep) -> Any:
         """Return a cell after a step. For a set: whether any one message was on it, is on it, and is in a new slot.
@@ -272,30 +270,19 @@ def find_escaping_step(encoding: Encoding, invariant: Sequence[Diagram]) -> str:
     system = encoding.system
     rng = random.Random(0)
     interpreter = Interpreter(system.model)
-    rules = {rule.name: rule for rule in system.model.rules}
-    starts = [state for state, _ in zip(system.model.initial_states(), range(MAX_STARTS), strict=False)]
-
-    def random_rank(step: Step) -> float:
-        is_fault = rules[step.rule].kind is RuleKind.FAULT
-        return rng.random() * (FAULT_HANDICAP if is_fault else 1)
+    starts = list(islice(system.model.initial_states(), MAX_STARTS))
 
     budget = RANDOM_STEPS if starts else 0
     while budget > 0:
-        state = rng.choice(starts)
+        run = random_run(interpreter, rng.choice(starts), rng, interpreter.perform)
         name = "the start"
-        for _ in range(LONGEST_RUN):
+        for state, taken in islice(run, LONGEST_RUN):
             check_deadlines()
             budget -= 1
             if not _contains(encoding, invariant, system.encode(state)):
                 return name
-
-            steps = sorted(interpreter.steps(state), key=random_rank)
-            outcomes = (interpreter.perform(state, step) for step in steps)
-            taken = next((outcome for outcome in outcomes if outcome is not None), None)
-            if taken is None or taken.state is None:
-                break
-            state = taken.state
-            name = str(taken.step)
+            if taken is not None:
+                name = str(taken.step)
     return ""
 
 

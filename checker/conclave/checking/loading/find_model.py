@@ -158,11 +158,6 @@ def files_read() -> dict[Path, bytes]:
     return {path: text for texts in _sources.values() for path, text in texts.items() if text is not None}
 
 
-def loaded_from(model: type[Model]) -> dict[Path, bytes | None]:
-    """Return the contents, at load time, of a model's file (first) and its siblings; empty if not loaded by path."""
-    return _sources.get(model.__module__, {})
-
-
 def _select_model(path: Path, class_name: str) -> type[Model]:
     models = models_in_file(path)
     if class_name:

@@ -1,0 +1,37 @@
+"""Random runs in the interpreter.
+
+Each run draws its own weights for the rules (swarm testing). Uniform choices would rarely fill a link, since messages
+would be delivered as fast as they are sent.
+"""
+
+from collections.abc import Callable, Iterator
+from random import Random
+
+from conclave.language.model import State
+from conclave.language.steps import Step
+from conclave.runs.interpreter import Interpreter, StepOutcome
+
+_WEIGHT_DECADES = 1.5
+"""The weight of a rule is at most this many powers of ten above or below 1."""
+
+
+def random_run(
+    interpreter: Interpreter, state: State, random: Random, perform: Callable[[State, Step], StepOutcome | None]
+) -> Iterator[tuple[State, StepOutcome | None]]:
+    """Yield each state with the step taken from it, until no step is enabled or one fails. ``perform`` tries a step."""
+    rules = interpreter.model.rules
+    weights = {rule.name: 10 ** random.uniform(-_WEIGHT_DECADES, _WEIGHT_DECADES) for rule in rules}
+
+    def attempts(state: State) -> Iterator[StepOutcome | None]:
+        # Sorting by exponential draws is a weighted shuffle: a rule comes first in proportion to its weight.
+        for rule in sorted(rules, key=lambda rule: random.expovariate(weights[rule.name])):
+            steps = list(interpreter.steps(state, [rule]))
+            for step in random.sample(steps, len(steps)):
+                yield perform(state, step)
+
+    while True:
+        outcome = next(filter(None, attempts(state)), None)
+        yield state, outcome
+        if outcome is None or outcome.state is None:
+            return
+        state = outcome.state
