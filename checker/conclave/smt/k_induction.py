@@ -15,7 +15,9 @@ import z3
 from conclave.base.numerals import plural
 from conclave.language.properties import Scope
 from conclave.runs.verdict import Outcome
+from conclave.smt.bit_blasting import SystemCircuit
 from conclave.smt.goal import SafetyGoal, SymbolicResult, failure_result
+from conclave.smt.lemmas.invariant import drop_lemmas
 from conclave.smt.limits import ConflictLimitReached, Limits
 from conclave.smt.numbers import Term
 from conclave.smt.shortening import shrink_run
@@ -41,7 +43,7 @@ class KInduction:
         self._unrolling.solver.set("max_conflicts", conflicts)
         with suppress(ConflictLimitReached):
             while self._k <= max_k:
-                if result := self._base_case() or self._step_case():
+                if result := self._base_case() or self._step_case(conflicts):
                     return result
                 self._k += 1
         return None
@@ -66,11 +68,11 @@ class KInduction:
             unrolling.assert_at(lemma, self._k)
         return None
 
-    def _step_case(self) -> SymbolicResult | None:
+    def _step_case(self, conflicts: int) -> SymbolicResult | None:
         if self._has_cti():
             if not self._candidates:
                 return None
-            self._prove_lemmas()
+            self._prove_lemmas(conflicts)
             if self._has_cti():
                 return None
 
@@ -103,33 +105,18 @@ class KInduction:
                 unrolling.solver.add(z3.Or([x != y for x, y in zip(a.terms, b.terms, strict=True)]))
         return False
 
-    def _prove_lemmas(self) -> None:
-        """Run Houdini on the one-step unrolling: keep the candidates that are inductive relative to the goal.
+    def _prove_lemmas(self, conflicts: int) -> None:
+        """Keep the candidates that are inductive relative to the goal.
 
         They hold along every shortest counterexample, so they are asserted in all frames.
         """
-        unrolling = self._unrolling
-        kept = dict(enumerate(self._candidates))
-        before = {k: unrolling.assumption(lemma, f"lemma {k}", 0) for k, lemma in kept.items()}
+        system = SystemCircuit(self._goal.encoding)
+        literals = {str(k): system.literal(lemma) for k, lemma in enumerate(self._candidates)}
+        is_good = system.literal(z3.Not(self._goal.bad))
+        dropped = {name for name, _ in drop_lemmas(system, literals, self._limits, [is_good], conflicts)}
 
-        initial_solver = self._limits.solver()  # the unrolling excludes terminal initial states
-        initial_solver.add(self._goal.encoding.initial, self._goal.encoding.well_typed)
-        for k, lemma in [*kept.items()]:
-            initial_solver.add(z3.Bool(f"broken {k}") == z3.Not(lemma))
-            if self._limits.is_sat(initial_solver, z3.Bool(f"broken {k}")):
-                del kept[k]
-
-        # Each lemma is proved assuming the others, so repeat until a pass drops none.
-        after = {k: unrolling.assumption(z3.Not(lemma), f"broken {k}", 1) for k, lemma in kept.items()}
-        previous_count = None
-        while len(kept) != previous_count:
-            previous_count = len(kept)
-            for k in [*kept]:
-                if self._limits.is_sat(unrolling.solver, after[k], *(before[j] for j in kept)):
-                    del kept[k]
-
+        self._lemmas = [lemma for name, lemma in zip(literals, self._candidates, strict=True) if name not in dropped]
         self._candidates = []
-        self._lemmas = [*kept.values()]
         for lemma in self._lemmas:
-            unrolling.assert_at(lemma, 0)
-            unrolling.assert_at(lemma, 1)
+            self._unrolling.assert_at(lemma, 0)
+            self._unrolling.assert_at(lemma, 1)

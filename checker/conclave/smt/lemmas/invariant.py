@@ -10,7 +10,7 @@ from conclave.base.deadline import check_deadlines
 from conclave.base.shared_work import shared_map
 from conclave.smt.bit_blasting import CircuitStep, SystemCircuit
 from conclave.smt.circuit import Literal
-from conclave.smt.lemmas.queries import conjuncts, step_solver
+from conclave.smt.lemmas.queries import MAX_CONFLICTS, conjuncts, step_solver
 from conclave.smt.limits import Limits
 
 _SMALL_BITS = 20
@@ -24,16 +24,23 @@ class Dropped(NamedTuple):
     step: CircuitStep | None
 
 
-def drop_lemmas(system: SystemCircuit, lemmas: Mapping[str, Literal], limits: Limits) -> Iterator[Dropped]:
-    """Yield lemmas until the others are an inductive invariant of the well-typed states."""
+def drop_lemmas(
+    system: SystemCircuit,
+    lemmas: Mapping[str, Literal],
+    limits: Limits,
+    assumed: Sequence[Literal] = (),
+    max_conflicts: int = MAX_CONFLICTS,
+) -> Iterator[Dropped]:
+    """Yield lemmas until the others are inductive, relative to the types and to ``assumed``."""
     kept = {name: conjuncts(system.circuit, literal) for name, literal in lemmas.items()}
     for name in _false_initially(system, lemmas, limits):
         del kept[name]
         yield Dropped(name, None)
 
+    violated_by = partial(_violated_by, system, kept, limits, assumed, max_conflicts)
     steps = system.steps
     while kept:
-        with closing(shared_map(partial(_violated_by, system, kept, limits), steps)) as results:
+        with closing(shared_map(violated_by, steps)) as results:
             index, violated = next(((k, names) for k, names in enumerate(results) if names), (0, []))
         if not violated:
             return
@@ -53,7 +60,12 @@ def _false_initially(system: SystemCircuit, lemmas: Mapping[str, Literal], limit
 
 
 def _violated_by(
-    system: SystemCircuit, lemmas: Mapping[str, Sequence[Literal]], limits: Limits, step: CircuitStep
+    system: SystemCircuit,
+    lemmas: Mapping[str, Sequence[Literal]],
+    limits: Limits,
+    assumed: Sequence[Literal],
+    max_conflicts: int,
+    step: CircuitStep,
 ) -> list[str]:
     check_deadlines()
     changed = [(name, part) for name, parts in lemmas.items() for part in parts if system.may_change(step, part)]
@@ -62,7 +74,7 @@ def _violated_by(
 
     # What is assumed of the links that the step leaves alone is rarely needed, and slows every query.
     near: list[Literal] = []
-    far: list[Literal] = []
+    far = list(assumed)
     for part in chain(system.types, *lemmas.values()):
         is_near = system.may_change(step, part) or system.support(part).bit_count() <= _SMALL_BITS
         (near if is_near else far).append(part)
@@ -70,7 +82,7 @@ def _violated_by(
     violated: list[str] = []
     values = system.after(step, [part for _, part in changed])
     # With a solver for each step, the step's guard simplifies all clauses.
-    with step_solver(system, limits) as solver:
+    with step_solver(system, limits, max_conflicts) as solver:
         solver.include([*near, step.enabled, *values])
         solver.assume([*near, step.enabled])
         for (name, _), holds in zip(changed, values, strict=True):

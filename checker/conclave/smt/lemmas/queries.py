@@ -17,10 +17,10 @@ MAX_CONFLICTS = 300_000
 class StepSolver:
     """A solver for literals of the system's circuit."""
 
-    def __init__(self, system: SystemCircuit, limits: Limits) -> None:
+    def __init__(self, system: SystemCircuit, limits: Limits, max_conflicts: int) -> None:
         self._system = system
         self._solver = sat.sat_solver(limits)
-        self._solver.max_conflicts = MAX_CONFLICTS
+        self._solver.max_conflicts = max_conflicts
         self._clauses = CompactEncoder(system.circuit, self._solver)
 
     def assume(self, literals: Sequence[Literal]) -> None:
@@ -59,8 +59,8 @@ class StepSolver:
 
 
 @contextmanager
-def step_solver(system: SystemCircuit, limits: Limits) -> Iterator[StepSolver]:
-    solver = StepSolver(system, limits)
+def step_solver(system: SystemCircuit, limits: Limits, max_conflicts: int = MAX_CONFLICTS) -> Iterator[StepSolver]:
+    solver = StepSolver(system, limits, max_conflicts)
     try:
         yield solver
     finally:
