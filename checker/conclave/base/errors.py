@@ -38,6 +38,10 @@ class UsageError(ConclaveError):
     """A request that Conclave cannot fulfill. The message says what to do instead."""
 
 
+class IdleParameter(UsageError):
+    """A parameter has a value that would have no effect on the model."""
+
+
 class ModelMistake(ConclaveError):
     """An invalid model, detected when it is loaded.
 

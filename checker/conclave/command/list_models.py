@@ -6,7 +6,7 @@ import json
 from collections.abc import Mapping
 from typing import Any
 
-from conclave.base.errors import ModelMistake, UsageError
+from conclave.base.errors import IdleParameter, ModelMistake, UsageError
 from conclave.command.common import EXIT_OK, Subcommands
 
 _ENVIRONMENT = "conclave.language."
@@ -95,7 +95,7 @@ def _has_no_effect(model: type[Any], name: str) -> bool:
         setting = "order=any" if name == "order" else f"{name}=1"
         instantiate(model, parse_parameters(model, [setting]))
     except (UsageError, ModelMistake) as refusal:
-        return "no effect" in str(refusal)
+        return isinstance(refusal, IdleParameter)
     return False
 
 

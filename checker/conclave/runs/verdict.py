@@ -96,6 +96,8 @@ class Verdict:
     """The scope as data."""
     exceeded: str = ""
     """The open size that would need more capacity than there can be, if that is the cause."""
+    is_met_initially: bool = False
+    """Whether the property is vacuous because its goal is true in every initial state."""
 
     def __post_init__(self) -> None:
         cause = None
@@ -150,8 +152,8 @@ class Verdict:
         return render_picture(self)
 
 
-TRUE_INITIALLY = "is true in every initial state"
-"""The end of the vacuity reason for a property whose goal already holds initially."""
+def met_initially(verdict: Verdict, goal: object) -> Verdict:
+    return replace(verdict, vacuous=f"{goal} is true in every initial state", is_met_initially=True)
 
 
 class Stop(NamedTuple):

@@ -11,7 +11,7 @@ from conclave.language.properties import NO_MODEL_ERROR
 from conclave.runs.contradictions import contradictions
 from conclave.runs.election_properties import normalize_property_name, unclaimed_properties
 from conclave.runs.subject import subject_class
-from conclave.runs.verdict import TRUE_INITIALLY, Bound, Outcome, Run, Verdict
+from conclave.runs.verdict import Bound, Outcome, Run, Verdict
 from conclave.suites.suite import SIZES, UNTIL, Configuration, suite_files
 
 A_REASON = "a reason"
@@ -170,7 +170,7 @@ def _dropped_properties(configuration: Configuration, result: Run) -> Iterator[M
 
 def _predates_vacuity_check(configuration: Configuration, result: Run, verdict: Verdict) -> bool:
     """Return whether the suite was recorded, with the same sizes, by a release that missed this kind of vacuity."""
-    if not (verdict.vacuous or "").endswith(TRUE_INITIALLY) or result.figures is None or not result.figures.complete:
+    if not verdict.is_met_initially or result.figures is None or not result.figures.complete:
         return False
     return all(configuration.sizes.get(size) == getattr(result.figures, size) for size in SIZES)
 

@@ -26,7 +26,7 @@ from conclave.liveness.run_graph import RunGraph, check_growing
 from conclave.runs.interpreter import Interpreter
 from conclave.runs.replay import ReplayError, replay
 from conclave.runs.trace import Trace
-from conclave.runs.verdict import TRUE_INITIALLY, Outcome, Verdict, VerdictBuilder
+from conclave.runs.verdict import Outcome, Verdict, VerdictBuilder, met_initially
 
 
 def temporal_verdict(runs: RunGraph, prop: TemporalProperty, formula: Formula, builder: VerdictBuilder) -> Verdict:
@@ -54,7 +54,9 @@ def _verdict(runs: RunGraph, prop: TemporalProperty, formula: Formula, builder: 
     if not result.holds:
         return _replay_violation(runs, prop, formula, result, verdict=verdict)
 
-    verdict = replace(verdict, vacuous=_vacuity_reason(runs, prop, formula, witness, result=result))
+    verdict = replace(verdict, vacuous=result.vacuous)
+    if verdict.vacuous is None:
+        verdict = _with_vacuity(runs, prop, formula, witness, verdict=verdict)
     if runs.sink is None:
         return verdict
 
@@ -63,21 +65,19 @@ def _verdict(runs: RunGraph, prop: TemporalProperty, formula: Formula, builder: 
     return downgrade_without_progress(runs, formula, valuation_of(runs, formula), verdict)
 
 
-def _vacuity_reason(
-    runs: RunGraph, prop: TemporalProperty, formula: Formula, witness: Formula | None, result: TemporalResult
-) -> str | None:
-    """Return why a formula that holds does so only vacuously, or None."""
-    if result.vacuous is not None:
-        return result.vacuous
+def _with_vacuity(
+    runs: RunGraph, prop: TemporalProperty, formula: Formula, witness: Formula | None, verdict: Verdict
+) -> Verdict:
+    """Add the reason to the verdict if the formula holds only vacuously."""
     if witness is not None and not runs.holds_somewhere(witness, valuation_of(runs, witness)):
-        return prop.hints.lacking or f"no run has a moment with {witness}"
+        return replace(verdict, vacuous=prop.hints.lacking or f"no run has a moment with {witness}")
 
     met = initially_met_goal(runs.graph, formula, valuation_of(runs, formula))
     if met is not None:
-        return f"{met} {TRUE_INITIALLY}"
+        return met_initially(verdict, met)
     if not is_ctl(formula) and has_eventuality(formula) and runs.all_end_at_horizon:
-        return "every run gets to the horizon"
-    return None
+        return replace(verdict, vacuous="every run gets to the horizon")
+    return verdict
 
 
 def witness_of(runs: RunGraph, prop: TemporalProperty) -> Formula | None:

@@ -16,7 +16,7 @@ from dataclasses import dataclass
 from types import FunctionType
 from typing import Any, cast
 
-from conclave.base.errors import UsageError
+from conclave.base.errors import IdleParameter
 from conclave.language.classes.bytecode import (
     declaration_dependencies,
     functions_of,
@@ -220,7 +220,7 @@ def reject_unused_parameters(model: Any, bounds: Sequence[str | None]) -> None:
                 continue
 
             clash, sub = next(iter(clashes.items()))
-            raise UsageError(
+            raise IdleParameter(
                 f"{name}={parameter.show(model.parameters[name])} has no effect on {type(model).__name__}: it needs "
                 f"{addition.owner.__name__}.{clash}, and {sub.__name__} has a {clash} of its own; rename that"
             )

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable
 from typing import Any, TypeVar
 
-from conclave.base.errors import UsageError
+from conclave.base.errors import IdleParameter
 from conclave.language.classes.marks import RULE_MARK, put_mark
 from conclave.language.classes.referenced_names import names_in_user_code
 from conclave.language.compatibility import flags
@@ -36,7 +36,7 @@ def _pause_budget(model: Clocks) -> int:
 
     has_race = model._timers and any(rule.timing is Timing.PROMPT for rule in model.rules)
     if not has_race and not _is_observed(model, "is_paused", "paused", "pause", "resume"):
-        raise UsageError(
+        raise IdleParameter(
             f"pauses have no effect on {type(model).__name__}: they delay only steps with prompt=True in "
             "models with timers; other steps take any time anyway"
         )
@@ -47,7 +47,7 @@ def _hang_budget(model: Clocks) -> int:
     is_overridden = type(model).hang is not Clocks.hang  # An override defines for itself what hangs.
     may_hang = is_overridden or any(rule.may_hang for rule in model.rules)
     if model.__has_hangs__ and model.hangs and not may_hang and not _is_observed(model, "is_hung", "hung"):
-        raise UsageError(
+        raise IdleParameter(
             f"hangs have no effect on {type(model).__name__}: mark the steps of the thread that may hang with "
             "@rule(i=Node, may_hang=True)"
         )
@@ -56,7 +56,7 @@ def _hang_budget(model: Clocks) -> int:
 
 def _drift_budget(model: Clocks) -> int:
     if model.drift and not any(timer.clock is not None for timer in model._timers):
-        raise UsageError(
+        raise IdleParameter(
             f"drift has no effect on {type(model).__name__}: none of its timers runs on a node's own "
             "clock, as Timer(Node, most=3) does"
         )

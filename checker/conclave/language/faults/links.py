@@ -2,7 +2,7 @@
 
 from typing import Any
 
-from conclave.base.errors import UsageError
+from conclave.base.errors import IdleParameter
 from conclave.language.classes.referenced_names import is_mentioned, names_in_user_code
 from conclave.language.data.domains import Domain
 from conclave.language.data.initial_values import InitialValues, initial_values
@@ -11,8 +11,8 @@ from conclave.language.network import FIFO, Links, Network
 from conclave.language.params import Param
 
 
-class NoEffect(UsageError):
-    """Raised for a parameter value that would have no effect on the model. ``reason`` says briefly why."""
+class NoEffect(IdleParameter):
+    """An idle parameter that suites and tables of faults may leave out. ``reason`` says briefly why."""
 
     def __init__(self, parameter: str, message: str, reason: str = "") -> None:
         super().__init__(parameter, message, reason)

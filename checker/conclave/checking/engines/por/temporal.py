@@ -7,7 +7,6 @@ true.
 
 from collections.abc import Iterator
 from contextlib import suppress
-from dataclasses import replace
 from functools import reduce
 
 import numpy as np
@@ -29,7 +28,7 @@ from conclave.liveness.run_graph import RunGraph
 from conclave.liveness.symmetry.quotient_graph import QuotientGraph
 from conclave.liveness.symmetry.quotient_lasso import NeedsFullGraph
 from conclave.runs.replay import ReplayError, replay
-from conclave.runs.verdict import TRUE_INITIALLY, Outcome, Verdict, VerdictBuilder
+from conclave.runs.verdict import Outcome, Verdict, VerdictBuilder, met_initially
 from conclave.search.exploration import Exploration
 
 _MAX_SUSPECTS = 20
@@ -59,7 +58,7 @@ def _verdict(runs: RunGraph, prop: TemporalProperty, formula: Formula, builder: 
     ends = np.flatnonzero(graph.terminal)
     met = initially_met_goal(graph, formula, valuation)
     if met is not None and _is_symmetric(runs, formula):
-        return replace(holds, vacuous=f"{met} {TRUE_INITIALLY}")  # initial states are stored as they are
+        return met_initially(holds, met)  # initial states are stored as they are
 
     if is_ctl(formula):
         goal = reachability_goal(formula)
