@@ -16,7 +16,7 @@ from conclave.language.steps import Argument, Step
 from conclave.runs.interpreter import Interpreter, StepOutcome, instance_arguments
 from conclave.runs.random_states import random_initial_state
 from conclave.runs.swarm import random_run
-from conclave.transitions.evaluate_expr import evaluate
+from conclave.transitions.evaluate_expr import apply_updates, evaluate
 from conclave.transitions.system import CellState, Instance, TransitionSystem
 
 _MIN_SECONDS = 0.025
@@ -136,10 +136,7 @@ class _RandomRuns:
             if (is_enabled or is_error) and system.step(instance.label + sum(message), cells) == step:
                 if is_error:
                     return {step: None}
-
-                updates = dict(zip(instance.updates, evaluate([*instance.updates.values()], cells), strict=True))
-                after = (updates.get(number, value) for number, value in enumerate(cells))
-                return {step: tuple(value if isinstance(value, tuple) else int(value) for value in after)}
+                return {step: apply_updates(instance, cells, evaluate([*instance.updates.values()], cells))}
         return {}
 
     def _check_properties(self, state: State, enabled_rule: Rule | None) -> None:

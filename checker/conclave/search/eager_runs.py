@@ -7,7 +7,7 @@ from collections.abc import Sequence
 from typing import TYPE_CHECKING
 
 from conclave.runs.horizon import HORIZONS
-from conclave.transitions.evaluate_expr import evaluate
+from conclave.transitions.evaluate_expr import apply_updates, evaluate
 from conclave.transitions.system import CellState, TransitionSystem
 
 if TYPE_CHECKING:
@@ -95,7 +95,5 @@ def _successor(system: TransitionSystem, cells: CellState, label: int) -> CellSt
             continue
         is_enabled, *code = evaluate([instance.guard, *filter(None, [instance.message_code])], cells)
         if is_enabled and first + sum(code) == label:
-            updates = dict(zip(instance.updates, evaluate([*instance.updates.values()], cells), strict=True))
-            after = (updates.get(number, value) for number, value in enumerate(cells))
-            return tuple(value if isinstance(value, tuple) else int(value) for value in after)
+            return apply_updates(instance, cells, evaluate([*instance.updates.values()], cells))
     raise AssertionError(f"the step {label} of a stored path is not enabled")

@@ -12,7 +12,7 @@ from conclave.language.properties import Scope
 from conclave.smt.circuit import FALSE, TRUE
 from conclave.smt.goal import FAILURE_KINDS, FailingRun, SafetyGoal
 from conclave.smt.rounds import RoundUnrolling
-from conclave.transitions.evaluate_expr import evaluate
+from conclave.transitions.evaluate_expr import apply_updates, evaluate
 from conclave.transitions.system import CellState
 
 
@@ -47,10 +47,7 @@ def _replay(goal: SafetyGoal, start: CellState, run: Sequence[int]) -> tuple[lis
         cells = states[-1]
         guard, error, *values = evaluate([instance.guard, instance.error, *instance.updates.values()], cells)
         if guard and not error:
-            after = list(cells)
-            for number, value in zip(instance.updates, values, strict=True):
-                after[number] = value if isinstance(value, tuple) else int(value)
-            states.append(tuple(after))
+            states.append(apply_updates(instance, cells, values))
             taken.append(index)
     return taken, states
 

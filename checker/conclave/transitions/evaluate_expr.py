@@ -102,13 +102,17 @@ class StepEvaluator:
             if values[instance.error]:
                 yield instance, label, None
             elif values[instance.guard]:
-                after = list(cells)
-                for number, expr in instance.updates.items():
-                    value = values[expr]
-                    after[number] = value if isinstance(value, tuple) else int(value)
-                yield instance, label, tuple(after)
+                yield instance, label, apply_updates(instance, cells, [values[e] for e in instance.updates.values()])
 
 
 def successors(system: TransitionSystem, cells: CellState) -> Iterator[tuple[Instance, int, CellState | None]]:
     """Return the enabled steps of one state. For many states, ``StepEvaluator`` is faster."""
     return StepEvaluator(system).successors(cells)
+
+
+def apply_updates(instance: Instance, cells: CellState, values: Sequence[Any]) -> CellState:
+    """Return the state after an instance whose updates have these values."""
+    after = list(cells)
+    for number, value in zip(instance.updates, values, strict=True):
+        after[number] = value if isinstance(value, tuple) else int(value)
+    return tuple(after)
