@@ -184,6 +184,8 @@ class FaultSchedule:
 
         job.worker = Worker(f"the row {job.name}", work, is_scheduled=True, is_quiet=False)
         job.worker.set_paused(False)
+        if not job.seconds:  # its first turn is lengthened until it reports
+            job.expected_seconds = 0
 
     def _listen(self) -> None:
         trials = self._open_trials()

@@ -84,6 +84,9 @@ class Trial:
 
     def take(self, job: Job, report: Report) -> None:
         """Keep the row with the most violations. Rows cannot be merged, since their runs stay in the workers."""
+        if job.expected_seconds == 0:  # start-up shows nothing, so it does not count
+            job.expected_seconds = math.inf
+            job.seconds = 0
         job.covered = report.covered or job.covered
         if report.enabled is not None:
             self.enabled = report.enabled
