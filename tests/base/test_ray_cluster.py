@@ -13,7 +13,6 @@ import sys
 import time
 from collections.abc import Iterator
 from concurrent.futures import CancelledError
-from concurrent.futures.process import BrokenProcessPool
 from contextlib import suppress
 from pathlib import Path
 
@@ -22,6 +21,7 @@ import pytest
 from conclave.base.cache import cache_directory
 from conclave.base.errors import UsageError
 from conclave.base.ray_cluster import RayCluster, _require_listener, open_cluster, require_same_version
+from conclave.base.worker import WorkerKilled
 from conclave.checking.loading.find_model import find_model
 from conclave.command.common import EXIT_FAILED, EXIT_OK, EXIT_USAGE
 from conclave.command.main import main
@@ -152,7 +152,7 @@ def test_a_killed_task_is_retried_once(cluster: str, tmp_path: Path) -> None:
     with open_cluster(cluster, {}) as there:
         once, twice = (there.submit(killed, times, tmp_path / str(times)) for times in (1, 2))
         assert once.result() == 1
-        with pytest.raises(BrokenProcessPool):
+        with pytest.raises(WorkerKilled):
             twice.result()
         with pytest.raises(UsageError, match="there is no model nobody"):
             there.submit(find_model, "nobody").result()
@@ -166,7 +166,7 @@ def test_an_interrupt_cancels_running_tasks(cluster: str) -> None:
         with suppress(TimeoutError):  # until it goes on
             endless.result(timeout=1)
         raise KeyboardInterrupt
-    with pytest.raises((BrokenProcessPool, CancelledError)):
+    with pytest.raises((WorkerKilled, CancelledError)):
         endless.result(timeout=100)
 
 

@@ -6,12 +6,14 @@ import os
 import signal
 import subprocess
 import sys
+import threading
 import time
 
 import pytest
 
-from conclave.base.deadline import OutOfMemory
+from conclave.base.deadline import Deadline, OutOfMemory, deadline_scope
 from conclave.base.errors import ModelMistake, Position
+from conclave.base.waiting import Threads, start_in_thread
 from conclave.base.worker import Worker, WorkerFailed, WorkerKilled, wait_for_message
 
 pytestmark = pytest.mark.quick
@@ -101,3 +103,20 @@ def test_no_descendant_outlives_a_parent_that_is_killed():
     """The pipe of standard error ends only when all processes that have it are gone."""
     ended = subprocess.run([sys.executable, "-c", PARENT], stderr=subprocess.PIPE, timeout=200)
     assert (ended.returncode, ended.stderr) == (-signal.SIGKILL, b"")
+
+
+@pytest.mark.parametrize("start", [start_in_thread, Threads(1).submit])
+def test_a_fork_waits_for_a_thread_that_holds_a_lock(start):
+    lock = threading.Lock()
+    is_awaited = threading.Event()
+    lock.acquire()
+    start(lambda: (is_awaited.wait(), lock.release()))
+    with deadline_scope(Deadline(is_needless=is_awaited.set)):
+        worker = Worker("copy", lambda channel: channel.send(lock.locked()))
+    is_awaited.set()
+    assert worker.receive() is False
+
+
+def test_a_task_of_a_thread_does_not_wait_for_itself():
+    with pytest.raises(OSError, match="cannot fork"):
+        start_in_thread(lambda: Worker("copy", print)).result()

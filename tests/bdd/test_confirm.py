@@ -141,6 +141,6 @@ def test_a_time_limit_that_suffices_for_z3_suffices_for_the_certificate(tmp_path
     pytest.importorskip("cvc5")
     file = tmp_path / "proof.smt2"
     run_engine(Request(Bully(n=2, crashes=1), "bully", ["uniqueness"], options={"certificate": file}), "bdd")
-    monkeypatch.setattr("conclave.smt.script.SubprocessWorker.call", late)
+    monkeypatch.setattr("conclave.smt.script.FreshWorker.ask", late)
     check = check_certificate(file)[1]
     assert check.accepted and check.reason.endswith("; cvc5 did not decide all obligations: out of time")

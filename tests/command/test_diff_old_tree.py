@@ -2,13 +2,13 @@
 
 from __future__ import annotations
 
-import subprocess
 import sys
+from operator import methodcaller
 
 import pytest
 
 from conclave.base.sent_files import PACKAGE
-from conclave.base.subprocess_worker import command_for, serve
+from conclave.base.worker import FreshWorker
 from conclave.command.common import EXIT_FAILED
 from conclave.command.main import main
 from conclave.comparing import old_tree
@@ -88,5 +88,5 @@ def test_a_child_process_does_not_run_the_checker_of_the_old_tree(tmp_path):
     with pytest.MonkeyPatch.context() as patch:
         patch.syspath_prepend(PACKAGE.parent)
         with old_tree.OldTree("HEAD", PACKAGE.resolve().parents[1], tmp_path).entered():
-            command = command_for(serve)
-    assert subprocess.run(command, stdin=subprocess.DEVNULL, check=False).returncode != 7
+            worker = FreshWorker("three", methodcaller("send", 3))
+    assert worker.receive() == 3

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import time
+from itertools import count
 from pathlib import Path
 
 import pytest
@@ -11,6 +13,7 @@ from conclave.base.deadline import Deadline
 from conclave.base.errors import UsageError
 from conclave.compiler import size_limits as module
 from conclave.compiler.compile import compile_model
+from conclave.compiler.meter import Meter
 from conclave.compiler.size_limits import compile_limits
 from conclave.models.bully import Bully
 from conclave.models.chang_roberts import ChangRoberts
@@ -45,11 +48,12 @@ def test_a_rule_with_a_million_choices(tmp_path: Path) -> None:
 
 
 @pytest.mark.parametrize(
-    "first", [module._ESTIMATES[0], large(module._Estimate(1, 0.4, 0.0))], ids=["at once", "at the second estimate"]
+    "first",
+    [module._ESTIMATES[0]._replace(start=15_000), large(module._Estimate(15_000, 20_000, 0.0))],
+    ids=["at once", "at the second estimate"],
 )
 def test_a_model_that_takes_minutes_to_compile(monkeypatch: pytest.MonkeyPatch, first: tuple) -> None:
-    monkeypatch.setattr(module, "_ESTIMATES", (first, *module._ESTIMATES[1:]))
-    monkeypatch.setattr(module, "_ESTIMATE_AFTER_SECONDS", 0.3)
+    monkeypatch.setattr(module, "_ESTIMATES", (first, module._ESTIMATES[1]._replace(start=60_000)))
     with pytest.raises(UsageError, match=r"n=50 is too large: .* try n=\d+, or wait for it with --seconds"):
         check(Raft, n=50)
 
@@ -73,3 +77,13 @@ def test_a_model_without_rules() -> None:
 
     run = check(Still)
     assert run.figures is not None and run.figures.states == 1
+
+
+def test_work_decides_and_no_clock(monkeypatch: pytest.MonkeyPatch) -> None:
+    for clock in ("thread_time", "process_time"):
+        monkeypatch.setattr(time, clock, count(step=1000).__next__)
+    monkeypatch.setattr(module, "_ESTIMATES", (module._Estimate(10, 1000, 1.0),))
+    with compile_limits(Bully(n=2), compile_model, Deadline()):
+        Meter().add(module.MAX_COMPILE_WORK)
+        with pytest.raises(UsageError, match="too large to compile"):
+            Meter().add(1)

@@ -9,12 +9,13 @@ import sys
 import threading
 from concurrent.futures import ThreadPoolExecutor
 from itertools import combinations
+from operator import methodcaller
 
 import pytest
 import z3
 
 from conclave.base.deadline import Deadline, GaveUp, Interrupted, check_deadlines, interruptible, time_limit
-from conclave.base.subprocess_worker import SubprocessWorker
+from conclave.base.worker import FreshWorker
 from conclave.compiler.compile import compile_model
 from conclave.language.properties import Scope
 from conclave.models.bully import Bully
@@ -125,9 +126,7 @@ def test_a_process_imports_nothing_from_the_working_directory(tmp_path, monkeypa
         (tmp_path / f"{name}.py").write_text("open('was run', 'w')")
     monkeypatch.chdir(tmp_path)
     monkeypatch.setattr(sys, "path", ["", str(tmp_path), *sys.path])
-    apart = SubprocessWorker(dict)
-    assert apart.call("setdefault", "key", 3) == 3
-    apart.close()
+    assert FreshWorker("three", methodcaller("send", 3)).receive() == 3
     assert not (tmp_path / "was run").exists()
 
 

@@ -18,7 +18,6 @@ from conclave.suites.check_suites import SuiteOptions, check_all, check_one
 from conclave.suites.compare import SuiteResult
 from conclave.suites.record import describe_changes, record, unexplained
 from conclave.suites.suite import Configuration, find_suite, read_suite, suite_files
-from tests.random_cases import large
 
 PLAN = SuiteOptions(memory=256 << 20)
 COIN = Path(__file__).parents[1] / "examples" / "coin.py"
@@ -222,15 +221,9 @@ class Mine(Model):
 """
 
 
-@pytest.mark.parametrize(
-    ("start", "model"),
-    [("fork", "mine.py"), large("fork", f"{COIN}:Counter"), large("spawn", "mine.py"), ("spawn", f"{COIN}:Counter")],
-)
-def test_models_of_ones_own_in_several_processes(
-    tmp_path: Path, monkeypatch: pytest.MonkeyPatch, start: str, model: str
-) -> None:
+@pytest.mark.parametrize("model", ["mine.py", f"{COIN}:Counter"])
+def test_models_of_ones_own_in_several_processes(tmp_path: Path, model: str) -> None:
     """Whatever their types are called: the results are those of one process, with the same runs."""
-    monkeypatch.setattr(module, "START_METHOD", start)
     (tmp_path / "mine.py").write_text(OWN)
     text = f'model = "{model}"\n[[configuration]]\nname = "a"\n[[configuration]]\nname = "b"\n'
     configurations = read_suite(write(tmp_path, text)).configurations
@@ -387,7 +380,7 @@ def test_a_terminated_worker_stops() -> None:
     script = (
         "import time\n"
         "from conclave.base.deadline import handle_sigterm as heed_termination\n"
-        "from conclave.suites.check_suites import process_pool as processes_for\n"
+        "from conclave.base.worker_pool import WorkerPool\n"
         "def engine():\n"
         "    while True:\n"
         "        try:\n"
@@ -395,10 +388,7 @@ def test_a_terminated_worker_stops() -> None:
         "        except KeyboardInterrupt:\n"
         "            pass\n"
         "heed_termination()\n"
-        "with processes_for(1) as pool:\n"
-        "    future = pool.submit(engine)\n"
-        "    while not future.running():\n"
-        "        time.sleep(0.01)\n"
+        "with WorkerPool('engine', [engine], 1):\n"
         "    time.sleep(0.3)\n"
         "    raise KeyboardInterrupt\n"
     )

@@ -17,6 +17,7 @@ import threading
 import time
 from collections.abc import Iterable, Iterator
 from contextlib import contextmanager, suppress
+from functools import cache
 from itertools import takewhile
 from traceback import walk_stack
 from types import CodeType, FrameType, ModuleType
@@ -27,6 +28,7 @@ from conclave.actors.line_tracer import lines_of, user_functions
 from conclave.actors.shared_data import SharedData
 from conclave.actors.snapshot import LOCK, Snapshot
 from conclave.base.errors import ModelMistake, Position
+from conclave.base.locks import FORK_LOCK
 from conclave.language.diagnostics.mistakes import raise_all
 from conclave.language.diagnostics.source_positions import is_checker_file
 
@@ -58,9 +60,11 @@ _EXEMPT_MODULES = ("importlib", "_frozen_importlib", "linecache", "warnings", "l
 _HARMLESS_OWNERS = {list, dict, set, frozenset, str, bytes, tuple, int}
 
 STEP_TIMEOUT_SECONDS = 5.0
-"""Limit on a step's processor time."""
-_WALL_CLOCK_FACTOR = 12
-"""The limit on wall-clock time is this many times as long."""
+"""Limit on a step's processor time, on a machine that is not slow."""
+_ITERATIONS_PER_SECOND = 20_000_000
+"""A machine is slow if it runs fewer iterations of an empty loop."""
+_ASLEEP_SAMPLES = 240
+"""A step that is idle for this many samples in a row is taken to wait forever."""
 _SAMPLES_PER_TIMEOUT = 20
 _BLOCKED_SAMPLES = 6
 """If this many of the watchdog's samples in a row are idle, a step is blocked."""
@@ -227,6 +231,7 @@ class _Watchdog:
         pause = threading.Event()
         interval = STEP_TIMEOUT_SECONDS / _SAMPLES_PER_TIMEOUT
         steps = -1
+        idle_samples = 0
         samples = list[float]()
         while not pause.wait(interval) and (self.step is not None or steps != self._steps):
             step = self.step
@@ -234,16 +239,26 @@ class _Watchdog:
                 steps = self._steps
                 samples = []
 
-            samples.append(time.process_time())
+            samples.append(time.process_time() - time.thread_time())
             is_idle = len(samples) > _BLOCKED_SAMPLES and samples[-1] - samples[-1 - _BLOCKED_SAMPLES] < interval / 10
-            is_overdue = (
-                samples[-1] - samples[0] > STEP_TIMEOUT_SECONDS
-                or len(samples) > _WALL_CLOCK_FACTOR * _SAMPLES_PER_TIMEOUT
-            )
+            idle_samples = idle_samples + 1 if is_idle else 0
+            timeouts = (samples[-1] - samples[0]) / STEP_TIMEOUT_SECONDS
+            is_overdue = idle_samples > _ASLEEP_SAMPLES or (timeouts > 1 and timeouts > _slowness())
             # Under a debugger, a step may stand at a breakpoint for any time.
-            if step and (is_idle or is_overdue) and "pydevd" not in sys.modules and _abort(*step[1:], is_overdue):
-                samples = []
+            if step and (is_idle or is_overdue) and "pydevd" not in sys.modules:
+                with FORK_LOCK.lock:
+                    if step is self.step and _abort(*step[1:], is_overdue):
+                        samples = []
         self._thread = None
+
+
+@cache
+def _slowness() -> float:
+    """Return the processor seconds that a second's work takes here. Counting a step's own lines would slow it down."""
+    started = time.thread_time()
+    for _ in range(_ITERATIONS_PER_SECOND // 10):
+        pass
+    return 10 * (time.thread_time() - started)
 
 
 def _abort(thread: int, monitor: CallMonitor, is_overdue: bool) -> bool:

@@ -60,6 +60,11 @@ class NoProcessor(OutOfTime):
     """The deadline passed before a cluster had a free processor."""
 
 
+POLL_SECONDS = 0.05
+"""How often a loop that waits looks at the deadlines."""
+REPORT_SECONDS = 0.2
+"""How often progress is reported."""
+
 _MAX_SECONDS = 1e9
 """Longer limits count as no limit, since timers cannot represent them."""
 

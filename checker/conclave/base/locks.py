@@ -37,3 +37,6 @@ class ForkSafeLock:
 
 API_LOCK = ForkSafeLock()
 """Serializes calls of the Python API: a model holds one state at a time, and loading one changes ``sys.path``."""
+
+FORK_LOCK = ForkSafeLock()
+"""Held during a fork. A thread that wakes up periodically holds it while it is awake."""

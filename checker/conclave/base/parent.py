@@ -7,7 +7,7 @@ import threading
 import time
 from pathlib import Path
 
-_POLL_SECONDS = 0.5
+from conclave.base.deadline import POLL_SECONDS
 
 
 def end_with_parent(parent: int, memory: int | None = None) -> None:
@@ -17,7 +17,7 @@ def end_with_parent(parent: int, memory: int | None = None) -> None:
 
 def _watch(parent: int, memory: int | None) -> None:
     while os.getppid() == parent and (memory is None or _peak_memory() <= memory):
-        time.sleep(_POLL_SECONDS)
+        time.sleep(POLL_SECONDS)
     os._exit(1)
 
 

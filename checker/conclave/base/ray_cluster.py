@@ -12,21 +12,20 @@ import sys
 import time
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from concurrent.futures import Future
-from concurrent.futures.process import BrokenProcessPool
 from contextlib import contextmanager, suppress
 from functools import cache, partial
 from importlib import import_module
 from pathlib import Path
 from typing import Any
 
-from conclave.base.deadline import Deadline, NoProcessor
+from conclave.base.deadline import POLL_SECONDS, Deadline, NoProcessor
 from conclave.base.errors import UsageError
 from conclave.base.numerals import plural
 from conclave.base.sent_files import PACKAGE, SentFiles
+from conclave.base.worker import WorkerKilled
 
 _MEMORY_FRACTION = 0.8
 """Fraction of a machine's memory that searches may use."""
-_POLL_SECONDS = 0.25
 _NOTICE_SECONDS = 3.0
 """After waiting this long, a notice is printed."""
 _STALE_SECONDS = 1.0
@@ -66,7 +65,7 @@ class RayCluster:
         """Wait until one of ``calls`` completes, with a notice if that takes long. Raises ``NoProcessor``."""
         started = time.monotonic()
         has_notified = False
-        while not self.ray.wait(calls, num_returns=1, timeout=_POLL_SECONDS)[0]:
+        while not self.ray.wait(calls, num_returns=1, timeout=POLL_SECONDS)[0]:
             if deadline.remaining == 0:
                 raise NoProcessor(f"out of time after {deadline.elapsed:.0f} s, waiting for {self._awaited}")
             if not has_notified and time.monotonic() - started > _NOTICE_SECONDS:
@@ -97,7 +96,7 @@ class RayCluster:
         return [node["Resources"] for node in self.ray.nodes() if node["Alive"] and node["Resources"].get("CPU")]
 
     def submit(self, work: Callable[..., Any], *arguments: Any) -> Future[Any]:
-        """Run ``work`` remotely. A killed task is retried once, and then fails with ``BrokenProcessPool``."""
+        """Run ``work`` remotely. A killed task is retried once, and then fails with ``WorkerKilled``."""
         task = self._call.remote(self._files, pickle.dumps((work, arguments)))
         self._tasks.append(task)
         future: Future[Any] = Future()
@@ -231,7 +230,7 @@ def _forward_result(future: Future[Any], task: Future[bytes]) -> None:
         error = UsageError(describe_broken_machine(str(failed.cause)))
     except RayError as killed:
         value = None
-        error = BrokenProcessPool(str(killed))
+        error = WorkerKilled(str(killed))
     if error is None:
         future.set_result(value)
     else:

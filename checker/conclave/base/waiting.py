@@ -1,20 +1,63 @@
-"""Waits for native code in another thread while polling deadlines and Ctrl-C."""
+"""Tasks in other threads, and waiting for them while polling deadlines and Ctrl-C.
+
+A task may hold locks of LLVM, of a solver or of Python, which nobody would release in a forked process. So all tasks
+are started here, and a fork waits until none is left.
+"""
 
 from __future__ import annotations
 
+import errno
+import os
 from collections.abc import Callable, Iterator
-from concurrent.futures import Future, wait
-from contextlib import suppress
+from concurrent.futures import Future, ThreadPoolExecutor, wait
+from contextlib import contextmanager, suppress
 from contextvars import copy_context
 from itertools import islice
-from threading import Thread
-from typing import TypeVar
+from threading import Thread, current_thread
+from typing import Any, TypeVar
 
+from conclave.base.deadline import POLL_SECONDS as POLL_SECONDS
 from conclave.base.deadline import check_deadlines
+from conclave.base.locks import FORK_LOCK
 
 T = TypeVar("T")
 
-POLL_SECONDS = 0.05
+_THREAD_NAME = "conclave task"
+
+_tasks: set[Future[Any]] = set()
+os.register_at_fork(after_in_child=_tasks.clear)
+
+
+def _tracked(task: Future[T]) -> Future[T]:
+    with FORK_LOCK.lock:
+        _tasks.add(task)
+    task.add_done_callback(_tasks.discard)
+    return task
+
+
+@contextmanager
+def threads_idle() -> Iterator[None]:
+    """Wait until no task is left, and let none start during the block. Raises like ``check_deadlines``."""
+    if current_thread().name.startswith(_THREAD_NAME):
+        raise OSError(errno.EDEADLK, "a task of a thread cannot fork")
+    while True:
+        with FORK_LOCK.lock:
+            if not _tasks:
+                yield
+                return
+        wait(_tasks.copy(), POLL_SECONDS)
+        check_deadlines()
+
+
+class Threads(ThreadPoolExecutor):
+    """A pool whose tasks a fork waits for. So does Python's exit."""
+
+    def __init__(self, count: int) -> None:
+        super().__init__(count, _THREAD_NAME)
+
+    def submit(self, work: Callable[..., T], /, *arguments: Any, **keywords: Any) -> Future[T]:
+        with FORK_LOCK.lock:
+            return _tracked(super().submit(work, *arguments, **keywords))
 
 
 def await_result(work: Future[T], stop: Callable[[], object] | None = None) -> T:
@@ -44,8 +87,9 @@ def start_in_thread(work: Callable[[], T]) -> Future[T]:
         except BaseException as error:
             future.set_exception(error)
 
-    Thread(target=copy_context().run, args=(run,), daemon=True).start()
-    return future
+    with FORK_LOCK.lock:
+        Thread(target=copy_context().run, args=(run,), name=_THREAD_NAME, daemon=True).start()
+        return _tracked(future)
 
 
 def iterate_in_thread(items: Iterator[T]) -> Iterator[T]:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import atexit
 import fcntl
 import gc
 import os
@@ -14,16 +15,17 @@ import traceback
 import warnings
 import weakref
 from collections.abc import Callable, Iterable, Iterator
-from contextlib import suppress
+from contextlib import AbstractContextManager, nullcontext, suppress
 from dataclasses import dataclass
 from pathlib import Path
+from tempfile import TemporaryFile
 from typing import Any, NoReturn
 
 from conclave.base.channel import Channel
-from conclave.base.deadline import Cause, GaveUp, OutOfMemory, check_deadlines, uninterrupted
+from conclave.base.deadline import POLL_SECONDS, Cause, GaveUp, OutOfMemory, check_deadlines, uninterrupted
 from conclave.base.errors import ConclaveError, ModelMistake, UsageError
 from conclave.base.parent import end_with_parent
-from conclave.base.waiting import POLL_SECONDS
+from conclave.base.waiting import threads_idle
 
 Work = Callable[[Channel], object]
 
@@ -50,6 +52,8 @@ class _End:
 class Worker:
     """Calls ``work`` in a copy of this process, with a channel to this one. Raises ``OSError`` if it cannot fork.
 
+    It first waits for the tasks of other threads, and meanwhile raises like ``check_deadlines``.
+
     name: what messages call it.
     memory: the bytes that it may use beyond those that it inherits.
     is_scheduled: it begins paused. Pausing it also pauses the workers that it starts without this.
@@ -67,19 +71,25 @@ class Worker:
         ours, theirs = socket.socketpair()
         self._channel = Channel(ours)
         watched, self._lifeline = socket.socketpair()
-        with theirs, watched, uninterrupted():
-            self.pid = _fork()
-            if self.pid == 0:
-                self._close()
-                _serve(name, work, Channel(theirs), memory, is_quiet)
-
+        with theirs, watched, self._starting(), uninterrupted():
+            self.pid = self._start(work, theirs, watched, is_quiet)
             self._end = weakref.finalize(self, _kill, self.pid)
             _workers.add(self)
-            _kill_on_close(watched, self.pid)
             if is_scheduled:
                 os.setpgid(self.pid, self.pid)
         if not is_scheduled:
             self.set_paused(False)
+
+    def _starting(self) -> AbstractContextManager[None]:
+        return threads_idle()
+
+    def _start(self, work: Work, end: socket.socket, watched: socket.socket, is_quiet: bool) -> int:
+        child = _fork()
+        if child == 0:
+            self._close()
+            _serve(Channel(end), self.name, work, self._memory, is_quiet)
+        _kill_on_close(watched, child)
+        return child
 
     def __enter__(self) -> Worker:
         return self
@@ -130,6 +140,15 @@ class Worker:
             check_deadlines()
         raise WorkerFailed(f"{self.name} has ended without an answer")
 
+    def ask(self, *question: object) -> Any:
+        """Send a tuple and return the answer. Raises like ``receive``, and then stops the worker."""
+        try:
+            self.send(question)
+            return self.receive()
+        except BaseException:
+            self.stop()
+            raise
+
     def set_paused(self, is_paused: bool) -> None:
         if self.is_finished:
             return
@@ -170,6 +189,38 @@ class Worker:
             raise OutOfMemory(f"out of memory: {self.name} needs more than {self._memory >> 20} MB")
 
 
+class FreshWorker(Worker):
+    """A worker in a new interpreter, which keeps none of this process's memory and waits for no thread.
+
+    work: must be picklable.
+    lock: the descriptor of a locked file. The worker holds it until the work is done, also after a normal exit of
+        this process.
+    """
+
+    def __init__(self, name: str, work: Work, *, memory: int | None = None, lock: int | None = None) -> None:
+        self._locks = [] if lock is None else [lock]
+        super().__init__(name, work, memory=memory)
+        self._inherited_bytes = 0
+        self._end.atexit = lock is None
+
+    def _starting(self) -> AbstractContextManager[None]:
+        return nullcontext()
+
+    def _start(self, work: Work, end: socket.socket, watched: socket.socket, is_quiet: bool) -> int:
+        may_outlive = bool(self._locks)
+        with TemporaryFile() as job:  # a socket would block until the interpreter has started
+            pickle.dump((self.name, work, self._memory, is_quiet, may_outlive), job)
+            job.seek(0)
+            child = _spawn([job.fileno(), end.fileno(), watched.fileno(), *self._locks], may_outlive)
+
+        if may_outlive and _is_worker:  # a worker's normal end is a kill, too
+            return child
+        _kill_on_close(watched, child)
+        if may_outlive:
+            atexit.register(fcntl.fcntl, os.dup(watched.fileno()), fcntl.F_SETFL, 0)
+        return child
+
+
 def wait_for_message(workers: Iterable[Worker]) -> None:
     """Wait until one of the workers has sent something, or it is time to poll the deadlines."""
     with selectors.DefaultSelector() as selector:
@@ -182,6 +233,7 @@ def wait_for_message(workers: Iterable[Worker]) -> None:
 # The process.
 
 _workers: weakref.WeakSet[Worker] = weakref.WeakSet()
+_is_worker = False
 
 
 def _disown_workers() -> None:
@@ -200,6 +252,23 @@ def _fork() -> int:
     with warnings.catch_warnings():
         warnings.simplefilter("ignore", DeprecationWarning)  # Python warns of any other thread, even one that is idle
         return os.fork()
+
+
+def _spawn(descriptors: list[int], has_own_group: bool) -> int:
+    """Start an interpreter that imports nothing from the working directory, which may have a user's ``random.py``."""
+    cwd = os.path.realpath(os.curdir) if os.path.exists(os.curdir) else ""
+    path = [entry for entry in sys.path if entry and os.path.realpath(entry) != cwd]
+    path.append(str(Path(__file__).parents[2]))
+
+    first = max(descriptors) + 1
+    actions: list[tuple[Any, ...]] = [(os.POSIX_SPAWN_DUP2, old, new) for new, old in enumerate(descriptors, first)]
+    actions += [(os.POSIX_SPAWN_OPEN, stream, os.devnull, os.O_RDWR, 0) for stream in range(3)]
+    code = f"import sys; sys.path[:] = {path!r}; from {__name__} import _serve_job; _serve_job({first}, {first + 1})"
+    group: dict[str, Any] = {"setpgroup": 0} if has_own_group else {}
+    command = [sys.executable, "-c", code]
+    return os.posix_spawn(
+        sys.executable, command, os.environ, file_actions=actions, setsigmask=[signal.SIGINT], **group
+    )
 
 
 def _kill_on_close(watched: socket.socket, child: int) -> None:
@@ -229,12 +298,22 @@ def _resident_bytes(process: int) -> int:
     return int(pages) * os.sysconf("SC_PAGE_SIZE")
 
 
-def _serve(name: str, work: Work, channel: Channel, memory: int | None, is_quiet: bool) -> NoReturn:
+def _serve_job(job: int, end: int) -> NoReturn:
+    with open(job, "rb") as file:
+        arguments = pickle.load(file)
+    _serve(Channel(socket.socket(fileno=end)), *arguments)
+
+
+def _serve(
+    channel: Channel, name: str, work: Work, memory: int | None, is_quiet: bool, may_outlive: bool = False
+) -> NoReturn:
+    global _is_worker
+    _is_worker = True
     try:
         gc.freeze()  # the finalizers of the parent's garbage are the parent's to run
         signal.signal(signal.SIGINT, signal.SIG_IGN)  # the parent handles Ctrl-C
         signal.signal(signal.SIGTERM, signal.SIG_DFL)
-        if not _IS_LINUX:
+        if not _IS_LINUX and not may_outlive:
             end_with_parent(os.getppid(), memory)
         if is_quiet:
             os.dup2(os.open(os.devnull, os.O_WRONLY), 2)

@@ -18,7 +18,6 @@ from conclave.base.errors import ConclaveError, ModelMistake, UsageError
 from conclave.base.parent import end_with_parent
 from conclave.base.version import VERSION
 from conclave.command.common import EXIT_BUG, EXIT_FAILED, EXIT_USAGE, showing_turns
-from conclave.command.dataclass_cache import cache_dataclass_methods
 from conclave.command.defaults import with_defaults
 from conclave.command.streams import prepare_streams
 
@@ -110,7 +109,6 @@ def main(arguments: Sequence[str] | None = None) -> int:
 
         complete(*build_parser())
 
-    cache_dataclass_methods()
     prepare_streams()
     handle_sigterm()
 

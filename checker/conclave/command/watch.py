@@ -14,10 +14,9 @@ from collections.abc import Iterator, Sequence
 from contextlib import suppress
 from pathlib import Path
 
+from conclave.base.deadline import REPORT_SECONDS
 from conclave.base.errors import UsageError
 from conclave.command.since_last import LAST_OPTION
-
-_POLL_SECONDS = 0.2
 
 _INCOMPATIBLE = ("json", "record", "disk", "checkpoint")
 """Options that make no sense for a command that is killed and restarted."""
@@ -74,7 +73,7 @@ def _wait_for_change(roots: Sequence[Path], before: _Snapshot, child: subprocess
             is_announced = True
             cause = "it was killed, by the system if memory was short; " if child.returncode < 0 else ""
             print(f"\n{cause}waiting for a file to be saved; Ctrl-C ends it", file=sys.stderr, flush=True)
-        time.sleep(_POLL_SECONDS)
+        time.sleep(REPORT_SECONDS)
 
 
 def _stop_child(child: subprocess.Popen[bytes], fallback: int) -> int:

@@ -2,23 +2,25 @@
 
 import hashlib
 import time
-from collections.abc import Iterator, Mapping, Sequence
-from concurrent.futures import ProcessPoolExecutor
-from contextlib import AbstractContextManager, contextmanager
+from collections.abc import Callable, Iterator, Mapping, Sequence
+from contextlib import contextmanager, nullcontext
 from dataclasses import dataclass, replace
 from enum import Enum
+from functools import partial
 from pathlib import Path
 from random import Random
-from typing import Any
+from typing import Any, TypeVar
 
 import numpy as np
 
 from conclave.base.cores import usable_cores
-from conclave.base.deadline import Deadline, GaveUp, NoProcessor, time_limit, uninterrupted
+from conclave.base.deadline import Deadline, GaveUp, NoProcessor, time_limit
 from conclave.base.errors import ModelMistake, UsageError
 from conclave.base.ray_cluster import RayCluster, open_cluster
 from conclave.base.sent_files import local_path
 from conclave.base.waiting import await_result
+from conclave.base.worker import WorkerKilled
+from conclave.base.worker_pool import WorkerPool
 from conclave.checking.loading.find_model import files_read, find_model
 from conclave.checking.run_engine import run_engine
 from conclave.checking.sizes.sizing import fit_sizes
@@ -31,9 +33,10 @@ from conclave.liveness.run_graph import RunGraph
 from conclave.runs.request import Request
 from conclave.runs.verdict import Outcome
 from conclave.search.exploration import explore
-from conclave.suites.check_suites import process_pool
 from conclave.suites.compare import compare, dead_rules
 from conclave.suites.suite import Configuration
+
+R = TypeVar("R")
 
 EXTRA_FAULTS: tuple[Mapping[str, Any], ...] = (
     {"crashes": 1},
@@ -107,19 +110,23 @@ def run_mutants(
         and _accepts(name, {**parameters, **faults})
     ]
 
-    with _worker_pool(cluster, seconds) as pool:  # compile nothing here: forking during compilation is unsafe
-        with uninterrupted():
-            listed = [pool.submit(baseline_from_suite, c) for c in configurations]
-            listed = listed or [pool.submit(baseline_from_original, name, parameters, False)]
-            extra = [pool.submit(baseline_from_original, name, {**parameters, **faults}, True) for faults in omitted]
+    listed = [partial(baseline_from_suite, config) for config in configurations]
+    listed = listed or [partial(baseline_from_original, name, parameters, False)]
+    extra = [partial(baseline_from_original, name, {**parameters, **faults}, True) for faults in omitted]
 
-        bases = [await_result(job) for job in listed]
+    with _machines(cluster, seconds) as machines:
         # An extra configuration is used only if the original was explored completely in it.
-        bases += [base for base in map(await_result, extra) if base.fingerprint]
-
+        bases = [base for base in _results([*listed, *extra], machines) if base.fingerprint or not base.is_new]
         shuffled = Random(0).sample(mutants, len(mutants))
-        futures = [pool.submit(run_mutant, mutant, name, bases, end_time) for mutant in shuffled]
-        yield from map(await_result, futures)
+        yield from _results([partial(run_mutant, mutant, name, bases, end_time) for mutant in shuffled], machines)
+
+
+def _results(tasks: Sequence[Callable[[], R]], machines: RayCluster | None) -> Iterator[R]:
+    if machines is not None:
+        yield from map(await_result, [machines.submit(task) for task in tasks])
+        return
+    with WorkerPool("a mutant", tasks, usable_cores()) as pool:
+        yield from map(pool.result, range(len(tasks)))
 
 
 def _accepts(name: str, parameters: Mapping[str, Any]) -> bool:
@@ -133,15 +140,12 @@ def _accepts(name: str, parameters: Mapping[str, Any]) -> bool:
 
 
 @contextmanager
-def _worker_pool(cluster: str, seconds: float | None) -> Iterator[ProcessPoolExecutor | RayCluster]:
+def _machines(cluster: str, seconds: float | None) -> Iterator[RayCluster | None]:
     try:
-        workers: AbstractContextManager[ProcessPoolExecutor | RayCluster]
-        if cluster:
-            workers = open_cluster(cluster, files_read(), Deadline(seconds))
-        else:
-            workers = process_pool(usable_cores())
-        with workers as pool:
-            yield pool
+        with open_cluster(cluster, files_read(), Deadline(seconds)) if cluster else nullcontext() as machines:
+            yield machines
+    except WorkerKilled as problem:
+        raise UsageError(f"{problem}; choose smaller parameters") from None
     except NoProcessor as problem:
         raise UsageError(f"{problem}; give more with --seconds, or leave --cluster out") from None
 

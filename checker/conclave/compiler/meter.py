@@ -3,7 +3,9 @@
 import math
 import time
 from collections import Counter
-from collections.abc import Callable, Iterable
+from collections.abc import Callable, Iterable, Iterator
+from contextlib import contextmanager
+from contextvars import ContextVar
 from dataclasses import dataclass, field
 
 WORK_PER_SECOND = 40_000
@@ -36,6 +38,10 @@ class Meter:
         self._begun_at = self.work
 
     def add(self, work: int) -> None:
+        total = _total.get()
+        if total is not None and total is not self:
+            total.add(work)
+
         self.work += work
         if self.work > self.limit:
             self.limit = math.inf
@@ -65,3 +71,16 @@ class Meter:
             if rule is not None and work >= _MIN_RULE_WORK
         }
         return current + sum(means.get(rule, 0) for rule in self.waiting())
+
+
+_total: ContextVar[Meter | None] = ContextVar("total", default=None)
+
+
+@contextmanager
+def metered(total: Meter) -> Iterator[Meter]:
+    """Add the work of all compilations in the block to ``total``, and not to that of an outer block."""
+    token = _total.set(total)
+    try:
+        yield total
+    finally:
+        _total.reset(token)

@@ -1,15 +1,14 @@
 """Rejects early a model that would take too long to compile, and suggests the largest size that would work."""
 
 import math
-import time
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
-from dataclasses import dataclass, field
 from typing import Any, NamedTuple
 
-from conclave.base.deadline import Deadline, interruptible
+from conclave.base.deadline import Deadline
 from conclave.base.errors import ConclaveError, UsageError
 from conclave.base.numerals import format_count
+from conclave.compiler.meter import WORK_PER_SECOND, Meter, metered
 from conclave.language.data.ever_sent import SentSetType
 from conclave.language.data.types import FifoLeaf
 from conclave.language.model import Model, Rule
@@ -22,10 +21,8 @@ MAX_INSTANCES = 250_000
 MAX_STATE_SIZE = 1_000_000
 """Limit on the integers in a state, counting queues at full capacity."""
 
-MAX_COMPILE_SECONDS = 60.0
-"""Limit on processor time for compiling, unless the user has set a time limit."""
-
-_ESTIMATE_AFTER_SECONDS = 3.0
+MAX_COMPILE_WORK = 120 * WORK_PER_SECOND
+"""Limit on the work of the compiler, unless the user has set a time limit."""
 
 _MANY_CELLS = 20_000
 """With more cells than this, the compile time is estimated before compiling starts."""
@@ -34,24 +31,21 @@ _TRIAL_SIZES = (2, 3, 4, 5, 6, 8, 10, 12, 16, 20, 24, 32, 48, 64, 100, 200)
 
 
 class _Estimate(NamedTuple):
-    start: int  # in units of _ESTIMATE_AFTER_SECONDS
-    trial_seconds: float
+    start: int
+    trial_work: int
     margin: float
 
 
-_ESTIMATES = (_Estimate(1, 0.4, 2.0), _Estimate(4, 2.0, 1.0))
-"""Small sizes understate the growth in time, so the second estimate tries larger ones."""
+_ESTIMATES = (_Estimate(150_000, 20_000, 2.0), _Estimate(600_000, 100_000, 1.0))
+"""Small sizes understate the growth in work, so the second estimate tries larger ones."""
 
 
 @contextmanager
-def compile_limits(
-    model: Model, trial: Callable[[Model], object], deadline: Deadline, clock: Callable[[], float] = time.thread_time
-) -> Iterator[None]:
+def compile_limits(model: Model, trial: Callable[[Model], object], deadline: Deadline) -> Iterator[None]:
     """Raise ``UsageError`` in the block as soon as it is clear that compiling would take too long.
 
     If ``deadline`` has a time limit, the user is willing to wait that long, and only the size limits apply.
-    ``trial`` compiles a smaller model in the same way as the block does, for estimating the time.
-    ``clock`` returns the processor time that counts.
+    ``trial`` compiles a smaller model in the same way as the block does, for estimating the work.
     """
     for rule in model.rules:
         steps = _count_instances(model, rule)
@@ -72,7 +66,18 @@ def compile_limits(
 
     if sum(len(value_type.leaves) for value_type in model.variables.values()) > _MANY_CELLS:
         _check_estimate(model, trial, _ESTIMATES[0])
-    with interruptible(_CompileDeadline(model=model, trial=trial, clock=clock, _started=clock())):
+    estimates = [*_ESTIMATES]
+
+    def review() -> None:
+        if not estimates:
+            raise UsageError(
+                "the model is too large to compile: choose smaller parameters, or wait for it with --seconds"
+            )
+        _check_estimate(model, trial, estimates.pop(0))
+        total.limit = estimates[0].start if estimates else MAX_COMPILE_WORK
+
+    total = Meter(estimates[0].start, review)
+    with metered(total):
         yield
 
 
@@ -92,41 +97,8 @@ def too_many_initial(model: Model, with_remedy: bool = True) -> str:
     return f"{problem}; {_remedy(model, lambda resized: count_initial(resized) <= MAX_INITIAL)}"
 
 
-@dataclass
-class _CompileDeadline(Deadline):
-    """A deadline that extrapolates the compile time after a while, and also enforces ``MAX_COMPILE_SECONDS``."""
-
-    model: Model = field(kw_only=True)
-    trial: Callable[[Model], object] = field(kw_only=True)
-    clock: Callable[[], float] = field(kw_only=True)
-    _started: float = field(kw_only=True)
-    _estimates: list[_Estimate] = field(default_factory=lambda: [*_ESTIMATES])
-    _is_estimating: bool = False
-    _next_check: float = _ESTIMATE_AFTER_SECONDS
-    """Wall-clock seconds after the start. Reading the processor time at every call would be too slow."""
-
-    def check_time(self) -> None:
-        super().check_time()
-        if self.elapsed < self._next_check:
-            return
-        self._next_check = self.elapsed + _ESTIMATE_AFTER_SECONDS / 4
-
-        cpu_seconds = self.clock() - self._started
-        is_due = self._estimates and cpu_seconds > self._estimates[0].start * _ESTIMATE_AFTER_SECONDS
-        if is_due and not self._is_estimating:
-            self._is_estimating = True  # the trial compilations also call this method
-            _check_estimate(self.model, self.trial, self._estimates.pop(0))
-            self._is_estimating = False
-
-        if cpu_seconds > MAX_COMPILE_SECONDS:
-            raise UsageError(
-                f"the model has not been compiled within {MAX_COMPILE_SECONDS:.0f} seconds: choose smaller parameters, "
-                "or wait for it with --seconds"
-            )
-
-
 def _check_estimate(model: Model, trial: Callable[[Model], object], estimate: _Estimate) -> None:
-    """Time the compilation of smaller sizes, extrapolate, and raise ``UsageError`` if the result is too long."""
+    """Count the work for smaller sizes, extrapolate, and raise ``UsageError`` if the result is too much."""
     names = _size_parameters(model)
     name = "n" if "n" in names else max(names, key=lambda name: model.parameters[name], default=None)
     if name is None:
@@ -134,26 +106,27 @@ def _check_estimate(model: Model, trial: Callable[[Model], object], estimate: _E
 
     tried: list[tuple[int, float]] = []
     for size in _TRIAL_SIZES:
-        if size >= model.parameters[name] or sum(seconds for _, seconds in tried) > estimate.trial_seconds:
+        if size >= model.parameters[name] or sum(work for _, work in tried) > estimate.trial_work:
             break
-        started = time.thread_time()
         try:
-            trial(_resized(model, name, size))
+            with metered(Meter(work=1)) as meter:
+                trial(_resized(model, name, size))
         except ConclaveError:  # the model does not support this size
             continue
-        tried.append((size, time.thread_time() - started))
+        tried.append((size, meter.work))
     if len(tried) < 2:
         return
 
     # Extrapolate from the two largest trials. The ratio must exceed 1, since its logarithm is a divisor.
-    (small, small_time), (large, large_time) = tried[-2:]
-    ratio = max(1.01, large_time / small_time)
+    (small, small_work), (large, large_work) = tried[-2:]
+    ratio = max(1.01, large_work / small_work)
     wanted = model.parameters[name]
-    seconds = large_time * float(wanted / large) ** (math.log(ratio) / math.log(large / small))  # a lower bound
-    if estimate.margin * seconds > MAX_COMPILE_SECONDS:
+    work = large_work * float(wanted / large) ** (math.log(ratio) / math.log(large / small))  # a lower bound
+    if estimate.margin * work > MAX_COMPILE_WORK:
         # This is an upper bound on the size that fits.
-        headroom = max(1.0, MAX_COMPILE_SECONDS / 2 / large_time)
+        headroom = max(1.0, MAX_COMPILE_WORK / 2 / large_work)
         fitting = large + int(math.log(headroom) * (large - small) / math.log(ratio))
+        seconds = work / WORK_PER_SECOND
         duration = f"{seconds:.0f} seconds" if seconds < 100 else f"{seconds / 60:,.0f} minutes"
         raise UsageError(
             f"{name}={wanted} is too large: to compile the model would take {duration} or more; "

@@ -4,23 +4,24 @@ No IR passes run: on the generated IR they cost more than code generation and gi
 reason, code generation uses at most optimization level 1.
 """
 
-import subprocess
-import sys
-from tempfile import TemporaryFile
-from threading import Thread
-from typing import Any
+from __future__ import annotations
+
+from contextlib import suppress
+from functools import partial
+from typing import TYPE_CHECKING, Any
 
 from llvmlite import binding
 
-from conclave.base.deadline import check_deadlines
-from conclave.base.subprocess_worker import command_for
+from conclave.base.deadline import GaveUp
+from conclave.base.waiting import Threads, await_result
 from conclave.native.kernels.processor import host_processor
+
+if TYPE_CHECKING:
+    from conclave.base.channel import Channel
 
 UNOPTIMIZED = 0
 OPTIMIZED = 1
 """Code generation levels. Level 1 takes about six times as long and doubles the speed of the code."""
-
-_POLL_SECONDS = 0.1
 
 
 class JitModule:
@@ -30,35 +31,24 @@ class JitModule:
     """
 
     def __init__(self, assembly: str, optimized: bool) -> None:
-        self._engine: Any = None
-        self._error: BaseException | None = None
-        level = OPTIMIZED if optimized else UNOPTIMIZED
-        self._thread = Thread(target=self._compile, args=(assembly, level), name="machine code")
-        self._thread.start()
-
-    def _compile(self, assembly: str, level: int) -> None:
-        try:
-            machine = host_processor().target_machine(level)
-            engine = binding.create_mcjit_compiler(parse_module(assembly, machine), machine)
-            engine.finalize_object()
-            self._engine = engine
-        except BaseException as error:  # Re-raised by ``address``.
-            self._error = error
+        self._engine = Threads(1).submit(_compile, assembly, OPTIMIZED if optimized else UNOPTIMIZED)
 
     @property
     def is_compiling(self) -> bool:
-        return self._thread.is_alive()
+        return not self._engine.done()
 
     def address(self, name: str) -> int:
         """Wait for compilation and return a function's address. Raises the compiler's error, or ``GaveUp`` at the
         deadline.
         """
-        while self._thread.is_alive():
-            check_deadlines()
-            self._thread.join(_POLL_SECONDS)
-        if self._error is not None:
-            raise self._error
-        return int(self._engine.get_function_address(name))
+        return int(await_result(self._engine).get_function_address(name))
+
+
+def _compile(assembly: str, level: int) -> Any:
+    machine = host_processor().target_machine(level)
+    engine = binding.create_mcjit_compiler(parse_module(assembly, machine), machine)
+    engine.finalize_object()
+    return engine
 
 
 class SubprocessJitModule:
@@ -68,25 +58,18 @@ class SubprocessJitModule:
     """
 
     def __init__(self, assembly: str) -> None:
-        self._code = TemporaryFile()  # noqa: SIM115
-        with TemporaryFile() as source:
-            source.write(assembly.encode())
-            source.seek(0)
-            self._process = subprocess.Popen(
-                command_for(write_object),
-                stdin=source,
-                stdout=self._code,
-                stderr=subprocess.DEVNULL,
-                start_new_session=True,  # Ctrl-C should reach only the search.
-            )
+        from conclave.base.worker import FreshWorker
+
+        self._worker = FreshWorker("LLVM", partial(_send_object, assembly))
         self._engine: Any = None
 
     @property
     def is_ready(self) -> bool:
         """Whether compilation has succeeded. Loads the object file on first success."""
-        if self._engine is None and self._process.poll() == 0:
-            self._code.seek(0)
-            self._engine = load_object(self._code.read())
+        with suppress(GaveUp):  # the unoptimized code will do
+            for code in self._worker.messages():
+                self._engine = load_object(code)
+                self.stop()
         return self._engine is not None
 
     def address(self, name: str) -> int:
@@ -94,9 +77,7 @@ class SubprocessJitModule:
         return int(self._engine.get_function_address(name))
 
     def stop(self) -> None:
-        self._process.kill()
-        self._process.wait()
-        self._code.close()
+        self._worker.stop()
 
 
 def load_object(code: bytes) -> Any:
@@ -108,11 +89,10 @@ def load_object(code: bytes) -> Any:
     return engine
 
 
-def write_object() -> None:
-    """Compile IR from standard input to an object file on standard output, for ``SubprocessJitModule``."""
+def _send_object(assembly: str, channel: Channel) -> None:
     machine = host_processor().target_machine(OPTIMIZED)
     binding.set_option("conclave", "-enable-misched=false")  # Scheduling takes a fifth of the time, and gains nothing.
-    sys.stdout.buffer.write(machine.emit_object(parse_module(sys.stdin.read(), machine)))
+    channel.send(machine.emit_object(parse_module(assembly, machine)))
 
 
 def parse_module(assembly: str, machine: Any) -> Any:

@@ -244,12 +244,11 @@ def compile_for_search(
 ) -> TransitionSystem:
     """Compile the model within the limits of the request. Raises like ``explore``."""
     model = request.model
-    meter = meter or Meter()
     require_enumerable_initial(model)
 
     with interruptible(request.deadline):
         compile_system = partial(compile_model, properties=list(properties), for_search=may_prune)
-        with compile_limits(model, compile_system, request.deadline, meter.clock):
+        with compile_limits(model, compile_system, request.deadline):
             return compile_system(model, on_rule=_compile_reporter(request), meter=meter)
 
 

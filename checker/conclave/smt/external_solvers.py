@@ -3,6 +3,8 @@
 import weakref
 from collections.abc import Iterable, Sequence
 
+from conclave.base.channel import Channel
+
 
 class Cadical:
     """CaDiCaL (A. Biere et al.), via PySAT."""
@@ -29,24 +31,32 @@ class Cadical:
         return is_sat, model
 
 
-class Cvc5:
-    """Runs SMT-LIB scripts, each in a fresh solver."""
+def serve_cadical(channel: Channel) -> None:
+    solver = Cadical()
+    while True:
+        channel.send(solver.solve(*channel.receive()))
 
-    def answer(self, script: str, options: Sequence[tuple[str, str]]) -> str:
-        """Return cvc5's output for a script with one ``check-sat``."""
-        import cvc5
 
-        solver = cvc5.Solver()
-        for option in options:
-            solver.setOption(*option)
-        parser = cvc5.InputParser(solver)
-        parser.setStringInput(cvc5.InputLanguage.SMT_LIB_2_6, script, "certificate")
-        symbols = parser.getSymbolManager()
+def serve_cvc5(channel: Channel) -> None:
+    while True:
+        channel.send(_cvc5_output(*channel.receive()))
 
-        output = ""
-        try:
-            while not (command := parser.nextCommand()).isNull():
-                output += str(command.invoke(solver, symbols))
-        except RuntimeError as error:
-            return f"with an error: {error}"
-        return output.strip()
+
+def _cvc5_output(script: str, options: Sequence[tuple[str, str]]) -> str:
+    """Return cvc5's output for a script with one ``check-sat``."""
+    import cvc5
+
+    solver = cvc5.Solver()
+    for option in options:
+        solver.setOption(*option)
+    parser = cvc5.InputParser(solver)
+    parser.setStringInput(cvc5.InputLanguage.SMT_LIB_2_6, script, "certificate")
+    symbols = parser.getSymbolManager()
+
+    output = ""
+    try:
+        while not (command := parser.nextCommand()).isNull():
+            output += str(command.invoke(solver, symbols))
+    except RuntimeError as error:
+        return f"with an error: {error}"
+    return output.strip()

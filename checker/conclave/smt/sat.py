@@ -12,9 +12,9 @@ import z3
 from z3 import z3core
 
 from conclave.base.deadline import check_deadlines, deadline_scope
-from conclave.base.subprocess_worker import SubprocessWorker
+from conclave.base.worker import FreshWorker
 from conclave.smt.circuit import FALSE, TRUE, Circuit, Literal
-from conclave.smt.external_solvers import Cadical
+from conclave.smt.external_solvers import Cadical, serve_cadical
 from conclave.smt.limits import NO_LIMIT, ConflictLimitReached, Limits
 from conclave.smt.solvers import stoppable
 
@@ -107,7 +107,7 @@ class CadicalSolver(SatSolver):
 
     def __init__(self, limits: Limits) -> None:
         self.limits = limits
-        self._solver: Cadical | SubprocessWorker = Cadical()
+        self._solver: Cadical | FreshWorker = Cadical()
         self._clauses: list[tuple[int, ...]] = []
         self._added = 0
         self._model: list[int] = []
@@ -132,24 +132,30 @@ class CadicalSolver(SatSolver):
                 spent += conflicts
 
     def _solve(self, assumptions: Sequence[int], conflicts: int, is_slow: bool) -> tuple[bool | None, list[int]]:
-        is_local = isinstance(self._solver, Cadical)
-        if (is_local and is_slow and self.may_use_child) or not self._solver.close.alive:
+        if isinstance(self._solver, Cadical):
+            needs_worker = (is_slow and self.may_use_child) or not self._solver.close.alive
+        else:
+            needs_worker = self._solver.is_finished
+        if needs_worker:
             self.close()
             memory = self.limits.memory
-            self._solver = SubprocessWorker(Cadical, None if memory is None else memory << 20)
+            self._solver = FreshWorker("the solver", serve_cadical, memory=None if memory is None else memory << 20)
             self._added = 0  # The new solver has to be given all clauses again.
 
         solver = self._solver
         new = self._clauses[self._added :]
-        if isinstance(solver, SubprocessWorker):
-            result: tuple[bool | None, list[int]] = solver.call("solve", new, assumptions, conflicts)
+        if isinstance(solver, FreshWorker):
+            result: tuple[bool | None, list[int]] = solver.ask(new, assumptions, conflicts)
         else:
             result = stoppable(lambda: solver.solve(new, assumptions, conflicts), stop=lambda: None)
         self._added = len(self._clauses)
         return result
 
     def close(self) -> None:
-        self._solver.close()
+        if isinstance(self._solver, Cadical):
+            self._solver.close()
+        else:
+            self._solver.stop()
 
     def value(self, variable: int) -> bool:
         return bool(self._model[variable - 1] > 0)

@@ -12,9 +12,9 @@ import z3
 
 from conclave.base.deadline import Deadline, GaveUp, deadline_scope
 from conclave.base.numerals import plural
-from conclave.base.subprocess_worker import SubprocessWorker
+from conclave.base.worker import FreshWorker
 from conclave.runs.limits import Limit
-from conclave.smt.external_solvers import Cvc5
+from conclave.smt.external_solvers import serve_cvc5
 from conclave.smt.smtlib import NotSmtLib, commands
 
 P = ParamSpec("P")
@@ -91,18 +91,15 @@ class ProofScript:
         if find_spec("cvc5") is None:
             return f"{proved}; cvc5 is not installed"
 
-        cvc5 = SubprocessWorker(Cvc5)
         try:
-            with deadline_scope(deadline):
+            with deadline_scope(deadline), FreshWorker("cvc5", serve_cvc5) as cvc5:
                 for obligation in self.obligations:
                     query = "\n".join([*self.preamble, *obligation.assertions, "(check-sat)"])
-                    output = cvc5.call("answer", query, options)
+                    output = cvc5.ask(query, options)
                     if output != "unsat":
                         raise Refused(f"cvc5 answers {output}")
         except GaveUp as error:
             raise Undecided(f"cvc5 did not decide all obligations: {error}") from None
-        finally:
-            cvc5.close()
         return f"{proved} and cvc5"
 
 

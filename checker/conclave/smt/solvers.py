@@ -9,7 +9,6 @@ signal that arrives between two queries.
 
 import os
 from collections.abc import Callable, Iterator
-from concurrent.futures import ThreadPoolExecutor
 from contextlib import contextmanager
 from contextvars import ContextVar
 from functools import cache
@@ -19,7 +18,7 @@ import z3
 
 from conclave.base.deadline import check_deadlines
 from conclave.base.locks import ForkSafeLock
-from conclave.base.waiting import await_result
+from conclave.base.waiting import Threads, await_result
 
 T = TypeVar("T")
 
@@ -45,15 +44,15 @@ def session() -> Iterator[None]:
             _in_session.reset(token)
 
 
-def solver_threads(count: int) -> ThreadPoolExecutor:
+def solver_threads(count: int) -> Threads:
     """Return a persistent thread pool. Z3's memory accounting loses a thread's last allocations when it exits."""
     return _threads(count, os.getpid())
 
 
 @cache
-def _threads(count: int, process: int) -> ThreadPoolExecutor:
+def _threads(count: int, process: int) -> Threads:
     # ``process`` is only a key of the cache: threads do not survive a fork, so a child needs a pool of its own.
-    return ThreadPoolExecutor(count, "solver")
+    return Threads(count)
 
 
 def new_context() -> z3.Context:

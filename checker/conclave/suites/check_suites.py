@@ -1,22 +1,16 @@
 """Checks the configurations of suites in parallel, in one process per core or on a cluster."""
 
-import multiprocessing
-import os
 import shlex
-import signal
-import sys
 from collections.abc import Iterator, Sequence
-from concurrent.futures import Future, ProcessPoolExecutor
-from concurrent.futures.process import BrokenProcessPool
-from contextlib import contextmanager
 from dataclasses import dataclass, replace
+from functools import partial
 
 from conclave.base.cores import usable_cores
-from conclave.base.deadline import uninterrupted
 from conclave.base.errors import ConclaveError, ModelMistake, Position, UsageError
-from conclave.base.parent import end_with_parent
 from conclave.base.sent_files import restore_paths
 from conclave.base.waiting import await_result
+from conclave.base.worker import WorkerKilled
+from conclave.base.worker_pool import WorkerPool
 from conclave.checking.cross_check import run_cross_checks
 from conclave.checking.loading.find_model import files_read, find_model
 from conclave.checking.run_engine import run_engine
@@ -32,8 +26,6 @@ from conclave.runs.subject import subject_class
 from conclave.runs.verdict import Run
 from conclave.suites.compare import SuiteResult, add_cross_checks, compare, depends_on_horizon
 from conclave.suites.suite import UNTIL, Configuration
-
-START_METHOD = "fork" if sys.platform.startswith("linux") else "spawn"
 
 _KILLED = "its process was killed, by the system if memory was short: give less with --memory"
 
@@ -188,22 +180,18 @@ def check_all(
                 raise KeyboardInterrupt
         return
 
-    is_remote = [_can_delegate(c) for c in configurations]  # also loads each model once, before forking
+    # This also loads each model once, before forking.
+    remote = [number for number, config in enumerate(configurations) if _can_delegate(config)]
     shared = replace(options, memory=options.memory // count)
-    with process_pool(count) as pool:
-        with uninterrupted():  # a child interrupted before it ignores SIGINT may hang
-            futures = [
-                pool.submit(_check_in_worker, config, shared) if remote else None
-                for config, remote in zip(configurations, is_remote, strict=True)
-            ]
-
-        for config, future in zip(configurations, futures, strict=True):
+    tasks = [partial(_check_in_worker, configurations[number], shared) for number in remote]
+    with WorkerPool("a configuration", tasks, count) as pool:
+        for number, config in enumerate(configurations):
             try:
-                if future is None:
-                    yield check_one(config, shared)
+                if number in remote:
+                    yield _received(config, pool.result(remote.index(number)))
                 else:
-                    yield _received(config, future)
-            except BrokenProcessPool:
+                    yield check_one(config, shared)
+            except WorkerKilled:
                 yield _check_alone(config, shared)
 
 
@@ -222,10 +210,10 @@ def _check_on_cluster(configurations: Sequence[Configuration], options: SuiteOpt
         for number, config in enumerate(configurations):
             try:
                 if number in futures:
-                    yield _received(config, futures[number])
+                    yield _received(config, await_result(futures[number]))
                 else:
                     yield check_one(config, shared)
-            except BrokenProcessPool:
+            except WorkerKilled:
                 yield SuiteResult(config, None, (), _KILLED)
 
 
@@ -239,12 +227,10 @@ def _can_delegate(configuration: Configuration) -> bool:
 
 def _check_alone(configuration: Configuration, options: SuiteOptions) -> SuiteResult:
     """Retry a configuration in its own process, after a process of the shared pool was killed."""
-    with process_pool(1) as pool:
-        with uninterrupted():
-            future = pool.submit(_check_in_worker, configuration, options)
+    with WorkerPool("a configuration", [partial(_check_in_worker, configuration, options)], 1) as pool:
         try:
-            return _received(configuration, future)
-        except BrokenProcessPool:
+            return _received(configuration, pool.result(0))
+        except WorkerKilled:
             return SuiteResult(configuration, None, (), _KILLED)
 
 
@@ -253,27 +239,6 @@ def _check_in_worker(configuration: Configuration, options: SuiteOptions) -> byt
     return to_bytes(replace(checked, mistake=restore_paths(checked.mistake)))
 
 
-def _received(configuration: Configuration, future: Future[bytes]) -> SuiteResult:
-    result: SuiteResult = from_bytes(await_result(future), lambda: bound_model(configuration))
+def _received(configuration: Configuration, data: bytes) -> SuiteResult:
+    result: SuiteResult = from_bytes(data, lambda: bound_model(configuration))
     return result
-
-
-@contextmanager
-def process_pool(count: int) -> Iterator[ProcessPoolExecutor]:
-    """Provide a pool of ``count`` processes. If the block raises, they are terminated at once."""
-    context = multiprocessing.get_context(START_METHOD)
-    with ProcessPoolExecutor(count, mp_context=context, initializer=_init_worker, initargs=(os.getpid(),)) as pool:
-        try:
-            yield pool
-        except BaseException:
-            for process in list((pool._processes or {}).values()):
-                process.terminate()
-            pool.shutdown(wait=False, cancel_futures=True)
-            raise
-
-
-def _init_worker(parent: int) -> None:
-    """Leave Ctrl-C to the parent. Its SIGTERM must end the worker, not be handled as another Ctrl-C."""
-    end_with_parent(parent)
-    signal.signal(signal.SIGINT, signal.SIG_IGN)
-    signal.signal(signal.SIGTERM, signal.SIG_DFL)

@@ -197,7 +197,7 @@ class ScriptedDeadline(Deadline):
 
 def simulated_for(hours: int, model: AnyModel, monkeypatch: pytest.MonkeyPatch, **options: Any) -> Run:
     """The result of random runs during which an hour passes before each run and at each pause in a run."""
-    monkeypatch.setattr(simulate, "_PROGRESS_SECONDS", 0)
+    monkeypatch.setattr(simulate, "REPORT_SECONDS", 0)
     deadline = ScriptedDeadline(hours * HOUR)
     request = Request(model, "model", (), MEMORY, deadline, on_progress=deadline.advance, options=options)
     run = run_engine(request, "simulate")

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import ctypes
+import os
 import subprocess
 import sys
 import tempfile
@@ -60,8 +61,8 @@ def test_one_process_optimizes_for_all(tmp_path: Path, monkeypatch: pytest.Monke
         BackgroundOptimizer(library.kernel_cache_path(), library._cache_optimized, fallback=None) for _ in range(2)
     )
     assert one.poll() is None and other.poll() is None
-    assert other._process is None
-    one._process.wait()
+    assert other._worker is None
+    os.waitpid(one._worker.pid, 0)
     assert one.poll() == other.poll() == read_cached(library.kernel_cache_path()) is not None
 
 

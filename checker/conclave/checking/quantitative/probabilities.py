@@ -12,7 +12,7 @@ from typing import Any
 import numpy as np
 from numpy.typing import NDArray
 
-from conclave.base.deadline import GaveUp, interruptible
+from conclave.base.deadline import REPORT_SECONDS, GaveUp, interruptible
 from conclave.base.errors import ModelFault, ModelMistake, UsageError
 from conclave.base.replace_file import replace_file
 from conclave.checking.quantitative.message_bounds import election_goal, goal_states, message_weights
@@ -38,7 +38,6 @@ from conclave.transitions.system import TransitionSystem
 
 _MAY_MISS = "under some fair scheduler, the goal may never be reached"
 _EXAMPLE = 'write counted = {"rounds": "draw(i=0)", "failures": ("crash", "lose")}'
-_PROGRESS_SECONDS = 0.2
 
 
 def compute_chances(runs: RunGraph, until: str = "", umb: Path | None = None) -> Chances:
@@ -107,7 +106,7 @@ def _progress_reporter(request: Request) -> Callable[[str], None]:
 
     def report(activity: str) -> None:
         nonlocal last
-        if request.on_progress is not None and request.deadline.elapsed > last + _PROGRESS_SECONDS:
+        if request.on_progress is not None and request.deadline.elapsed > last + REPORT_SECONDS:
             last = request.deadline.elapsed
             request.on_progress(
                 Progress(

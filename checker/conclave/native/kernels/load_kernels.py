@@ -117,7 +117,7 @@ def _load_unoptimized(path: Path, report: Callable[[str], None] | None) -> Kerne
     return Kernels(code, BackgroundOptimizer(path, _cache_optimized, compile_kernels).poll)
 
 
-def _cache_optimized() -> None:
+def _cache_optimized(channel: object) -> None:
     """Compile and cache optimized kernels in the background process, unless the cache directory has been removed."""
     path = kernel_cache_path()
     code = compile_kernels()

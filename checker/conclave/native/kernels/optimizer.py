@@ -3,31 +3,34 @@
 from __future__ import annotations
 
 import fcntl
-import subprocess
+import os
 import threading
 from collections.abc import Callable
 from contextlib import suppress
 from pathlib import Path
 
 from conclave.base.cache import cache_locations, read_cached
-from conclave.base.subprocess_worker import command_for
+from conclave.base.deadline import GaveUp
+from conclave.base.errors import ConclaveError
+from conclave.base.worker import FreshWorker, Work
 
 
 class BackgroundOptimizer:
     """Starts and polls the optimizing process.
 
-    The process takes a few seconds and may outlive its parent; otherwise short searches would never fill the cache.
+    The process takes a few seconds and outlives a normal exit; otherwise short searches would never fill the cache.
 
     path: the cache file.
     work: the function that the process runs to write that file.
     fallback: compiles the code in this process instead.
     """
 
-    def __init__(self, path: Path, work: Callable[[], None], fallback: Callable[[], bytes]) -> None:
+    def __init__(self, path: Path, work: Work, fallback: Callable[[], bytes]) -> None:
         self._path = path
         self._work = work
         self._fallback = fallback
-        self._process: subprocess.Popen[bytes] | None = None
+        self._worker: FreshWorker | None = None
+        self._starter = 0
         self._lock = threading.Lock()
 
     def poll(self) -> bytes | None:
@@ -36,17 +39,26 @@ class BackgroundOptimizer:
             return None
 
         try:
-            has_ended = self._process is not None and self._process.poll() is not None
+            has_ended = self._has_ended()
             # Read after the poll: a process that has ended has written the file by then, if it ever does.
             code = read_cached(self._path)
             if code is not None:
                 return code
 
-            if has_ended or (self._process is None and not self._start()):
+            if has_ended or (self._worker is None and not self._start()):
                 return self._fallback()
             return None
         finally:
             self._lock.release()
+
+    def _has_ended(self) -> bool:
+        if self._starter != os.getpid():  # in a forked copy, the worker is another process's
+            self._worker = None
+        if self._worker is None:
+            return False
+        with suppress(GaveUp, ConclaveError):  # the fallback runs into the same error, if there is one
+            next(self._worker.messages(), None)
+        return self._worker.is_finished
 
     def _start(self) -> bool:
         """Start the process unless another one holds the lock. Return False if no cache location is writable."""
@@ -54,13 +66,7 @@ class BackgroundOptimizer:
             with suppress(OSError), location.with_name(f"{location.name}-lock").open("ab") as lock:
                 with suppress(BlockingIOError):
                     fcntl.flock(lock, fcntl.LOCK_EX | fcntl.LOCK_NB)
-                    self._process = subprocess.Popen(
-                        command_for(self._work, may_outlive=True),
-                        stdin=lock,  # The child holds the lock until it exits.
-                        stdout=subprocess.DEVNULL,
-                        stderr=subprocess.DEVNULL,
-                        start_new_session=True,
-                    )
-                    threading.Thread(target=self._process.wait, daemon=True).start()  # Reap the child.
+                    self._worker = FreshWorker("the optimizer", self._work, lock=lock.fileno())
+                    self._starter = os.getpid()
                 return True
         return False

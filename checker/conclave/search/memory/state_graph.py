@@ -5,7 +5,7 @@ from __future__ import annotations
 import sys
 from collections import deque
 from collections.abc import Callable, Iterator, Sequence
-from concurrent.futures import Future, ThreadPoolExecutor
+from concurrent.futures import Future
 from dataclasses import dataclass
 from functools import partial
 from typing import Any, NamedTuple, TypeVar
@@ -14,6 +14,7 @@ import numpy as np
 from numpy.typing import NDArray
 
 from conclave.base.cores import usable_cores
+from conclave.base.waiting import Threads
 from conclave.native.kernels import structs
 from conclave.search.memory.memory_search import MemorySearch
 from conclave.search.memory.shard import ScratchBuffers
@@ -221,7 +222,7 @@ def _map_ranges(
     # Twice as many as threads, so that none idles while the caller processes a result.
     scratches = [search.new_scratch() for _ in range(2 * count)]
     pending: deque[tuple[Sequence[_StateRange], Future[T]]] = deque()
-    with ThreadPoolExecutor(count) as pool:
+    with Threads(count) as pool:
         try:
             for k, chunks in enumerate(_batches(search, levels)):
                 if len(pending) == len(scratches):

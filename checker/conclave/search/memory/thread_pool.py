@@ -1,7 +1,9 @@
 """A fork-join thread pool for kernels, which run without the GIL."""
 
 from collections.abc import Callable
-from concurrent.futures import Future, ThreadPoolExecutor, wait
+from concurrent.futures import Future, wait
+
+from conclave.base.waiting import Threads
 
 
 class ThreadPool:
@@ -9,7 +11,7 @@ class ThreadPool:
 
     def __init__(self, size: int) -> None:
         self.size = size
-        self._executor: ThreadPoolExecutor | None = None
+        self._executor: Threads | None = None
         self._futures: list[Future[int]] = []
 
     def run(self, threads: int, work: Callable[[int], int]) -> int:
@@ -17,7 +19,7 @@ class ThreadPool:
         if threads == 1:
             return work(0)
         if self._executor is None:
-            self._executor = ThreadPoolExecutor(self.size - 1, "explorer")
+            self._executor = Threads(self.size - 1)
 
         self._futures = [self._executor.submit(work, thread) for thread in range(1, threads)]
         result = work(0)

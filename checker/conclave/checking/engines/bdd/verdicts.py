@@ -6,7 +6,7 @@ from functools import partial
 from pathlib import Path
 
 from conclave.audit.random_runs import RandomRunAudit
-from conclave.base.deadline import Cause, GaveUp, Interrupted, deadline_scope, interruptible
+from conclave.base.deadline import REPORT_SECONDS, Cause, GaveUp, Interrupted, deadline_scope, interruptible
 from conclave.base.errors import ModelMistake, UsageError
 from conclave.base.numerals import plural
 from conclave.bdd.confirm import ConfirmationScript, read_proof, verify
@@ -44,9 +44,8 @@ from conclave.smt.smtlib import NotSmtLib
 CONFIRM_SECONDS = 90.0
 """Z3's time limit for confirming a proof, unless ``--seconds`` is given."""
 
-_REPORT_SECONDS = 3.0
+_WRAP_UP_SECONDS = 3.0
 """Time before the deadline at which Z3 is stopped, so that the verdict is in time even from a worker process."""
-_PROGRESS_SECONDS = 0.2
 
 
 class BddCheck:
@@ -162,7 +161,7 @@ class BddCheck:
     def _report_progress(self, phase: str, is_promising: bool, nodes: int) -> None:
         request = self._request
         seconds = self._request.deadline.elapsed
-        if request.on_progress and (phase != self._phase or seconds > self._reported_at + _PROGRESS_SECONDS):
+        if request.on_progress and (phase != self._phase or seconds > self._reported_at + REPORT_SECONDS):
             self._phase = phase
             self._reported_at = seconds
             memory = nodes * BYTES_PER_NODE
@@ -246,7 +245,7 @@ class BddCheck:
             is_last = set(prover.open) <= {*names, *prover.given_up()}
             seconds = remaining / 2
             if is_last:
-                seconds = max(seconds, min(0.9 * remaining, remaining - _REPORT_SECONDS))
+                seconds = max(seconds, min(0.9 * remaining, remaining - _WRAP_UP_SECONDS))
 
         # A worker process is killed when it exceeds its memory, which would lose the proof.
         megabytes = (self._request.memory - prover.nodes * BYTES_PER_NODE) * 3 // 4 >> 20

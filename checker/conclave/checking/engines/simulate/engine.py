@@ -12,7 +12,7 @@ from functools import lru_cache
 from random import Random
 from typing import TYPE_CHECKING
 
-from conclave.base.deadline import GaveUp, check_deadlines, interruptible
+from conclave.base.deadline import REPORT_SECONDS, GaveUp, check_deadlines, interruptible
 from conclave.base.errors import UsageError
 from conclave.base.numerals import format_count, plural
 from conclave.checking.engine import Engine, PortfolioRole
@@ -38,7 +38,6 @@ if TYPE_CHECKING:
     from conclave.native.compiled import NativeSystem
     from conclave.search.random_walk import Labels
 
-_PROGRESS_SECONDS = 0.1
 _BYTES_PER_STEP = 16
 _MAX_LASSO_STEPS = 500
 """Of a longer run, only the beginning is searched for a lasso."""
@@ -160,7 +159,7 @@ class Simulation:
         check_deadlines()
         now = time.perf_counter()
         request = self.request
-        if request.on_progress is None or now - self._reported_at < _PROGRESS_SECONDS:
+        if request.on_progress is None or now - self._reported_at < REPORT_SECONDS:
             return
 
         self._reported_at = now
