@@ -16,8 +16,7 @@ from itertools import islice
 from threading import Thread, current_thread
 from typing import Any, TypeVar
 
-from conclave.base.deadline import POLL_SECONDS as POLL_SECONDS
-from conclave.base.deadline import check_deadlines
+from conclave.base.deadline import POLL_SECONDS, check_deadlines
 from conclave.base.locks import FORK_LOCK
 
 T = TypeVar("T")

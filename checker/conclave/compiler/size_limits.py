@@ -8,7 +8,7 @@ from typing import Any, NamedTuple
 from conclave.base.deadline import Deadline
 from conclave.base.errors import ConclaveError, UsageError
 from conclave.base.numerals import format_count
-from conclave.compiler.meter import WORK_PER_SECOND, Meter, metered
+from conclave.compiler.meter import Meter, metered
 from conclave.language.data.ever_sent import SentSetType
 from conclave.language.data.types import FifoLeaf
 from conclave.language.model import Model, Rule
@@ -21,8 +21,8 @@ MAX_INSTANCES = 250_000
 MAX_STATE_SIZE = 1_000_000
 """Limit on the integers in a state, counting queues at full capacity."""
 
-MAX_COMPILE_WORK = 120 * WORK_PER_SECOND
-"""Limit on the work of the compiler, unless the user has set a time limit."""
+MAX_COMPILE_WORK = 8_000_000
+"""Limit on the work of the compiler, unless the user has set a time limit. A fast core does it in a minute."""
 
 _MANY_CELLS = 20_000
 """With more cells than this, the compile time is estimated before compiling starts."""
@@ -36,7 +36,7 @@ class _Estimate(NamedTuple):
     margin: float
 
 
-_ESTIMATES = (_Estimate(150_000, 20_000, 2.0), _Estimate(600_000, 100_000, 1.0))
+_ESTIMATES = (_Estimate(400_000, 50_000, 2.0), _Estimate(1_600_000, 250_000, 1.0))
 """Small sizes understate the growth in work, so the second estimate tries larger ones."""
 
 
@@ -126,7 +126,7 @@ def _check_estimate(model: Model, trial: Callable[[Model], object], estimate: _E
         # This is an upper bound on the size that fits.
         headroom = max(1.0, MAX_COMPILE_WORK / 2 / large_work)
         fitting = large + int(math.log(headroom) * (large - small) / math.log(ratio))
-        seconds = work / WORK_PER_SECOND
+        seconds = 60 * work / MAX_COMPILE_WORK
         duration = f"{seconds:.0f} seconds" if seconds < 100 else f"{seconds / 60:,.0f} minutes"
         raise UsageError(
             f"{name}={wanted} is too large: to compile the model would take {duration} or more; "

@@ -10,11 +10,10 @@ from dataclasses import replace
 from conclave.actors.last_tick import UNFINISHED, ends_at_last_tick, withhold
 from conclave.actors.local import HiddenState
 from conclave.base.cores import usable_cores
-from conclave.base.deadline import Cause, Deadline, GaveUp, cancel_alarm, check_deadlines, interruptible
+from conclave.base.deadline import POLL_SECONDS, Cause, Deadline, GaveUp, cancel_alarm, check_deadlines, interruptible
 from conclave.base.errors import ModelMistake
 from conclave.base.numerals import format_count, plural
 from conclave.base.scheduler import FIRST_TURN_SECONDS, Scheduler, Task
-from conclave.base.waiting import POLL_SECONDS
 from conclave.base.worker import WorkerFailed, wait_for_message
 from conclave.language.parameter_text import shown_parameters
 from conclave.language.properties import NO_MODEL_ERROR, Property, TemporalProperty

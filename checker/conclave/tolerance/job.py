@@ -12,10 +12,9 @@ from importlib import import_module
 from typing import Any
 
 from conclave.base.channel import Channel
-from conclave.base.deadline import Cause, Deadline, without_deadlines
+from conclave.base.deadline import POLL_SECONDS, Cause, Deadline, without_deadlines
 from conclave.base.numerals import plural
 from conclave.base.scheduler import FIRST_TURN_SECONDS
-from conclave.base.waiting import POLL_SECONDS
 from conclave.checking.engine import engines
 from conclave.checking.loading.find_model import violated_by_mistake
 from conclave.checking.run_engine import run_engine

@@ -10,10 +10,9 @@ import time
 from functools import partial
 
 from conclave.base.channel import Channel
-from conclave.base.deadline import GaveUp, without_deadlines
+from conclave.base.deadline import POLL_SECONDS, GaveUp, without_deadlines
 from conclave.base.errors import ConclaveError
 from conclave.base.scheduler import Task
-from conclave.base.waiting import POLL_SECONDS
 from conclave.base.worker import Worker
 from conclave.programs.live.behavior import LiveWorld
 from conclave.programs.live.binding import LiveSystem

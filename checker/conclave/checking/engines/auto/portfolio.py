@@ -13,11 +13,10 @@ from dataclasses import replace
 from typing import TYPE_CHECKING, Any
 
 from conclave.base.cores import usable_cores
-from conclave.base.deadline import Cause, Deadline, GaveUp, OutOfTime, cancel_alarm, check_deadlines
+from conclave.base.deadline import POLL_SECONDS, Cause, Deadline, GaveUp, OutOfTime, cancel_alarm, check_deadlines
 from conclave.base.errors import ConclaveError, ModelMistake, UsageError
 from conclave.base.scheduler import Scheduler, Task
 from conclave.base.thresholds import has_low_thresholds, threshold
-from conclave.base.waiting import POLL_SECONDS
 from conclave.checking.engine import engines
 from conclave.checking.engines.auto.account import with_credits, with_next_step
 from conclave.checking.engines.auto.race import HEAD_START_SECONDS, Entrant, Race
