@@ -10,6 +10,7 @@ import numpy as np
 import pytest
 
 from conclave.base.errors import ModelFault
+from conclave.base.worker import wait_for_message
 from conclave.compiler.compile import compile_model
 from conclave.language.model import Model
 from conclave.language.network import ANY
@@ -224,7 +225,8 @@ def test_optimized_code_replaces_unoptimized_code() -> None:
     quick = (native.step, native.check)
     assert native.optimization_seconds > 0
     better = native.compile_optimized()
-    better._process.wait()
+    while not better.is_ready and not better._worker.is_finished:
+        wait_for_message([better._worker])
     assert better.is_ready
     native.switch_to(better)
     assert native.optimization_seconds == 0

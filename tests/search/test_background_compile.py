@@ -2,10 +2,9 @@
 
 from __future__ import annotations
 
-import signal
-
 import numpy as np
 
+from conclave.base.worker import wait_for_message
 from conclave.compiler.compile import compile_model
 from conclave.models.chang_roberts import ChangRoberts
 from conclave.models.ring import Ring
@@ -38,7 +37,8 @@ def rich(expected_seconds: float = 1000.0) -> Budget:
 def finish(better: BackgroundCompile) -> None:
     """Wait for the code that is being made, if any is, and have it used."""
     if better._compilation is not None:
-        better._compilation._process.wait()
+        while not better._compilation.is_ready and not better._compilation._worker.is_finished:
+            wait_for_message([better._compilation._worker])
         better.poll(0.0)
 
 
@@ -88,7 +88,7 @@ def test_a_search_that_is_over_waits_for_no_code() -> None:
     better.poll(10.0)
     assert better._compilation is not None
     better.stop()
-    assert better._compilation._process.returncode == -signal.SIGKILL
+    assert better._compilation._worker.is_finished and not better._compilation.is_ready
     assert not native.is_optimized
 
 
