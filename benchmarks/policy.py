@@ -44,7 +44,7 @@ def replay(recordings: Mapping[str, Recording], only: str = "") -> float:
             return START_SECONDS + tick * _TICK
 
         forecast = recordings[EXPLORER].estimate_at(work[EXPLORER], 0.0)
-        race.take_forecast(race.explorer.seconds, math.inf if forecast is None else forecast / SPEED_UP)
+        race.take_forecast(math.inf if forecast is None else forecast / SPEED_UP)
         tasks = race.tasks() if only or race.explorer.seconds >= HEAD_START_SECONDS else [race.explorer]
         running = scheduler.give_turns(task for task in tasks if only in ("", task.name))
         for task in running:

@@ -60,7 +60,7 @@ QUESTIONS = (
     "drafts/kraft.py n=3 crashes=1 max_epoch=3",
 )
 HELD_OUT = QUESTIONS[3::4]
-"""The policy is not tuned on these."""
+"""Leave these out while you tune the policy, and look at them last."""
 
 
 def arguments_of(question: str) -> list[str]:

@@ -9,7 +9,6 @@ from __future__ import annotations
 import gc
 import json
 import math
-import os
 import time
 from collections.abc import Iterator
 from dataclasses import asdict, dataclass, field, replace
@@ -77,11 +76,6 @@ def _explore(request: Request, channel: Channel) -> None:
     channel.send({*result.left_out, *(verdict.property for verdict in result.verdicts if verdict.is_final)})
 
 
-def _processor_seconds(worker: Worker) -> float:
-    user, system = Path(f"/proc/{worker.pid}/stat").read_text().rpartition(")")[2].split()[11:13]
-    return (int(user) + int(system)) / os.sysconf("SC_CLK_TCK")
-
-
 def _note(engine: str, recording: Recording, message: Answer | Progress | set[str]) -> None:
     names = message if isinstance(message, set) else set()
     if isinstance(message, Answer):
@@ -107,7 +101,7 @@ def _take_turn(worker: Worker, recording: Recording) -> None:
     try:
         while recording.seconds < end and not worker.is_finished:
             wait_for_message([worker])
-            recording.seconds = _processor_seconds(worker)
+            recording.seconds = worker.processor_seconds or recording.seconds
             for message in worker.messages():
                 _note(worker.name, recording, message)
     except (UsageError, ModelMistake, GaveUp):

@@ -20,6 +20,8 @@ if TYPE_CHECKING:
 FIRST_TURN_SECONDS = 1.0
 TRUST = 4.0
 """An estimate counts as a turn that is this many times shorter. ``benchmarks.policy`` has the data for both values."""
+_MIN_PACE = 0.1
+"""A task that only waits must lose its turn, too."""
 
 log = logging.getLogger("conclave.scheduler")
 """Says what ran when, at the level DEBUG. ``--verbose`` prints it."""
@@ -33,7 +35,9 @@ class Task:
     cores: how many cores it keeps busy.
     expected_seconds: its own estimate of its whole time.
     worker: its process, which the scheduler pauses and resumes. Without one, the task obeys ``is_running`` itself.
-    seconds: how long it has had its turns.
+    clock: tells the processor time of a task without a worker, if that is known.
+    seconds: its processor time, so that a busy machine changes the turns little.
+    wall_seconds: how long its turns have lasted.
     """
 
     name: str
@@ -41,8 +45,19 @@ class Task:
     cores: int = 1
     expected_seconds: float = math.inf
     worker: Worker | None = None
+    clock: Callable[[], float | None] = lambda: None
     seconds: float = 0.0
+    wall_seconds: float = 0.0
     is_running: bool = False
+
+    def charge(self, interval: float) -> None:
+        """Count a part of its turn."""
+        self.wall_seconds += interval
+        used = self.clock() if self.worker is None else self.worker.processor_seconds
+        if used is None:
+            self.seconds += interval
+        else:
+            self.seconds = max(used, self.seconds + _MIN_PACE * interval)
 
     @property
     def end_of_turn(self) -> float:
@@ -79,7 +94,7 @@ class Scheduler:
         """
         now = self._clock()
         for running in self._running:
-            running.seconds += now - self._counted_until
+            running.charge(now - self._counted_until)
         self._counted_until = now
 
         chosen: list[T] = []

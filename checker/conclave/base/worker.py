@@ -107,6 +107,15 @@ class Worker:
         """The bytes beyond those that it has inherited. They are known only on Linux."""
         return max(0, _resident_bytes(self.pid) - self._inherited_bytes)
 
+    @property
+    def processor_seconds(self) -> float | None:
+        """The time of the process, without that of its own workers. It is known only on Linux, until the end."""
+        try:
+            user, system = Path(f"/proc/{self.pid}/stat").read_text().rpartition(")")[2].split()[11:13]
+        except OSError:
+            return None
+        return (int(user) + int(system)) / os.sysconf("SC_CLK_TCK")
+
     def fileno(self) -> int:
         return self._channel.fileno()
 

@@ -4,7 +4,7 @@ Level sizes usually follow a bell curve. The squared growth rate then falls line
 states found, and the search ends roughly where a least-squares fit reaches 0. Most searches have a longer tail, so the
 estimate tends to be low.
 
-The forecast sets the budget of all speculative work: other engines, detecting symmetry and optimizing the code.
+The forecast sets the budget of the explorer's speculative work: detecting symmetry and optimizing the code.
 """
 
 import math

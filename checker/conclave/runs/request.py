@@ -83,7 +83,7 @@ class Request:
     has_company: bool = False
     """Whether other concurrent requests already keep all cores busy."""
     is_beside_explorer: bool = False
-    """Whether the default engine asks. Then only what reaches ``on_verdict`` counts, and it must be about this n."""
+    """Whether the default engine asks. Then each verdict must be about this n."""
 
     known_depth: int | None = None
     """The depth of the state space, if an exhaustive search has determined it."""

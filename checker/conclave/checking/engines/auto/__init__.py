@@ -1,1 +1,1 @@
-"""The default engine. ``scheduler.py`` decides which other engines work, each in a process of ``worker.py``."""
+"""The default engine. ``race.py`` has its policy, and ``portfolio.py`` carries that out."""

@@ -39,7 +39,7 @@ def with_next_step(result: Run, race: Race) -> Run:
     if not names or not tried:
         return result
 
-    attempts = ", ".join([f"{EXPLORER} for {race.explorer.seconds:.0f} s", *map(_describe_attempt, tried)])
+    attempts = ", ".join([f"{EXPLORER} for {race.explorer.wall_seconds:.0f} s", *map(_describe_attempt, tried)])
     verdicts = [
         replace(v, reason=f"{v.reason}. Tried: {attempts}") if v.property in names else v for v in result.verdicts
     ]
@@ -48,9 +48,10 @@ def with_next_step(result: Run, race: Race) -> Run:
     candidates = [entrant for entrant in race.entrants if not entrant.ending and entrant.decidable & {*stated}]
     notes = list(result.notes)
     if candidates:
-        # Random runs find most of what they can find early, and prove nothing.
+        # An engine that mostly answers early gains little from more time, and random runs prove nothing.
         best = max(
-            candidates, key=lambda entrant: (entrant.name != SIMULATE, entrant.role.usual_seconds * entrant.share)
+            candidates,
+            key=lambda entrant: (entrant.name != SIMULATE, entrant.role.usual_seconds * entrant.role.time_share),
         )
         parameters = [f"{name}={value}" for name, value in result.parameters.items()]
         selection = [word for name in stated if name in best.decidable for word in ("--property", name)]
@@ -60,5 +61,5 @@ def with_next_step(result: Run, race: Race) -> Run:
 
 
 def _describe_attempt(entrant: Entrant) -> str:
-    attempt = f"{entrant.name} for {max(entrant.seconds, 1):.0f} s"
+    attempt = f"{entrant.name} for {max(entrant.wall_seconds, 1):.0f} s"
     return f"{attempt} ({entrant.ending})" if entrant.ending else attempt

@@ -52,7 +52,8 @@ class Portfolio:
         self._race = Race(request.selection.names, ())
         self._temporal = {prop.name for prop, _ in request.selection.temporal}
         self._scheduler = Scheduler(request.threads or usable_cores())
-        self._started = time.process_time()
+        started = time.thread_time()
+        self._race.explorer.clock = lambda: time.thread_time() - started
         self._thread = threading.get_ident()
         self._next_poll = math.inf
 
@@ -60,6 +61,7 @@ class Portfolio:
         self._has_workers = False
         self._is_searching = True
         self._activity = ""
+        self._left_out: set[str] = set()
         self._answers: list[Answer] = []
         self._verdicts: list[Verdict] = []
         self._reported: set[str] = set()
@@ -125,22 +127,16 @@ class Portfolio:
         forecast = self._progress.expected_seconds
         if not self._progress.will_fit or forecast > (self._deadline.seconds or math.inf):
             forecast = math.inf
-        race.take_forecast(self._pace * race.explorer.seconds, self._pace * forecast)
+        race.take_forecast(forecast)
 
         self._forward(progress)
         self._await_turn()
-
-    @property
-    def _pace(self) -> float:
-        """The share of its turns in which the explorer had a core. A busy machine must not make a model look large."""
-        processor_seconds = time.process_time() - self._started
-        return min(1.0, processor_seconds / max(self._race.explorer.seconds, POLL_SECONDS))
 
     def _is_explorer_enough(self) -> bool:
         """Return whether no other engine would get a turn yet. Most checks end before any is forked."""
         explorer = self._race.explorer
         self._scheduler.give_turns([explorer])
-        if self._pace * explorer.seconds < HEAD_START_SECONDS:
+        if explorer.seconds < HEAD_START_SECONDS:
             return True
 
         self._race.entrants = self._race.entrants or entrants_for(self._request)
@@ -197,12 +193,15 @@ class Portfolio:
         """Keep the turns going while the explorer does not report, and return whether its time is over."""
         if self._deadline.elapsed >= self._next_poll and threading.get_ident() == self._thread:
             self._step()
-        return self._deadline.is_cancelled
+        outer = self._request.deadline
+        return self._deadline.is_cancelled or outer.is_cancelled or outer.is_needless()
 
     def _step(self) -> None:
         self._next_poll = self._deadline.elapsed + POLL_SECONDS
         for entrant in self._race.entrants:
             self._listen(entrant)
+        if self._progress.states:  # only a compiled model lets the explorer's result say why they are left out
+            self._race.undecided -= self._left_out
 
         tasks: list[Task] = [task for task in self._race.tasks() if self._is_searching or task.name != EXPLORER]
         self._scheduler.give_turns(tasks)
@@ -232,7 +231,7 @@ class Portfolio:
     def _receive(self, entrant: Entrant, message: Answer | Progress) -> None:
         if isinstance(message, Progress):
             entrant.is_promising = message.is_promising
-            self._race.undecided -= message.left_out
+            self._left_out |= message.left_out
             self._activity = message.activity
             return
 
@@ -303,7 +302,7 @@ class Portfolio:
 
     def _with_reason(self, verdict: Verdict) -> Verdict:
         """Say why the search was cancelled. For too many states, the explorer's own reason has more advice."""
-        stop = STOPPED_AT_ERROR if self._has_model_error else self._stop
-        if verdict.is_final or stop is None or verdict.cause is stop.cause:
-            return verdict if verdict.cause is not Cause.NOT_NEEDED else replace(verdict, reason=ALL_DECIDED.reason)
+        stop = STOPPED_AT_ERROR if self._stop and self._has_model_error else self._stop
+        if verdict.is_final or stop is None or verdict.cause is stop.cause is Cause.MEMORY:
+            return verdict
         return replace(verdict, **stop._asdict())

@@ -19,7 +19,7 @@ MIN_EXPECTED_FACTOR = 1.5
 """Whatever the forecast says, a search that is still running is expected to take this many times as long."""
 PROMISE_FACTOR = 2.0
 """For the share of an engine that reports progress towards a proof. Many such proofs fail all the same."""
-OVERDUE_FACTOR = 1 / 8
+OVERDUE_FACTOR = 1 / 4
 """For the share of an engine that has had its usual time."""
 PARTIAL_FACTOR = 1 / 16
 """For the share of an engine whose answers would hardly spare the explorer a search that it is going to finish."""
@@ -57,9 +57,11 @@ class Race:
     def will_explorer_finish(self) -> bool:
         return self.explorer.expected_seconds < math.inf
 
-    def take_forecast(self, work: float, expected: float) -> None:
-        """Note the explorer's seconds so far, and those that it expects in all. Its forecasts tend to be low."""
-        self.explorer.expected_seconds = max(expected, MIN_EXPECTED_FACTOR * work)
+    def take_forecast(self, wall_seconds: float) -> None:
+        """Note how long the explorer expects to take. A busy machine must not make a model look large."""
+        explorer = self.explorer
+        pace = min(1.0, explorer.seconds / explorer.wall_seconds) if explorer.wall_seconds else 1.0
+        explorer.expected_seconds = max(pace * wall_seconds, MIN_EXPECTED_FACTOR * explorer.seconds)
 
     def tasks(self) -> list[Task]:
         """Return the tasks that compete for the cores, with their present shares."""

@@ -73,4 +73,6 @@ def _answer(request: Request, engine: str, channel: Channel) -> None:
             channel.send(progress)
 
     watched = replace(request, on_verdict=on_verdict, on_progress=on_progress)
-    call_on_large_stack(lambda: dispatch(watched, engine))
+    result = call_on_large_stack(lambda: dispatch(watched, engine))
+    for verdict in result.verdicts:  # an engine need not report each one early
+        on_verdict(verdict)
