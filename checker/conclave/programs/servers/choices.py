@@ -1,0 +1,17 @@
+"""What the documents of a real server leave open is a choice of its model, and each option is explored."""
+
+from collections.abc import Sequence
+
+from conclave.programs.machine.orders import Item, choose_order
+from conclave.programs.machine.scheduler import Phrase
+from conclave.programs.servers.server import Server
+
+
+def in_any_order(server: Server, items: Sequence[Item], what: str) -> list[Item]:
+    """Return the items in a chosen order. If not all orders are tried, the verdict says so of ``what``, a plural."""
+    return choose_order(server._runtime, items, what)
+
+
+def choose_among(server: Server, *options: str) -> int:
+    """Return the index of a chosen option, whose text follows "chooses" in a counterexample."""
+    return server._runtime.choose([*map(Phrase, options)], False)
