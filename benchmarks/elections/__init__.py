@@ -1,0 +1,33 @@
+"""Small elections and locks as a new user writes them, without lemmas. Each has a wrong variant."""
+
+from dataclasses import dataclass
+from pathlib import Path
+
+
+@dataclass(frozen=True)
+class Draft:
+    """A model whose leader is unique, unless it gets the parameters ``mistake`` and has ``nodes`` nodes."""
+
+    name: str
+    mistake: str
+    nodes: int = 3
+
+    @property
+    def path(self) -> Path:
+        return Path(__file__).with_name(f"{self.name}.py")
+
+
+DRAFTS = (
+    Draft("vote", "stale=true"),
+    Draft("tally", "duplicates=1", nodes=5),
+    Draft("baton", "equal=true duplicates=1"),
+    Draft("once", "half=true", nodes=2),
+    Draft("ballots", "disk=false crashes=1 restarts=1"),
+    Draft("masters", "again=true"),
+    Draft("lend", "keeps=true", nodes=2),
+    Draft("coordinator", "impatient=true"),
+    Draft("token_ring", "duplicates=1"),
+    Draft("ricart", "ties=false"),
+    Draft("highest", "sleepy=true"),
+    Draft("swap", "blind=true"),
+)
