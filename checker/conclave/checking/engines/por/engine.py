@@ -34,7 +34,7 @@ _MIN_FORECAST_STATES = 50_000
 _FORECAST_SLOPE = 5
 """A low value of the slope that ``runs/forecast.py`` fits, for which the explorer has too few samples here."""
 
-_ROLE = PortfolioRole(time_share=4, usual_seconds=4, memory_share=0.25, options={REDUCED_ONLY.name: True})
+_ROLE = PortfolioRole(time_share=4, usual_seconds=8, memory_share=0.25, options={REDUCED_ONLY.name: True})
 
 
 class _Answered(BaseException):
