@@ -2,23 +2,21 @@
 
 from dataclasses import replace
 
-from conclave.base.deadline import Cause, Deadline, GaveUp, interruptible, time_limit
+from conclave.base.deadline import Cause, GaveUp, time_limit
 from conclave.base.errors import UsageError
 from conclave.base.stack import call_on_large_stack
+from conclave.checking.beyond.revision import revise_beyond_horizon
 from conclave.checking.engine import engines
-from conclave.checking.verdicts.unknown import all_unknown, remedy_for, stop_with_remedy
+from conclave.checking.verdicts.unknown import all_unknown, stop_with_remedy
 from conclave.language.data.sizes import open_sizes
 from conclave.language.diagnostics.warnings import sorted_warnings, warnings_of
 from conclave.language.properties import NO_MODEL_ERROR
 from conclave.runs.covering import withdraw_uncovered
 from conclave.runs.engine_names import AUTO, EXPLORER
-from conclave.runs.limits import ROOM_FOR_DUPLICATES, LimitKind
+from conclave.runs.limits import ROOM_FOR_DUPLICATES
 from conclave.runs.request import Request
 from conclave.runs.subject import subject_of
 from conclave.runs.verdict import Outcome, Run, Stop, Verdict
-
-_GRACE_SECONDS = 2.0
-"""Time for looking beyond the horizon if an engine has used up the time limit on other properties."""
 
 
 def run_engine(request: Request, name: str = EXPLORER) -> Run:
@@ -41,7 +39,7 @@ def run_engine(request: Request, name: str = EXPLORER) -> Run:
     result = replace(result, verdicts=withdraw_uncovered(result.verdicts))
     result = subject_of(result.model).explain_growth(result)
     result = _add_hints(request, result)
-    result = _without_refuted_certificates(result, _look_beyond(request, result))
+    result = revise_beyond_horizon(request, result)
     result = _name_limit_of_duplicates(result)
     return replace(result, warnings=sorted_warnings([*result.warnings, *warnings_of(request.model, result.model)]))
 
@@ -60,46 +58,6 @@ def _validate_options(request: Request, name: str) -> None:
         raise UsageError(f"--{option.replace('_', '-')} does not work with --engine {name}: {hint}")
 
 
-def _look_beyond(request: Request, result: Run) -> Run:
-    """Test what holds up to the horizon on runs beyond it. Only a model with rules of its own can be lifted."""
-    if request.is_bounded or not subject_of(result.model).has_editable_rules:
-        return result
-    names = [verdict.property for verdict in result.verdicts if _ends_at_horizon(verdict)]
-    if not names:
-        return result
-
-    from conclave.checking.beyond.look import look_beyond
-
-    remaining = 0.0 if result.interrupted else request.deadline.remaining
-    limit = Deadline(None if remaining is None else remaining + _GRACE_SECONDS)
-    try:
-        with interruptible(limit):
-            return call_on_large_stack(lambda: look_beyond(result, names))
-    except GaveUp as problem:
-        reason = f"no violation up to the horizon, but the runs beyond it did not finish; {remedy_for(problem.cause)}"
-        verdicts = tuple(
-            replace(v, outcome=Outcome.UNKNOWN, cause=problem.cause, reason=reason, vacuous=None)
-            if v.property in names and v.outcome is Outcome.HOLDS
-            else v
-            for v in result.verdicts
-        )
-        return replace(result, verdicts=verdicts, interrupted=result.interrupted or limit.is_interrupted)
-
-
-def _without_refuted_certificates(bounded: Run, result: Run) -> Run:
-    """Delete a certificate that the engine has just written, if a run beyond the horizon overturns its verdict."""
-    for proved, final in zip(bounded.verdicts, result.verdicts, strict=True):
-        path = proved.certificate
-        if path is None or final.certificate is not None:
-            continue
-        if path.is_file() and not path.is_symlink():  # the user may have named a stream
-            path.unlink()
-        notes = [note for note in result.notes if not note.endswith(str(path))]
-        notes.append(f"no certificate is kept: {final.property} is proved only with --bounded")
-        result = replace(result, notes=tuple(notes))
-    return result
-
-
 def _name_limit_of_duplicates(result: Run) -> Run:
     """A full link of a given capacity duplicates nothing, so the verdicts cover fewer faults than the budget says."""
     networks = result.model.networks.values()
@@ -107,19 +65,12 @@ def _name_limit_of_duplicates(result: Run) -> Run:
         return result
 
     def limited(verdict: Verdict) -> Verdict:
-        if ROOM_FOR_DUPLICATES in verdict.limits:  # from a worker of the default engine
+        if ROOM_FOR_DUPLICATES in verdict.limits:  # the default engine has asked another one
             return verdict
         extent = replace(verdict.extent, limits=(*verdict.limits, ROOM_FOR_DUPLICATES))
         return replace(verdict, extent=extent, scope=f"{verdict.scope}, {ROOM_FOR_DUPLICATES.text}")
 
     return replace(result, verdicts=tuple(map(limited, result.verdicts)))
-
-
-def _ends_at_horizon(verdict: Verdict) -> bool:
-    """Return whether a property holds up to the horizon, or is unknown because runs reach a ``within`` in vain."""
-    if verdict.cause is Cause.HORIZON and verdict.trace is not None:
-        return any(limit.kind is LimitKind.WITHIN for limit in verdict.limits)
-    return verdict.outcome is Outcome.HOLDS and bool(verdict.horizon) and not verdict.has_witness
 
 
 def _add_hints(request: Request, result: Run) -> Run:

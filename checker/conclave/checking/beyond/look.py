@@ -43,15 +43,15 @@ def look_beyond(result: Run, names: Collection[str]) -> Run:
     ranges: dict[str, int] = {}
     lifted = lift(result.model, ranges)
     if lifted is None:
-        return result
+        return _untested(result, "its types have no room for larger numbers")
 
     extensible = extensible_ranges(lifted) | extensible_capacities(lifted)
     while True:
         try:
             search = _Search(result.model, Stepper(lifted, work, extensible), names)
             search.run()
-        except OutOfWork:  # The model has more steps in one state than the search may take.
-            return result
+        except OutOfWork:
+            return _untested(result, "it has too many steps in one state")
         except TypeTooSmall as error:
             name = error.args[0]
             wider = {**ranges, name: extensible.pop(name)}
@@ -62,6 +62,11 @@ def look_beyond(result: Run, names: Collection[str]) -> Run:
             extensible.clear()
             verdicts = tuple(search.revise(verdict) for verdict in result.verdicts)
             return replace(result, verdicts=verdicts, notes=(*result.notes, *search.notes))
+
+
+def _untested(result: Run, obstacle: str) -> Run:
+    note = f"no run beyond the horizon of the model was tried, since {obstacle}; check it with wider bounds, too"
+    return replace(result, notes=(*result.notes, note))
 
 
 class _Search:
