@@ -70,11 +70,15 @@ class Coverage:
         vocabulary = self._rules.vocabulary
         for name, leaf in vocabulary.leaves.items():
             for write in step.writes.get(name, ()):
+                # A write to all entries at once, as when a crash empties links, has keys without a range.
+                unrestricted = {loop.variable.get_id() for loop in write.loop_vars if z3.is_true(loop.in_range)}
                 parts = zip((*leaf.keys, leaf.value), (*write.keys, write.value), strict=True)
                 fits = [
                     kind.contains(part)
                     for kind, part in parts
-                    if kind.high is not None and kind.bare not in vocabulary.unbounded
+                    if kind.high is not None
+                    and kind.bare not in vocabulary.unbounded
+                    and part.get_id() not in unrestricted
                 ]
                 if leaf.is_length:  # the guard hides the steps that find the queue full
                     fits.append(write.value < leaf.value.high - 1)
