@@ -15,7 +15,17 @@ from operator import or_
 from conclave.base.errors import ModelMistake
 from conclave.language.classes.declarations import SUBJECT
 from conclave.language.election import Election
-from conclave.language.formulas.formula import AG, EF, Formula, atom, eventually, eventually_always, implies, step
+from conclave.language.formulas.formula import (
+    AG,
+    EF,
+    Formula,
+    always,
+    atom,
+    eventually,
+    eventually_always,
+    implies,
+    step,
+)
 from conclave.language.model import position_of
 from conclave.language.properties import (
     LeftOut,
@@ -131,8 +141,15 @@ def recovery(m: Election) -> Formula | LeftOut:
     """
     if m.crashes == 0 and not hasattr(m, SUBJECT):  # actors check it on request, or if they are never quiescent
         return left_out("no node can crash")
+    if _is_lock(m):  # nodes may take turns
+        return provided_faults_stop(m, always(eventually(atom(elected) | ~CAN_ELECT)))
     settled = [eventually_always(atom(agreed_on, arguments=(i,)) | ~CAN_ELECT) for i in m.Node]
     return provided_faults_stop(m, reduce(or_, settled))
+
+
+def _is_lock(m: Election) -> bool:
+    """Return whether the model is of programs that only ever know whether they lead themselves."""
+    return hasattr(m, "__is_lock__") and bool(m.__is_lock__())
 
 
 def recovery_if_runs_end(m: Election) -> Formula | LeftOut:
@@ -195,9 +212,11 @@ def belief(m: Election, i: int) -> tuple[str, str]:
     """Describe whom node ``i`` follows, as a verb phrase in the singular and in the plural."""
     if not m.is_alive(i):
         return "is down", "are down"
+    if hasattr(m, "__has_ended__") and m.__has_ended__(i):
+        return "has ended", "have ended"
     if m.is_leader(i):
         return "leads", "lead"
-    if type(m).leader_of is Election.leader_of:
+    if type(m).leader_of is Election.leader_of or _is_lock(m):
         return "does not lead", "do not lead"
     leader = m.leader_of(i)
     if leader is None:

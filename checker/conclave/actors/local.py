@@ -14,6 +14,7 @@ from collections.abc import Callable, Hashable, Iterator, Sequence
 from contextlib import AbstractContextManager, closing, nullcontext
 from copy import deepcopy
 from dataclasses import dataclass, field
+from itertools import dropwhile
 from random import Random
 from typing import Any, ClassVar, NamedTuple
 
@@ -535,7 +536,8 @@ class Behavior:
         frames = [frame for frame in traceback.extract_tb(error.__traceback__) if not is_checker_file(frame.filename)]
         frames = [frame for frame in frames if "importlib/_bootstrap" not in frame.filename]  # as Python does
         # A syntax error begins with its place, which is indented.
-        problem = next(line for line in traceback.format_exception_only(error) if line[0] != " ").partition("\n")[0]
+        message = "".join(dropwhile(lambda line: line[0] == " ", traceback.format_exception_only(error)))
+        problem = " ".join(filter(None, map(str.strip, message.splitlines())))
         if isinstance(error, SyntaxError) and error.filename and error.lineno:
             frames = [frame for frame in frames if frame.filename != ast.__file__]
             frames.append(traceback.FrameSummary(error.filename, error.lineno, "<module>"))

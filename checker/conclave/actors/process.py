@@ -75,6 +75,8 @@ class MachineView(NamedTuple):
     peers: a bit mask of the processes with which it has connections.
     awaited: the peer from which all threads with the earliest deadline read, if there is one.
     late: below this reading of the stopwatch, that deadline is past, as after a pause.
+    exit_status: None until the process has ended.
+    last_leader: whom it followed at its end.
     """
 
     span: int = 0
@@ -82,6 +84,8 @@ class MachineView(NamedTuple):
     peers: int = 0
     awaited: int | None = None
     late: int = 0
+    exit_status: int | None = None
+    last_leader: int | None = None
 
 
 class CheckedProcess(Runtime):

@@ -7,6 +7,7 @@ omit state.
 
 from __future__ import annotations
 
+import ctypes
 import gc
 import itertools
 import logging
@@ -204,9 +205,23 @@ def _is_in_c(cls: type) -> bool:
     return any(owner is cls for owner in owners)
 
 
+def dict_reader(cls: type) -> Callable[[Any], dict[str, Any]]:
+    """Return what gets the attributes of an instance. A proxy may define ``__dict__`` as that of another object."""
+    for base in cls.__mro__:
+        descriptor = base.__dict__.get("__dict__")
+        if isinstance(descriptor, types.GetSetDescriptorType | types.MemberDescriptorType):
+            return descriptor.__get__
+    return lambda value: _GENERIC_GET_DICT(ctypes.py_object(value), None)
+
+
+_GENERIC_GET_DICT = ctypes.PYFUNCTYPE(ctypes.py_object, ctypes.py_object, ctypes.c_void_p)(
+    ("PyObject_GenericGetDict", ctypes.pythonapi)
+)
+
+
 def attributes_of(value: Any) -> dict[str, Any]:
     cls: Any = type(value)
-    attributes = dict(object.__getattribute__(value, "__dict__")) if cls.__dictoffset__ else {}
+    attributes = dict(dict_reader(cls)(value)) if cls.__dictoffset__ else {}
     for slot in layout(cls)[2]:
         try:
             attributes[slot.__name__] = slot.__get__(value)

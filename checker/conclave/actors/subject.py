@@ -7,7 +7,7 @@ from contextlib import AbstractContextManager
 from typing import TYPE_CHECKING, ClassVar
 
 from conclave.actors import checking, replay
-from conclave.actors.actor import overrides
+from conclave.actors.actor import Actor, overrides
 from conclave.actors.binder import Binder
 from conclave.actors.binding import origin_of
 from conclave.actors.config import ActorConfig
@@ -38,6 +38,10 @@ class ActorSubject(Subject):
     """The base class of the model."""
 
     model: ActorSystem
+
+    @classmethod
+    def system_for(cls, node_class: type[Actor]) -> type[ActorSystem]:
+        return cls.system
 
     @staticmethod
     def binder_for(config: ActorConfig) -> Binder:

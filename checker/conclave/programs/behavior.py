@@ -20,7 +20,7 @@ from random import Random
 from types import ModuleType
 from typing import Any
 
-from conclave.actors.actor import HANDLERS, Actor, election_view, overrides
+from conclave.actors.actor import HANDLERS, Actor, overrides
 from conclave.actors.formatting import format_state, format_value
 from conclave.actors.frames import UnreadableState
 from conclave.actors.local import Behavior, EventOutcomes, HiddenState, LocalState, MoveOutcome
@@ -263,7 +263,7 @@ class ProgramBehavior(Behavior):
     def _view(self, process: CheckedProcess) -> tuple[Any, Any, bool]:
         if not isinstance(process, ProgramProcess):
             return super()._view(process)
-        process.view = process.view or _timed_view(process)
+        process.view = process.view or process.read_view()
         return process.view
 
     def view_after(self, local: LocalState, ticks: int) -> tuple[Any, Any, bool]:
@@ -275,7 +275,7 @@ class ProgramBehavior(Behavior):
         now = process.machine.now
         process.machine.now = ticks * self.world.tick + (0 if self.world.is_absolute else now)
         try:
-            view: tuple[Any, Any, bool] = self.call_predicate(_timed_view, process)
+            view: tuple[Any, Any, bool] = self.call_predicate(process.read_view)
             return view
         finally:
             process.machine.now = now
@@ -327,15 +327,6 @@ class ProgramBehavior(Behavior):
             remedy += f'; if it affects nothing, write harmless = ("{variable.rpartition(".")[2]}",)'
         place = place or class_position(self.config.classes[process.me])
         return HiddenState(f"{variable} holds {error.description}", remedy, place)
-
-
-def _timed_view(process: ProgramProcess) -> tuple[Any, Any, bool]:
-    with process.entered():
-        process.shows_leader = True
-        try:
-            return election_view(process.actor)
-        finally:
-            process.shows_leader = False
 
 
 def new_modules(config: ProgramConfig) -> Modules:

@@ -1,11 +1,14 @@
 """Binds the model of programs for a search."""
 
 from collections.abc import Sequence
+from dataclasses import replace
 
 from conclave.actors.binder import Binder
 from conclave.actors.config import ActorConfig
 from conclave.actors.model import ActorSystem
+from conclave.language import timers
 from conclave.language.classes.bound_rules import Rule
+from conclave.programs import leaderless
 from conclave.programs.behavior import ProgramBehavior
 from conclave.programs.config import ProgramConfig
 from conclave.programs.constants import ProgramConstants
@@ -21,6 +24,9 @@ class ProgramBinder(Binder):
     def specialize(self, rule: Rule, model: ActorSystem) -> Rule | None:
         constants = model._constants
         assert isinstance(constants, ProgramConstants)
+        if constants.leader_within is not None and rule.function is timers.tick:
+            return replace(rule, function=leaderless.tick)
+
         may_start_late = any(map(model._tables.behavior.may_start_late, range(constants.size)))
         is_needed = {
             "connections_time_out": constants.has_tcp and constants.has_link_faults,

@@ -2,14 +2,24 @@
 
 from dataclasses import dataclass, fields
 from functools import lru_cache
+from types import FunctionType, MethodType
 from typing import Any
 
 from conclave.actors.config import ActorConfig, declarations
+from conclave.base.errors import ModelMistake
+from conclave.language.diagnostics.source_positions import class_position
 from conclave.programs.program import Program
 from conclave.programs.world import World
 
 ADDED_SETTINGS = {"preemptions": 0, "skew": 0, "hash_seeds": 4, "late_starts": 0}
 """The defaults of the parameters whose names a program may use for parameters of its own."""
+_MAX_LEADERLESS_SECONDS = 86_400
+
+
+def limits_leaderless_time(cls: type) -> bool:
+    """A method or a property of that name is the user's own."""
+    limit = getattr(cls, "leader_within", None)
+    return limit is not None and not isinstance(limit, FunctionType | MethodType | property)
 
 
 @lru_cache(maxsize=16)
@@ -32,6 +42,17 @@ class ProgramConfig(ActorConfig):
         if name in _own_names(node_class):
             return ADDED_SETTINGS[name]
         return int(self.values.get(name, ADDED_SETTINGS[name]))
+
+    def leader_within(self) -> int | None:
+        """Return the milliseconds for which the class allows that no node leads, if it limits them."""
+        node_class: Any = self.classes[0]
+        if not limits_leaderless_time(node_class):
+            return None
+        seconds = self.values.get("leader_within", node_class.leader_within)
+        if type(seconds) not in (int, float) or not 0 <= seconds <= _MAX_LEADERLESS_SECONDS:
+            remedy = f"give a number of seconds from 0 to {_MAX_LEADERLESS_SECONDS}, as in leader_within = 10"
+            raise ModelMistake(f"leader_within is {seconds!r}", remedy, class_position(node_class))
+        return round(float(seconds) * 1000)
 
     def has_absolute_time(self, me: int) -> bool:
         """Return whether a process counts time from the beginning, and not from its last step."""

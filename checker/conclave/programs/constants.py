@@ -3,15 +3,17 @@
 from collections.abc import Mapping
 from typing import Any
 
+from conclave.actors.actor import Actor
 from conclave.actors.constants import ActorConstants
 from conclave.actors.tables import Tables
 from conclave.language.tables import Table
 from conclave.programs.behavior import ProgramBehavior
+from conclave.programs.compared import STORE
 from conclave.programs.machine.packets import Datagram
 from conclave.programs.machine.peers import has_link_faults, has_silence
 from conclave.programs.program import Program, SharedDirectory
 
-SPAN, LISTENS, AWAITED, LATE, PEERS = range(5)
+SPAN, LISTENS, AWAITED, LATE, ENDED, LAST_LEADER, PEERS = range(7)
 """Fields of a machine's row. For each process, one more says whether the machine has a connection with it."""
 LEADER, TERM = range(2)
 """Fields of a timed view's row."""
@@ -32,7 +34,8 @@ class ProgramConstants(ActorConstants):
 
         tick_bits = tables.shape.ticks.bit_length()
         member_bits = self.size.bit_length()
-        self.machines = Table(self._machine, [tick_bits, 1, member_bits, tick_bits, *[1] * self.size], is_total=True)
+        widths = [tick_bits, 1, member_bits, tick_bits, 1, member_bits, *[1] * self.size]
+        self.machines = Table(self._machine, widths, is_total=True)
         self.segments = Table(self._is_segment, [1], is_total=True)
         self.timed_views = Table(self._timed_view, [member_bits, _TERM_BITS], "leader or term raises an exception")
         self.spans = [local.machine.span for local in tables.numbering.initial]
@@ -48,10 +51,20 @@ class ProgramConstants(ActorConstants):
         self.has_resets = self.has_tcp and (any(behavior.may_crash) or self.has_link_faults)
         self.has_timed_views = "clock in views" in self.world.features
 
+        bases = (base for base in behavior.config.classes[0].__mro__ if base is not Actor)
+        self.may_be_lock = self.is_program[0] and not any("announces" in vars(base) for base in bases)
+        """Whether it is left to the runs to show if nodes learn who leads."""
+        self.is_lock = self.may_be_lock and not self.world.rely_on_followers()
+        self.leader_within = behavior.config.leader_within()
+        self.allowed_ticks = (self.leader_within or 0) // self.world.tick
+        self.world.compared.note(STORE, (self.leader_within or 0) / 1000)  # the last tick has to lie beyond it
+
     def _machine(self, number: int) -> list[int]:
         view = self._numbering.states[number].machine
         awaited = 0 if view.awaited is None else view.awaited + 1
-        return [view.span, view.listens, awaited, view.late, *(view.peers >> j & 1 for j in range(self.size))]
+        last_leader = 0 if view.last_leader is None else view.last_leader + 1
+        peers = (view.peers >> j & 1 for j in range(self.size))
+        return [view.span, view.listens, awaited, view.late, view.exit_status is not None, last_leader, *peers]
 
     def _is_segment(self, number: int) -> list[int]:
         return [not isinstance(self._numbering.messages[number].value, Datagram)]

@@ -14,6 +14,7 @@ from conclave.actors.snapshot import Snapshot
 from conclave.base.errors import ModelMistake
 from conclave.language.diagnostics.source_positions import class_position
 from conclave.programs.config import ProgramConfig
+from conclave.programs.machine import pids
 from conclave.programs.machine.file_system import Contents, home_of, mount_of, shared_volume
 from conclave.programs.machine.locks import OF_PROCESS
 from conclave.programs.machine.packets import FileCall, FileResult
@@ -31,6 +32,7 @@ class DirectoryProcess(VirtualProcess):
         self._home = home_of(config.classes[0])
         self._waiting: list[tuple[int, int, tuple[Any, ...]]] = []
         """The process, the thread and the arguments of each call that waits for a lock."""
+        self._pids = pids.ProcessTable(config.size)
 
     def deliver(self, sender: int, message: Any) -> None:
         unwatched(self._serve, sender, message)
@@ -40,6 +42,7 @@ class DirectoryProcess(VirtualProcess):
         call = message if isinstance(message, FileCall) else FileCall(None, (sender,), "exit", ())
         if call.name == "exit":
             self._waiting = [waiter for waiter in self._waiting if waiter[0] != sender]
+            self._pids.end(sender)
 
         result = self._execute(sender, call)
         if result is not None and call.thread is not None:
@@ -55,6 +58,12 @@ class DirectoryProcess(VirtualProcess):
     def _execute(self, sender: int, call: FileCall) -> FileResult | None:
         """Return the result of a call; None if it waits."""
         result = FileResult(call.thread or 0, call.name)
+        if call.name == pids.REGISTER:
+            self._pids.begin(sender, int(call.arguments[0]))
+            return result
+        if call.name == pids.FIND:
+            return replace(result, value=int(call.arguments[0]) in self._pids)
+
         name = call.name.removeprefix("wait_for_")
         try:
             value = self._volume.call(Caller(*call.caller), name, *call.arguments)
@@ -101,10 +110,11 @@ class DirectoryProcess(VirtualProcess):
 
     def capture(self, snapshot: Snapshot, is_full: bool = False) -> Hashable:
         snapshot.size += len(self._volume.entries) + len(self._volume.handles)
-        return self.me, self.actor is not None, self._volume.frozen(), tuple(self._waiting)
+        processes = tuple(self._pids.latest), self._pids.known
+        return self.me, self.actor is not None, self._volume.frozen(), tuple(self._waiting), processes
 
     def machine_view(self) -> MachineView:
-        clients = {process for process, _ in self._volume.handles}
+        clients = {process for process, _ in self._volume.handles} | self._pids.running()
         return MachineView(0, self.actor is not None, sum(1 << process for process in clients))
 
 

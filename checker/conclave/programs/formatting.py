@@ -11,8 +11,10 @@ from collections.abc import Iterable
 from typing import TYPE_CHECKING
 
 from conclave.actors.formatting import election_parts, flatten, format_message, format_value
+from conclave.programs.machine import pids
 from conclave.programs.machine.packets import Datagram, FileCall, FileResult, Reset, Segment
 from conclave.programs.machine.volume import Opened, Status
+from conclave.programs.pickles import format_pickles
 
 if TYPE_CHECKING:
     from conclave.programs.process import ProgramProcess
@@ -57,6 +59,8 @@ def _format_result(result: FileResult) -> str:
         return os.strerror(result.error).lower()
     if result.name in ("lock", "wait_for_lock"):
         return "locked" if result.value else "not locked"
+    if result.name == pids.FIND:
+        return "exists" if result.value else "no such process"
     if isinstance(result.value, bytes):
         return format_bytes(result.value)
     if isinstance(result.value, Opened):
@@ -93,7 +97,7 @@ def _without_length_prefix(data: bytes) -> bytes:
 
 
 def format_bytes(data: bytes) -> str:
-    """Format text, which includes JSON, as it is; Redis's protocol without its framing; and the rest as a literal."""
+    """Format text, which includes JSON, as it is; Redis's protocol without its framing; a pickle by its value."""
     text = _without_length_prefix(data)
 
     if _RESP.fullmatch(text):
@@ -103,7 +107,7 @@ def format_bytes(data: bytes) -> str:
 
     decoded = text.decode(errors="replace").rstrip("\r\n").replace("\r\n", "\n").replace("\n", " ⏎ ")
     is_text = decoded.strip() and decoded.isprintable() and "\ufffd" not in decoded
-    shown = decoded if is_text else repr(data)
+    shown = decoded if is_text else format_pickles(text) or repr(data)
     return shown if len(shown) <= _MAX_PAYLOAD else f"{shown[:_MAX_PAYLOAD]}..."
 
 

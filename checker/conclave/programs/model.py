@@ -12,9 +12,9 @@ from conclave.language.election import Election
 from conclave.language.params import Param
 from conclave.language.rules import fault, receive, when, within
 from conclave.language.tables import look_up
-from conclave.language.timers import Ticks
+from conclave.language.timers import Ticks, skip_ticks
 from conclave.programs.config import ADDED_SETTINGS
-from conclave.programs.constants import AWAITED, LATE, LEADER, SPAN, TERM, ProgramConstants
+from conclave.programs.constants import AWAITED, ENDED, LAST_LEADER, LATE, LEADER, SPAN, TERM, ProgramConstants
 from conclave.programs.links import ProgramLinks
 
 
@@ -92,6 +92,44 @@ class ProgramSystem(ProgramLinks):
 
     def _reading(self, i: int) -> int:
         return self.stopwatch[i] if i < self.n else self.party_stopwatch[i - self.n]
+
+    def _pass_ticks(self, count: int) -> None:
+        skip_ticks(self, count)
+
+    def _is_counting(self) -> bool:
+        """Return whether a property needs time to pass, even if no timer runs."""
+        return False
+
+    # Observations for the properties
+
+    def __is_lock__(self) -> bool:
+        return self._constants.is_lock
+
+    def __has_ended__(self, i: int) -> bool:
+        return self._machine(i, ENDED) == 1
+
+    def announces(self) -> bool:
+        return super().announces() and not self.__is_lock__()
+
+    def can_elect(self) -> bool:
+        return super().can_elect() and not any(self._is_concluded(leader) for leader in self.Node)
+
+    def _is_concluded(self, leader: int) -> bool:
+        """Return whether all processes have ended, and have agreed on a leader by then."""
+        return self._machine(leader, LAST_LEADER) == leader + 1 and all(
+            not self.is_alive(i)
+            or self._machine(i, LAST_LEADER) == leader + 1
+            or (self.__has_ended__(i) and self.__is_lock__())
+            or (self.__has_ended__(i) and self._machine(i, LAST_LEADER) == 0 and not self.announces())
+            for i in self.Node
+        )
+
+    def leader_of(self, i: int) -> int | None:
+        if self.__has_ended__(i):  # it objects to no leader
+            for j in self.Node:
+                if self.is_alive(j) and self.is_leader(j):
+                    return j
+        return super().leader_of(i)
 
     def _leader_number(self, i: int) -> int:
         return self._timed_view(i, LEADER) if self._constants.has_timed_views else super()._leader_number(i)

@@ -10,6 +10,7 @@ from traceback import walk_tb
 from types import CoroutineType, FrameType, ModuleType
 from typing import Any, NamedTuple, NoReturn
 
+from conclave.actors.actor import election_view
 from conclave.actors.process import (
     MAX_EFFECTS,
     ActorEvent,
@@ -31,11 +32,12 @@ from conclave.programs.identity.journal import Change
 from conclave.programs.loading.compiled import NotVirtual
 from conclave.programs.loading.modules import Modules
 from conclave.programs.local_variables import Locals
+from conclave.programs.machine import pids
 from conclave.programs.machine.endpoints import ANY_HOST, Endpoint
 from conclave.programs.machine.file_system import FileSystem, home_of
 from conclave.programs.machine.gaps import as_failure
 from conclave.programs.machine.network import Network
-from conclave.programs.machine.packets import Alarm, FileResult, Reset, Segment
+from conclave.programs.machine.packets import Alarm, FileCall, FileResult, Reset, Segment
 from conclave.programs.machine.scheduler import (
     Machine,
     Phrase,
@@ -53,6 +55,8 @@ from conclave.programs.servers.server import Connection
 
 _TOKENS_PER_WORK = 2
 """Tokens of a fingerprint that count like one object of a snapshot."""
+_LEADERS_EXIT = "leaders exit"
+"""A feature of the world."""
 
 
 Remains = tuple[Any, Any, Any]
@@ -65,6 +69,14 @@ class Cut(NamedTuple):
     remains: Remains
     sent: list[tuple[int, Any]]
     choices: int
+
+
+class Ending(NamedTuple):
+    """The exit of a process: whom it has followed last, and whether the kernel has closed its files and sockets."""
+
+    status: int
+    leader: int | None = None
+    is_complete: bool = False
 
 
 class VirtualProcess(CheckedProcess):
@@ -210,7 +222,7 @@ class ProgramProcess(VirtualProcess):
         self.network = Network(self.machine)
         self.changes: list[Change] = []
         self.globals: dict[str, Any] = {}
-        self._has_exited = False
+        self._ending: Ending | None = None
 
     @contextmanager
     def entered(self, is_looking: bool = True) -> Iterator[None]:
@@ -231,6 +243,28 @@ class ProgramProcess(VirtualProcess):
             self.modules.was_observed = True
         return object.__getattribute__(actor, name)
 
+    def read_view(self) -> tuple[Any, Any, bool]:
+        """Return what the properties of an election read. A process that has ended neither leads nor follows."""
+        with self.entered():
+            self.shows_leader = True
+            try:
+                leader, term, is_rightful = election_view(self.actor)
+            finally:
+                self.shows_leader = False
+
+        if not self._is_node(leader):  # the caller reports anything but None
+            return leader, term, is_rightful
+        if leader != self.me and self.me < self.config.n:
+            self.world.note_follower()
+        return (None, term, True) if self._ending and self._ending.is_complete else (leader, term, is_rightful)
+
+    def _is_node(self, leader: Any) -> bool:
+        return isinstance(leader, int) and not isinstance(leader, bool) and 0 <= leader < self.config.n
+
+    def _followed(self) -> int | None:
+        leader = None if self.actor is None else self.read_view()[0]
+        return int(leader or 0) if self._is_node(leader) else None
+
     # Steps
 
     def take(self, move: ActorMove, records_disk: bool = False) -> None:
@@ -243,6 +277,7 @@ class ProgramProcess(VirtualProcess):
         event = move.event
         machine = self.machine
         version = self.world.version
+        has_led = _LEADERS_EXIT in self.world.features and self._followed() == self.me
         self._advance_clock(event)
         self.network.begin_step()
 
@@ -252,6 +287,7 @@ class ProgramProcess(VirtualProcess):
                 self._handle(event.kind, event.sender, getattr(event.payload, "value", None))
                 machine.run()
         machine.is_early = False
+        self.world.notes.update(self.modules.notes, self.modules.compiled.notes())
 
         # A thread only records its exception, and a late import raises none, so the version is compared.
         if self.world.version != version:
@@ -265,9 +301,12 @@ class ProgramProcess(VirtualProcess):
         if event.kind is EventKind.CRASH or (move.cut and machine.is_halted):
             self.crash(self.remains())
         elif machine.is_halted:
-            self._end()
+            self._end(has_led)
+        elif self._ending and event.kind is EventKind.TIMEOUT:
+            self._complete_exit(self._ending)
 
-        self._set_alarm([t.deadline - machine.now for t in self.machine.threads if t.deadline is not None])
+        waits = [t.deadline - machine.now for t in self.machine.threads if t.deadline is not None]
+        self._set_alarm([0] if self._ending and not self._ending.is_complete else waits)
         # The sort is stable: each link keeps its order, and the order between links makes no difference.
         self.sent.sort(key=lambda item: item[0])
 
@@ -311,9 +350,11 @@ class ProgramProcess(VirtualProcess):
             self.network.receive(sender, packet)
 
     def _main(self) -> None:
+        pids.register()
         if variables := environment_of(self.config, self.me):
             self.modules.import_module("os").environ.update(variables)
         actor = self._instantiate()
+        status = 0
         try:
             if type(actor).script is not None:
                 self._run_script(actor.script, [*map(str, actor.arguments())])
@@ -324,14 +365,26 @@ class ProgramProcess(VirtualProcess):
                 actor.main()
                 return
         except SystemExit as leaving:
-            if leaving.code:
-                raise
+            status = self._status_of(leaving)
 
         # As Python does at its exit: wait for the threads that are no daemons, then call the handlers of atexit.
         self.modules.threading._shutdown()
         while self.machine.exit_handlers:
-            self.machine.exit_handlers.pop()()
-        self.exit(0)
+            with suppress(SystemExit):
+                self.machine.exit_handlers.pop()()
+        self.exit(status)
+
+    def _status_of(self, leaving: SystemExit) -> int:
+        """Tell the user of a failure: it may be the command line that the program has rejected."""
+        is_number = isinstance(leaving.code, int | None)
+        status = int(leaving.code or 0) % 256 if is_number else 1
+        if not is_number:
+            print(leaving.code)
+        lines = [(frame.f_code.co_filename, line) for frame, line in walk_tb(leaving.__traceback__)]
+        places = [f" at {os.path.basename(file)}:{line}" for file, line in lines if is_users(file)]
+        if status:
+            self.world.notes.add(f"a process exits with status {status}{''.join(places[-1:])}")
+        return status
 
     def _instantiate(self) -> Any:
         """Execute the file of the class in this process, so that its methods see this process's modules."""
@@ -361,13 +414,24 @@ class ProgramProcess(VirtualProcess):
         self.modules.sys.path.insert(0, os.path.dirname(file))
         self.modules.execute(module)
 
-    def exit(self, status: Any) -> NoReturn:
-        self.machine.halt(SystemExit(status) if status else None)
+    def exit(self, status: int) -> NoReturn:
+        self._ending = Ending(int(status) % 256)
+        self.machine.halt()
 
-    def _end(self) -> None:
-        """After an exit, the variables stay as they were, and the kernel closes the sockets."""
+    def _end(self, has_led: bool) -> None:
+        """A process that has only just become leader ends in a step of its own, so that some state shows it leading."""
         self.machine.discard()
         self.machine.is_halted = False
+        ending = self._ending = Ending(self._ending.status if self._ending else 0, self._followed())
+        if ending.leader == self.me:
+            self.world.use(_LEADERS_EXIT)
+        may_have_unlocked = any(isinstance(packet, FileCall) for _, packet in self.sent)
+        if ending.leader != self.me or has_led or may_have_unlocked:
+            self._complete_exit(ending)
+
+    def _complete_exit(self, ending: Ending) -> None:
+        """The variables stay as they were, and the kernel closes the sockets and files."""
+        self._ending = ending._replace(is_complete=True)
         self.network.close_all()
         self.machine.descriptors = {}
         self.files.exit(self)
@@ -462,7 +526,7 @@ class ProgramProcess(VirtualProcess):
             kernel = machine.descriptors, network.state()
             lasting = self.files.state(), sorted(self._rounds.items()), self.has_started
             settings = machine.exit_handlers, machine.default_timeout, sorted(machine.traits.items())
-            roots = self.actor, self.globals, machine.threads, kernel, lasting, *settings
+            roots = self.actor, self.globals, machine.threads, kernel, lasting, *settings, *(self._ending or ())
 
             try:
                 return walk.digest(roots, self.modules.changes()), walk
@@ -491,6 +555,9 @@ class ProgramProcess(VirtualProcess):
 
         listens = self.network.listens()
         peers = self.network.peers()
+        if self._ending and self._ending.is_complete:
+            return MachineView(span, listens, peers, exit_status=self._ending.status, last_leader=self._ending.leader)
+
         first = min((thread.deadline for thread in machine.threads if thread.deadline is not None), default=-1)
         sources = [getattr(thread.is_ready, "__self__", None) for thread in machine.threads if thread.deadline == first]
         awaited = {source.link[0] if isinstance(source, Endpoint) and source.link else None for source in sources}

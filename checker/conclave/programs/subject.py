@@ -10,6 +10,7 @@ from dataclasses import replace
 from functools import partial
 from typing import TYPE_CHECKING
 
+from conclave.actors.actor import Actor
 from conclave.actors.binder import Binder
 from conclave.actors.binding import rebind
 from conclave.actors.checking import ActorCheck, reject_unsupported
@@ -19,12 +20,14 @@ from conclave.actors.local import HiddenState
 from conclave.actors.sandbox import Retuned, without_collector
 from conclave.actors.subject import ActorSubject
 from conclave.base.deadline import interruptible
-from conclave.base.errors import ModelMistake
+from conclave.base.errors import ModelMistake, UsageError
 from conclave.language.model import Model
+from conclave.language.params import UNLIMITED
+from conclave.programs import leaderless
 from conclave.programs.behavior import ProgramBehavior
 from conclave.programs.binder import ProgramBinder
 from conclave.programs.checking import RunThenProve, Search, needs_long_runs, search_alone, simulate
-from conclave.programs.config import ProgramConfig
+from conclave.programs.config import ProgramConfig, limits_leaderless_time
 from conclave.programs.directory import private_path_notes
 from conclave.programs.horizon import search_far_enough
 from conclave.programs.idle_faults import reject_idle_faults, unnoticed_faults
@@ -34,6 +37,7 @@ from conclave.programs.live.binding import LiveBinder, LiveSystem, can_run_live
 from conclave.programs.live.simulation import live_behavior
 from conclave.programs.model import ProgramSystem
 from conclave.programs.network_scope import shared_port_notes
+from conclave.programs.remarks import with_remarks
 from conclave.programs.servers.parties import missing_servers
 from conclave.programs.timeline.entries import timeline_of
 from conclave.programs.timeline.why import explain_invariant, in_seconds
@@ -56,14 +60,26 @@ class ProgramSubject(ActorSubject):
     """Unmodified programs, each an actor on a virtual machine."""
 
     machine_version = 3  # raise it in each release that changes the states of programs
-    hidden_variables = frozenset({"stopwatch", "party_stopwatch", "preempting", *BOOKKEEPING})
+    hidden_variables = frozenset({"stopwatch", "party_stopwatch", "preempting", *BOOKKEEPING, *leaderless.COUNTERS})
     system = ProgramSystem
 
     model: ProgramSystem
+    _search_world: World | None = None
+    """It is known even if time runs out before a model is bound in it."""
 
     @classmethod
     def of(cls, model: Model) -> ProgramSubject:
         return LiveSubject(model) if isinstance(model, LiveSystem) else ProgramSubject(model)
+
+    @classmethod
+    def system_for(cls, node_class: type[Actor]) -> type[ProgramSystem]:
+        return leaderless.WITH_PROPERTY if limits_leaderless_time(node_class) else ProgramSystem
+
+    def left_out_by_default(self) -> dict[str, str]:
+        reasons = super().left_out_by_default()
+        if self.model._constants.leader_within is not None and UNLIMITED in (self.model.losses, self.model.duplicates):
+            reasons[leaderless.LEADER_WITHIN] = "it needs numbers for losses= and duplicates="
+        return reasons
 
     @staticmethod
     def binder_for(config: ActorConfig) -> Binder:
@@ -71,12 +87,17 @@ class ProgramSubject(ActorSubject):
         return LiveBinder() if can_run_live(config) else ProgramBinder()
 
     def check(self, request: Request, engine: str, call: EngineCall) -> Run:
+        obstacle = self.left_out_by_default().get(leaderless.LEADER_WITHIN)
+        if obstacle and leaderless.LEADER_WITHIN in request.selection.names:
+            raise UsageError(f"leader_within cannot be checked: {obstacle}")
+
         result = self._check(request, engine, call)
         # The search and the live runs each have a world, and either may have met the closed port.
         worlds = [model._constants.world for model in (self.model, result.model) if isinstance(model, ProgramSystem)]
         missing = missing_servers(self.model._tables.behavior.config, worlds)
         notes = (*private_path_notes(worlds), *shared_port_notes(worlds), *result.notes)
-        return replace(result, warnings=(*result.warnings, *missing), notes=notes)
+        result = replace(result, warnings=(*result.warnings, *missing), notes=notes)
+        return with_remarks(result, [*worlds, *filter(None, [self._search_world])])
 
     def _check(self, request: Request, engine: str, call: EngineCall) -> Run:
         return search_alone(request, partial(self._search, engine=engine, call=call))
@@ -159,6 +180,7 @@ class LiveSubject(ProgramSubject):
         live = live_behavior(self.model)
         live.close()
         config = ProgramConfig.of(live.config, World(live.config.values))
+        self._search_world = config.world
         return rebind(self.model, ProgramBehavior(config, live.may_crash, live.modules), ProgramBinder())
 
     def for_single_runs(self, fit_sizes: Callable[[Model], Model]) -> Model:

@@ -2,12 +2,15 @@
 
 import math
 import os
+import sys
 from collections import defaultdict
 from collections.abc import Mapping
+from traceback import walk_stack
 from typing import Any, ClassVar, NoReturn
 
 from conclave.actors.last_tick import MAX_EXTENDED_TICK, Duration, last_tick_for, longest_of
-from conclave.actors.sandbox import Retuned
+from conclave.actors.rewriting import HIDDEN
+from conclave.actors.sandbox import Retuned, user_position
 from conclave.base.errors import Position
 from conclave.programs.compared import ComparedDurations
 
@@ -52,6 +55,13 @@ class World:
         """Whether clocks return exact floats, which cannot tell with what they are compared."""
         self.private_paths: defaultdict[str, set[int]] = defaultdict(set)
         """The processes that create or lock each path outside of the shared directory."""
+        self.notes: set[str] = set()
+        """What the user should know, whatever the verdict."""
+        self.has_followers = False
+        """Whether the ``leader`` of some node has named another one."""
+        self._is_relied_on = False
+        self.places: dict[int, list[Position]] = {}
+        """The stack, from the inside, at which each duration that the tick has to divide has first occurred."""
         self.version = 0
 
     @property
@@ -89,6 +99,22 @@ class World:
             parts.append(f"a step takes no time, and time passes in ticks of {self.tick / 1000:g} s (see tick_ms=)")
         return parts
 
+    def rely_on_followers(self) -> bool:
+        """Return ``has_followers`` for a model that is compiled, and so has to be bound again if that changes."""
+        self._is_relied_on = True
+        return self.has_followers
+
+    def note_follower(self) -> None:
+        if not self.has_followers:
+            self.has_followers = True
+            if self._is_relied_on:
+                self._retune()
+
+    def _note_place(self, milliseconds: int) -> None:
+        if milliseconds not in self.places:
+            stack = (entry for entry in walk_stack(sys._getframe()) if f"{HIDDEN}rewritten" in entry[0].f_globals)
+            self.places[milliseconds] = [place for entry in stack if (place := user_position([entry]))]
+
     def note_import(self) -> None:
         """Earlier states are differences from another first state of the libraries, so the search begins again."""
         self.version += 1
@@ -106,6 +132,7 @@ class World:
         horizon = self.horizon
         self._divisor = math.gcd(divisor, milliseconds)
         self.durations.add(milliseconds)
+        self._note_place(milliseconds)
         self._longest = max(self._longest, milliseconds)
         if divisor != self._divisor or (self.is_absolute and horizon != self.horizon):
             self._retune()
@@ -115,6 +142,7 @@ class World:
         """Let the tick divide a duration that a program only compares, unless the tick is given."""
         divisor = math.gcd(self._divisor, milliseconds)
         if divisor != self._divisor and not self._given_tick:
+            self._note_place(milliseconds)
             self._divisor = divisor
             self._retune()
 

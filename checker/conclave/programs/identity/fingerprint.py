@@ -24,7 +24,7 @@ from typing import Any
 from conclave.actors import rewriting
 from conclave.actors.frames import UnreadableState, place_of, variables_of
 from conclave.actors.rewriting import HIDDEN
-from conclave.actors.snapshot import CONTENTS, DESCRIPTORS, HEAP_TYPE, WRAPPERS, layout, pickled_state
+from conclave.actors.snapshot import CONTENTS, DESCRIPTORS, HEAP_TYPE, WRAPPERS, dict_reader, layout, pickled_state
 from conclave.base.annotations import ANNOTATION_ATTRIBUTES
 from conclave.language.diagnostics.source_positions import is_checker_file
 from conclave.programs.loading import library
@@ -81,8 +81,14 @@ def is_guest(namespace: dict[str, Any]) -> bool:
     return type(names) is dict and f"{HIDDEN}is_alive" in names
 
 
+def _home_of(cls: type) -> str:
+    """In the class of a proxy, ``__module__`` may be a property."""
+    name = getattr(cls, "__module__", None)
+    return str.__str__(name) if isinstance(name, str) else ""
+
+
 def is_host_class(cls: type) -> bool:
-    owner: Any = sys.modules.get(cls.__module__)
+    owner: Any = sys.modules.get(_home_of(cls))
     for name in cls.__qualname__.split("."):
         owner = getattr(owner, "__dict__", {}).get(name)
     return owner is cls or not cls.__flags__ & HEAP_TYPE or bool(cls.__flags__ & _IMMUTABLE_TYPE)
@@ -138,18 +144,19 @@ def reader_of(cls: type) -> Callable[[Any], Parts]:
         return _class
     if issubclass(cls, ModuleType):
         return _module
-    if cls.__module__ in ("typing", "_typing") or cls in (types.GenericAlias, types.UnionType, *DESCRIPTORS):
+    if _home_of(cls) in ("typing", "_typing") or cls in (types.GenericAlias, types.UnionType, *DESCRIPTORS):
         return lambda value: (repr(value), ())
     if cls.__name__ == "CField":  # describes a member of a structure of ctypes
         return lambda value: (repr(value), ())
-    if cls.__module__.startswith(_OPAQUE) and cls.__module__ not in _DEVICES and is_host_class(cls):
+    if _home_of(cls).startswith(_OPAQUE) and _home_of(cls) not in _DEVICES and is_host_class(cls):
         return lambda value: (cls.__name__, ())
 
     base, _, slots = layout.__wrapped__(cls)
     has_dict = cls.__dictoffset__
+    dict_of = dict_reader(cls)
 
     def parts(value: Any) -> Parts:
-        members: list[Any] = [cls, object.__getattribute__(value, "__dict__")] if has_dict else [cls]
+        members: list[Any] = [cls, dict_of(value)] if has_dict else [cls]
         for slot in slots:
             try:
                 members.append(slot.__get__(value))

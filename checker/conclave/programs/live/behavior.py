@@ -44,6 +44,9 @@ class LiveWorld(World):
     def note_import(self) -> None:
         """A run goes on, since it compares no states."""
 
+    def rely_on_followers(self) -> bool:
+        return self.has_followers  # a live model asks each time
+
     def drop_last_tick(self) -> None:
         """Let the runs of models that are bound from here on pass a last tick that is given."""
         self._last_tick = 0

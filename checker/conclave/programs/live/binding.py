@@ -23,7 +23,6 @@ from conclave.language.network import ANY
 from conclave.language.params import UNLIMITED
 from conclave.language.rules import RuleKind, Timing, when
 from conclave.language.tables import NumberedType, look_up
-from conclave.language.timers import skip_ticks
 from conclave.programs.behavior import new_modules
 from conclave.programs.binder import ProgramBinder
 from conclave.programs.config import ProgramConfig
@@ -148,6 +147,9 @@ class LiveSystem(ProgramSystem):
         timers = plain_value(self, "timer") + plain_value(self, "party_timer")
         return int(timers[i][timer])
 
+    def __is_lock__(self) -> bool:
+        return self._constants.may_be_lock and not self._constants.world.has_followers
+
     def _may_start_or_time_out(self, i: int) -> bool:
         return not self._view(i, RUNNING) or self._is_due(i, ALARM)
 
@@ -163,9 +165,9 @@ class LiveSystem(ProgramSystem):
 
 def tick(model: LiveSystem, count: int) -> None:
     """Time passes, at most up to the next deadline."""
-    when(model._does_time_matter())
+    when(model._does_time_matter() or model._is_counting())
     when(count <= (model._ticks_to_next_alarm() or MAX_TICKS))
-    skip_ticks(model, count)
+    model._pass_ticks(count)
 
 
 class LiveBinder(ProgramBinder):

@@ -14,10 +14,9 @@ from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from typing import Any
 
-from conclave.language.diagnostics.source_positions import LIBRARY_DIRS
 from conclave.programs.machine.clock import WALL
 from conclave.programs.machine.file_system import FileSystem, Place
-from conclave.programs.machine.real_files import RealFiles, is_below
+from conclave.programs.machine.real_files import INSTALLED, RealFiles, is_below
 from conclave.programs.machine.scheduler import Impure, Machine, current, frames_of
 from conclave.programs.machine.volume import Caller, Volume
 from conclave.programs.world import World
@@ -64,7 +63,7 @@ class _InstalledFiles(FileSystem):
     def __init__(self, directories: list[str]) -> None:
         self.home = directories[0]
         self.mount = None
-        self.volume = Volume(RealFiles([*directories, *LIBRARY_DIRS], []), None)
+        self.volume = Volume(RealFiles([*directories, *INSTALLED], []), None)
         self._power_on()
 
     def call(self, place: Place, name: str, *arguments: Any, waits: bool = True) -> Any:
@@ -76,7 +75,7 @@ class _InstalledFiles(FileSystem):
 
 
 def _is_constant(path: str) -> bool:
-    if any(is_below(path, directory) or is_below(directory, path) for directory in LIBRARY_DIRS):
+    if any(is_below(path, directory) or is_below(directory, path) for directory in INSTALLED):
         return True
     # The search for installed distributions goes through all of sys.path.
     names = (frame.f_globals.get("__name__") for frame in frames_of(sys._getframe()))

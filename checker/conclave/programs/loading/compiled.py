@@ -12,6 +12,7 @@ from functools import cache
 from itertools import takewhile
 from pathlib import Path
 from types import BuiltinFunctionType, FrameType, ModuleType
+from typing import NoReturn
 
 import conclave
 from conclave.actors.import_draws import is_stdlib
@@ -47,6 +48,8 @@ class CompiledPackages:
         self._harmless = set(harmless)
         self.admitted: set[str] = set()
         self.imported: set[str] = set()
+        self._withheld: dict[str, str] = {}
+        """For each module, the one that has done without it."""
         self._is_wanted = False
 
     def __contains__(self, name: str) -> bool:
@@ -58,11 +61,37 @@ class CompiledPackages:
         with kernel.guarded(None):
             is_optional = _is_optional(frames_of(sys._getframe()), asks_user=name.startswith(_EVENT_LOOPS))
             if is_optional or kernel.guard() is None:
-                raise NotVirtual(f"No module named {name!r}", name=name)
+                self._withhold(name)
 
             # Compiled code imports the rest of its package from the checker's modules, so a package stays whole.
             # The user's own code is what is checked, and stays on the virtual machine.
             self.admitted.add(name.partition(".")[0] if is_installed(file) else name)
+
+    def refuse_client(self, name: str) -> None:
+        """Called before any module is loaded. Withhold or refuse a client of which another one works."""
+        if name in _POSTGRES_CLIENTS:
+            with kernel.guarded(None):
+                if _is_optional(frames_of(sys._getframe())):
+                    self._withhold(name)
+            remedy = "use pg8000 with PostgresServer: pg8000.dbapi.connect(...), or postgresql+pg8000:// in SQLAlchemy"
+            refuse(f"the program imports {name}, which is compiled: its input and output would be real", remedy)
+
+    def _withhold(self, name: str) -> NoReturn:
+        catcher = _catcher(frames_of(sys._getframe()), asks_user=True)
+        library = str(catcher.f_globals.get("__name__")) if catcher else "the program"
+        # A package that does without its own compiled part has the same in Python.
+        if library.partition(".")[0] != name.partition(".")[0]:
+            self._withheld.setdefault(name, library)
+        raise NotVirtual(f"No module named {name!r}", name=name)
+
+    def notes(self) -> Iterator[str]:
+        for name, library in self._withheld.items():
+            top = name.partition(".")[0]
+            note = f"{name} is compiled, so Conclave has withheld it from {library}, which catches the ImportError"
+            if top in _POSTGRES_CLIENTS or name.startswith(_EVENT_LOOPS):
+                yield note
+            elif name not in self:
+                yield f'{note}; if it is needed and only computes, write harmless = ("{top}",)'
 
     def load(self, name: str, path: Sequence[str]) -> ModuleType:
         """Import a module of one of these packages. An attempt at input or output fails, which it may tolerate."""
@@ -168,16 +197,6 @@ def _without_bytecode() -> Iterator[None]:
         sys.dont_write_bytecode = before
 
 
-def refuse_client(name: str) -> None:
-    """Called before any module is loaded. Withhold or refuse a client of which another one works."""
-    if name in _POSTGRES_CLIENTS:
-        with kernel.guarded(None):
-            if _is_optional(frames_of(sys._getframe())):
-                raise NotVirtual(f"No module named {name!r}", name=name)
-        remedy = "use pg8000 with PostgresServer: pg8000.dbapi.connect(...), or postgresql+pg8000:// in SQLAlchemy"
-        refuse(f"the program imports {name}, which is compiled: its input and output would be real", remedy)
-
-
 def is_dispensable() -> bool:
     """Return whether the code that imports a compiled module of the standard library has a fallback."""
     frames = [frame for frame in frames_of(sys._getframe()) if not is_checker_file(frame.f_code.co_filename)]
@@ -188,16 +207,20 @@ def is_dispensable() -> bool:
 
 
 def _is_optional(frames: Sequence[FrameType], asks_user: bool = False) -> bool:
-    """Return whether a library, between the user's code and an import, is prepared for that import to fail."""
+    return _catcher(frames, asks_user) is not None
+
+
+def _catcher(frames: Sequence[FrameType], asks_user: bool) -> FrameType | None:
+    """Return where a library, between the user's code and an import, is prepared for that import to fail."""
     for frame in frames:
         file = frame.f_code.co_filename
         if is_checker_file(file) or is_stdlib(frame.f_globals.get("__name__")) or not os.path.isfile(file):
             continue
         if not is_installed(file):
-            return asks_user and frame.f_lineno in _optional_lines(file)
+            return frame if asks_user and frame.f_lineno in _optional_lines(file) else None
         if frame.f_lineno in _optional_lines(file):
-            return True
-    return False
+            return frame
+    return None
 
 
 @cache

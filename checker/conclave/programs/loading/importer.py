@@ -11,6 +11,7 @@ import os
 import sys
 from collections.abc import Callable
 from contextlib import suppress
+from pathlib import Path
 from types import CodeType, ModuleType, SimpleNamespace
 from typing import TYPE_CHECKING, Any
 
@@ -49,6 +50,8 @@ class Importer:
         external._os = SimpleNamespace(**looks, fspath=os.fspath, getcwd=lambda: home, environ={})
         external.SourceFileLoader.get_code = lambda loader, name: self._code_of(loader)
         external.SourceFileLoader.exec_module = lambda loader, module: self._exec_module(loader, module)
+        get_spec = external.FileFinder._get_spec
+        external.FileFinder._get_spec = lambda *arguments: self._spec_of(get_spec, *arguments)
 
     def _primitives(self) -> dict[str, Any]:
         locks = ("acquire_lock", "release_lock", "lock_held")  # no thread waits while it holds the global lock
@@ -74,6 +77,15 @@ class Importer:
             self._finders[directory] = external.FileFinder.path_hook(*loaders)(directory)
             self._modules.journal.leave_alone([self._finders[directory]])
         return self._finders[directory]
+
+    def _spec_of(self, original: Any, finder: Any, loader: Any, name: str, file: str, *rest: Any) -> Any:
+        """Take the compiled module after all if its source calls C, and so runs only after Cython has compiled it."""
+        with kernel.guarded(None):
+            twins = (file.removesuffix(".py") + suffix for suffix in _imp.extension_suffixes())
+            twin = next(filter(os.path.isfile, twins), None)
+            if twin is not None and b"cython.cimports" in Path(file).read_bytes():
+                loader, file = self.external.ExtensionFileLoader, twin
+        return original(finder, loader, name, file, *rest)
 
     def find_spec(self, name: str, path: Any = None, target: Any = None) -> Any:
         """The last finder, for what only the checker's Python finds, such as editable installations."""

@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import errno
 import os
+import signal
 import sys
 from collections.abc import Callable
 from types import SimpleNamespace
@@ -19,7 +20,7 @@ from conclave.base.annotations import ANNOTATION_READERS
 from conclave.programs.loading.kazoo import KAZOO
 from conclave.programs.loading.packages import PACKAGES
 from conclave.programs.loading.pydantic import PYDANTIC
-from conclave.programs.machine import entropy, gaps, traits, users
+from conclave.programs.machine import entropy, gaps, pids, traits, users
 from conclave.programs.machine.addresses import address_of
 from conclave.programs.machine.clock import TIME
 from conclave.programs.machine.console import CONSOLE, TERMINAL, read_line
@@ -209,8 +210,10 @@ VIRTUAL: dict[str, dict[str, Any]] = {
         **dict.fromkeys(("putenv", "unsetenv", "register_at_fork"), _nothing),
         **dict.fromkeys(("getppid", "cpu_count"), lambda: 1),
         "_exit": lambda status: of_process().process.exit(status),
+        "abort": lambda: of_process().process.exit(128 + signal.SIGABRT),
         "confstr": lambda name: "",
         "getpid": traits.getpid,
+        "kill": pids.kill,
         "sched_getaffinity": lambda pid: {0},
         "sysconf": lambda name: 1024,
         "uname": lambda: os.uname_result(

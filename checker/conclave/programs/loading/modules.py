@@ -19,10 +19,10 @@ from conclave.actors.import_draws import is_stdlib
 from conclave.actors.rewriting import HIDDEN
 from conclave.actors.sandbox import Retuned, restart_watchdog, without_collector
 from conclave.programs.identity.journal import Change, Journal
-from conclave.programs.loading import kernel, library, stand_ins
+from conclave.programs.loading import kernel, library, stand_ins, versions
 from conclave.programs.loading.at_import import ImportMachine, answering
 from conclave.programs.loading.code import compile_file, is_installed
-from conclave.programs.loading.compiled import Admitted, CompiledPackages, NotVirtual, is_dispensable, refuse_client
+from conclave.programs.loading.compiled import Admitted, CompiledPackages, NotVirtual, is_dispensable
 from conclave.programs.loading.importer import Importer
 from conclave.programs.machine import gaps
 from conclave.programs.machine.console import CONSOLE
@@ -38,6 +38,8 @@ class Modules:
     def __init__(self, path: Sequence[str], harmless: Sequence[str]) -> None:
         self.journal = Journal()
         self.compiled = CompiledPackages(harmless)
+        self.notes: set[str] = set()
+        """What the user should know about the libraries."""
         self.owner: Any = None
         self.has_run = self.was_observed = False
         """Whether the owner has run, and whether any code has only looked, since ``owner.changes`` was taken."""
@@ -120,7 +122,7 @@ class Modules:
     def _load(self, original: Any, spec: Any) -> Any:
         """Load a module that the machinery has found: for all processes if possible."""
         name = spec.name
-        refuse_client(name)
+        self.compiled.refuse_client(name)
         is_own = self._is_own(spec)
         if is_own and self._is_sharing:
             raise Impure  # a library that imports a module of one process cannot be shared
@@ -144,7 +146,7 @@ class Modules:
             raise
 
         if name in library.ADJUSTMENTS and _has_file(spec):
-            library.ADJUSTMENTS[name](module)
+            self.notes.update(versions.adjust(name, module, library.ADJUSTMENTS[name], self.sys.path))
         return module
 
     def is_checkers(self, name: str) -> bool:

@@ -25,7 +25,7 @@ def _records(directory: str, package: str | None) -> tuple[str, ...]:
 
 
 @cache
-def _version(package: str, directories: tuple[str, ...]) -> str | None:
+def installed_version(package: str, directories: tuple[str, ...]) -> str | None:
     with kernel.guarded(None):
         found = importlib.metadata.distributions(name=package, path=list(directories))
         return next((distribution.version for distribution in found), None)
@@ -38,7 +38,7 @@ def _adjust_metadata(metadata: Any) -> None:
         return [directory.joinpath(name) for name in _records(str(directory.root), prepared.name)]
 
     def version(distribution_name: str) -> Any:
-        return _version(distribution_name, tuple(metadata.sys.path)) or exact_version(distribution_name)
+        return installed_version(distribution_name, tuple(metadata.sys.path)) or exact_version(distribution_name)
 
     exact_version = metadata.version
     metadata.version = version

@@ -15,10 +15,10 @@ from contextlib import suppress
 from traceback import walk_stack
 from typing import Any
 
-from conclave.language.diagnostics.source_positions import LIBRARY_DIRS
+from conclave.programs.machine import pids
 from conclave.programs.machine.clock import TIME
 from conclave.programs.machine.packets import FileCall, FileResult
-from conclave.programs.machine.real_files import USUAL, RealFiles, is_below
+from conclave.programs.machine.real_files import INSTALLED, USUAL, RealFiles, is_below
 from conclave.programs.machine.scheduler import Machine, current, of_process, refuse
 from conclave.programs.machine.volume import Caller, Content, Crossing, Unread, Unsupported, Volume, os_error
 from conclave.programs.program import SHARED_PARTY, shared_directory
@@ -97,7 +97,7 @@ class FileSystem:
         self.home = home_of(cls)
         self.mount = mount_of(cls)
         self._party: int | None = values.get(SHARED_PARTY)
-        real = RealFiles([*own_directories(cls), *LIBRARY_DIRS], [*USUAL, self.mount or "/"], given)
+        real = RealFiles([*own_directories(cls), *INSTALLED], [*USUAL, self.mount or "/"], given)
         self.volume: Volume = _PrivateVolume(real, self.mount)
         self._power_on()
 
@@ -164,6 +164,8 @@ class FileSystem:
         is_shared, target = place
         if is_shared:
             return self._call_shared(name, (target, *arguments), waits)
+        if isinstance(target, str) and target.startswith("/proc"):
+            target = pids.outside_of_proc(target, name)
         try:
             return self.volume.call(_caller(name), name, target, *arguments)
         except Unsupported as unsupported:
@@ -178,7 +180,7 @@ class FileSystem:
 
         # The frame that a finalizer interrupts may have pending values, which no state would show.
         if not waits or machine.running is None or _is_finalizing():
-            if name not in _WITHOUT_RESULT:
+            if name not in _WITHOUT_RESULT and name != pids.REGISTER:
                 where = "a finalizer" if _is_finalizing() else "a property"
                 _refuse(f"reads the shared directory in {where}", "close files explicitly, and keep what is read")
             self.is_client = True

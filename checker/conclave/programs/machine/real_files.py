@@ -6,7 +6,12 @@ import os
 import posixpath
 import stat
 from collections.abc import Iterable, Mapping
+from zoneinfo import TZPATH
 
+from conclave.language.diagnostics.source_positions import LIBRARY_DIRS
+
+INSTALLED = (*LIBRARY_DIRS, *filter(os.path.isdir, dict.fromkeys([*TZPATH, "/usr/share/zoneinfo"])))
+"""The real directories that every process sees: the libraries and the time zones."""
 NULL = "/dev/null"
 USUAL = ("/dev", "/run/lock", "/tmp", "/var/lib", "/var/lock", "/var/log", "/var/run", "/var/tmp")
 _DIRECTORY = stat.S_IFDIR | 0o755

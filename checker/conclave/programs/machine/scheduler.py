@@ -14,6 +14,7 @@ from inspect import CO_OPTIMIZED
 from itertools import chain, count
 from operator import attrgetter
 from threading import get_ident
+from traceback import walk_tb
 from types import FrameType
 from typing import Any, NoReturn
 
@@ -338,7 +339,8 @@ class using:
 
 def _report_unraisable(details: Any, report: Callable[[Any], object] = sys.unraisablehook) -> None:
     """A finalizer of any name, as in ``__del__ = close``, is stopped when it runs after the end of its process."""
-    if not isinstance(details.exc_value, StepAborted):
+    is_of_program = any(f"{HIDDEN}rewritten" in frame.f_globals for frame, _ in walk_tb(details.exc_traceback))
+    if not isinstance(details.exc_value, StepAborted | GreenletExit) and (is_alive() or not is_of_program):
         report(details)
 
 
@@ -366,7 +368,8 @@ def caught(held: list[Any], depth: int) -> None:
     error = sys.exception()
     held[depth:] = [error]
     if error is not None and Machine.current is not None:
-        Machine.current.caught.append(error)
+        if not isinstance(error, SystemExit):  # a report names the line of an exit
+            Machine.current.caught.append(error)
         Machine.current.is_quiet = False
         notice_exception()
 

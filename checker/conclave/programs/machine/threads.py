@@ -15,6 +15,8 @@ _ADDRESS = "0x7f0000000000"
 """What the text of a lock shows. The real address would make equal states differ."""
 _STARTING = {"Thread.start", "Thread._bootstrap_inner"}
 """These use an event of their own."""
+_PROBES = "tests whether a lock is held"
+"""A feature of the world."""
 
 
 def _limit(blocking: bool, timeout: Any) -> Any:
@@ -37,6 +39,18 @@ def _may_switch() -> None:
     machine = Machine.current
     if machine is not None and machine.is_preemptible and len(machine.threads) > 1 and not _is_internal():
         machine.may_preempt()
+
+
+def _note_probe() -> None:
+    """Called when code can tell whether a lock is held. Without that, a switch while it is shows nothing new."""
+    machine = Machine.current
+    if machine and machine.process and machine.process.setting("preemptions") and not _is_internal():
+        machine.world.use(_PROBES)
+
+
+def _may_switch_while_held() -> None:
+    if Machine.current is not None and _PROBES in Machine.current.world.features:
+        _may_switch()
 
 
 def _is_internal() -> bool:
@@ -64,19 +78,25 @@ class Lock:
 
     def acquire(self, blocking: bool = True, timeout: Any = -1) -> bool:
         limit = _limit(blocking, timeout)
+        if limit is not None:
+            _note_probe()
         _may_switch()
         if self._is_locked and not current().wait(lambda: not self._is_locked, limit):
             return False
         self._is_locked = True
+        _may_switch_while_held()
         return True
 
     def release(self) -> None:
+        _may_switch_while_held()
         if not self._is_locked:
             raise RuntimeError("release unlocked lock")
         self._is_locked = False
         _may_switch()
 
     def locked(self) -> bool:
+        _note_probe()
+        _may_switch_while_held()
         return self._is_locked
 
     def __repr__(self) -> str:
@@ -100,14 +120,18 @@ class RLock:
 
     def acquire(self, blocking: bool = True, timeout: Any = -1) -> bool:
         limit = _limit(blocking, timeout)
+        if limit is not None:
+            _note_probe()
         _may_switch()
         if self._count and not self._is_owned() and not current().wait(lambda: not self._count, limit):
             return False
         self._owner = get_ident()
         self._count += 1
+        _may_switch_while_held()
         return True
 
     def release(self) -> None:
+        _may_switch_while_held()
         if not self._is_owned():
             raise RuntimeError("cannot release un-acquired lock")
         self._count -= 1
@@ -116,6 +140,8 @@ class RLock:
             _may_switch()
 
     def locked(self) -> bool:
+        _note_probe()
+        _may_switch_while_held()
         return bool(self._count)
 
     def _is_owned(self) -> bool:

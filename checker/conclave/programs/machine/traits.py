@@ -19,7 +19,7 @@ _HASH_IN_VIEWS = "hash in views"
 CLOCKS_AGREE = "wall clocks agree within microseconds, and that of node 0 is the earliest (see skew=)"
 """The assumption about programs that read the wall clock without skew."""
 _HOUR = 3600
-_FIRST_PID = 1000
+FIRST_PID = 1000
 _HASH_BITS = 64
 
 
@@ -51,7 +51,7 @@ def uptime_offset(machine: Machine) -> int:
 def getpid() -> int:
     machine = of_process()
     process = machine.process
-    first: int = _FIRST_PID + process.me
+    first: int = FIRST_PID + process.me
 
     # The standard library only asks whether it has been forked. Counting lives for that would multiply the states.
     module = sys._getframe(1).f_globals.get("__name__", "")

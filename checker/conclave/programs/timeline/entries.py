@@ -198,6 +198,11 @@ class _Builder:
         if moment.outcome.failure is not None:
             raised = raised[:-1]
             self._add_failure(moment)
+        elif (status := _exit_status(moment)) is not None and (status or standing is not None):
+            ending = self._add(moment, _LAST, moment.process, f"exits with status {status}" if status else "exits")
+            ending.standing = standing
+            standing = None
+        raised = [one for one in raised if one.name != "SystemExit"]
 
         caught = None
         if raised:
@@ -624,6 +629,14 @@ def _commute(earlier: Entry, arrival: Entry) -> bool:
     if earlier.standing is None or arrival.standing is None:
         return True
     return earlier.standing.leader == earlier.process and arrival.standing.leader == arrival.process
+
+
+def _exit_status(moment: Moment) -> int | None:
+    """Return the status of a process that ends in a move."""
+    after = moment.outcome.after if moment.outcome else None
+    if after is None or moment.local is None or moment.local.machine.exit_status is not None:
+        return None
+    return after.machine.exit_status
 
 
 def _closes(letter: Letter) -> bool:

@@ -6,6 +6,7 @@ each kind, the first after each fault, and the last before each fault, a leader'
 """
 
 import re
+from collections import Counter
 from collections.abc import Collection, Hashable, Sequence
 from itertools import groupby
 
@@ -14,6 +15,7 @@ from conclave.runs.timeline import Entry
 _SHORT = 12
 """A timeline of up to so many entries is shown in full."""
 _VERY_LONG = 200
+_FEW_PAYLOADS = 4
 _VARYING = re.compile(r"<[^<>]* s>|[0-9a-f]{4}…|b['\"].*\\x.*|\d+(\.\d+)?")
 """Matches what may differ from round to round: times, random ids, binary data, and numbers."""
 
@@ -25,7 +27,7 @@ def fold(entries: Sequence[Entry], nodes: int, singled_out: Collection[Entry]) -
 
     # A small number may be a node or an answer. In a very long run, it is rather the first value of a counter.
     telling = max(nodes, 2) if len(entries) < _VERY_LONG else 1
-    kinds = [_kind_of(entry, telling) for entry in entries]
+    kinds = _by_lines(entries, [_kind_of(entry, telling) for entry in entries])
     turns = {entry.process: entry for entry in entries if entry.standing is not None}
     anchors = {*turns.values(), entries[-1]}
     shown = {entry for entry in entries if entry in singled_out or entry.is_fault or entry.is_error} | anchors
@@ -49,6 +51,16 @@ def fold(entries: Sequence[Entry], nodes: int, singled_out: Collection[Entry]) -
         stretch = list(group)
         for entry in stretch:
             entry.is_folded = not is_shown and len(stretch) > 1  # a fold takes a line itself
+
+
+def _by_lines(entries: Sequence[Entry], kinds: Sequence[Hashable]) -> list[Hashable]:
+    """If the same lines of code run with many different payloads, these tell nothing, and the lines are the kind."""
+    places = [(entry.process, entry.peers, entry.direction, entry.position, entry.standing) for entry in entries]
+    payloads = Counter(place for place, _ in set(zip(places, kinds, strict=True)))
+    return [
+        (place, frozenset(entry.lines)) if payloads[place] > _FEW_PAYLOADS else kind
+        for entry, place, kind in zip(entries, places, kinds, strict=True)
+    ]
 
 
 def _resumes(previous: Entry, entry: Entry) -> bool:

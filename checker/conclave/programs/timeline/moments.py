@@ -138,7 +138,7 @@ class Standings:
     def of(self, state: State, node: int) -> Standing:
         model = self._model
         local = model._tables.numbering.states[state[self._actor][node]]
-        if local.is_running and model._constants.has_timed_views:
+        if local.is_running and local.machine.exit_status is None and model._constants.has_timed_views:
             model.load(state)
             with suppress(ModelFault):
                 return Standing(model.leader_of(node), model.term_of(node))

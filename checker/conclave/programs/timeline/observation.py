@@ -374,7 +374,7 @@ class _Watch:
             own = {k: v for k, v in frame.f_locals.items() if k.isidentifier() and not k.startswith(HIDDEN)}
             variables = self._quietly(lambda: _flattened(self._process, own)) or {}
             variables = _with_times(self._process, variables, self._moment.milliseconds)
-        message = self._quietly(lambda: str(error).partition("\n")[0]) or ""
+        message = self._quietly(lambda: " ".join(str(error).split())) or ""
         self._note.raised.append(Raised(name, message, position, variables))
 
     def _look_for_turn(self) -> None:

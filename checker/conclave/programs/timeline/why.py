@@ -13,6 +13,7 @@ from conclave.language.model import RuleAction, State
 from conclave.language.properties import Property
 from conclave.language.rules import RuleKind, Timing
 from conclave.language.steps import Argument, Step
+from conclave.programs.leaderless import LEADER_WITHIN, LeaderlessSystem
 from conclave.programs.timeline.faults import describe_fault
 from conclave.programs.timeline.moments import Moment, Standings, moments_of, system_of, ticks_of, times_of
 from conclave.programs.timeline.payloads import Payloads, with_short_ids
@@ -33,6 +34,8 @@ _ARMED = {"lose_segment": "loses a TCP segment", "preemption": "has a thread pre
 def explain_invariant(trace: Trace, prop: Property) -> str:
     model = system_of(trace)
     moments = moments_of(trace)
+    if prop.name == LEADER_WITHIN and isinstance(model, LeaderlessSystem):
+        return _explain_leaderless(trace, model)
     standings = Standings(model)
     final = standings.in_state(trace.states[-1])
     leaders = [node for node, standing in enumerate(final) if standing.leader == node]
@@ -69,6 +72,12 @@ def explain_invariant(trace: Trace, prop: Property) -> str:
 
     text = printable(with_short_ids("; ".join(clauses)))
     return f"{text[0].upper()}{text[1:]}." if text else ""
+
+
+def _explain_leaderless(trace: Trace, model: LeaderlessSystem) -> str:
+    limit = format_seconds(model._constants.leader_within or 0)
+    end = format_seconds(times_of(trace)[-1])
+    return f"By {end}, no node has led for more than {limit}, and no fault has happened in that time."
 
 
 def _describe(trace: Trace, fault: Moment, moments: Sequence[Moment]) -> str:
@@ -159,6 +168,9 @@ def in_seconds(text: str, trace: Trace) -> str:
 
     def time(number: str) -> str:
         return format_seconds(times[min(int(number), len(times) - 1)])
+
+    if system_of(trace).__is_lock__():
+        text = text.replace("the live nodes do not agree on one live leader permanently", "no node leads again")
 
     replacements = {
         r"\bsteps? \d+(?: (?:to|and) \d+)? repeats? forever": lambda match: "the loop repeats forever",

@@ -1,0 +1,58 @@
+"""Adds to a result what the worlds of its programs have shown: what its properties mean, and what stands in the way."""
+
+import math
+import os
+from collections.abc import Sequence
+from dataclasses import replace
+
+from conclave.base.deadline import Cause
+from conclave.programs.machine.scheduler import is_users
+from conclave.programs.model import ProgramSystem
+from conclave.programs.world import World
+from conclave.runs.verdict import Outcome, Run
+from conclave.specs.election import ABOUT_FOLLOWERS
+
+LOCK_NOTE = (
+    "leader never names another node, as with a lock: recovery means that some node leads again, "
+    "and agreement that one leads. If all nodes have to know the leader, write announces = True"
+)
+_ROUND_TICKS = (1000, 500, 100, 50, 10)
+_MANY_TICKS = 50
+"""A tick is tiny if the longest duration has so many."""
+_LEAST_GAIN = 5
+
+
+def with_remarks(result: Run, worlds: Sequence[World]) -> Run:
+    models = [verdict.trace.model for verdict in result.verdicts if verdict.trace is not None]
+    worlds = [*worlds, *(model._constants.world for model in models if isinstance(model, ProgramSystem))]
+    notes = sorted({note for world in worlds for note in world.notes})
+
+    assert isinstance(result.model, ProgramSystem)
+    is_lock = result.model._constants.may_be_lock and not any(world.has_followers for world in worlds)
+    if is_lock and any(verdict.property in ABOUT_FOLLOWERS for verdict in result.verdicts):
+        notes.append(LOCK_NOTE)
+
+    advice = "" if result.model.tick_ms else describe_tiny_tick(min(worlds, key=lambda world: world.tick))
+    verdicts = (
+        replace(verdict, reason=f"{verdict.reason}. {advice}")
+        if advice and verdict.outcome is Outcome.UNKNOWN and verdict.cause in (Cause.TIME, Cause.MEMORY)
+        else verdict
+        for verdict in result.verdicts
+    )
+    return replace(result, verdicts=tuple(verdicts), notes=(*result.notes, *notes))
+
+
+def describe_tiny_tick(world: World) -> str:
+    """Name the duration that makes the tick tiny, and a coarser tick; nothing if the tick is not to blame."""
+    longest = max(world.longest_duration().length, world.memory)
+    coarse = next((tick for tick in _ROUND_TICKS if _LEAST_GAIN * world.tick <= tick <= longest), 0)
+    odd = [length for length in world.places if coarse and length % coarse]
+    if longest < _MANY_TICKS * world.tick or not odd:
+        return ""
+
+    culprit = min(odd, key=lambda length: math.gcd(length, coarse))
+    stack = world.places[culprit]
+    own = [place for place in stack if is_users(place.file)]
+    lines = [f"{os.path.basename(place.file)}:{place.line}" for place in dict.fromkeys([*stack[:1], *own[:1]])]
+    cause = f"a duration of {culprit / 1000:g} s ({', called from '.join(lines) or 'in a store'})"
+    return f"A tick is only {world.tick / 1000:g} s, because of {cause}; round the waits up with tick_ms={coarse}"
