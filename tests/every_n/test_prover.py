@@ -32,6 +32,7 @@ from conclave.models.zookeeper import Zookeeper
 from conclave.specs.election import uniqueness
 from tests.every_n import false_claims
 from tests.every_n import small_models as small
+from tests.every_n.test_diagnosis import explained
 from tests.models import mutants_randomized
 from tests.random_cases import is_full, large
 
@@ -233,7 +234,7 @@ def test_guessing_ends_at_its_limit_with_a_state_to_rule_out(monkeypatch: pytest
     prover = InvariantProver(ChangRoberts())
     gap = prover.prove(uniqueness)
     assert isinstance(gap, ProofGap)
-    assert prover.describe_cti(uniqueness, gap)
+    assert explained(ChangRoberts(), gap).example.feature
 
 
 def test_a_proof_uses_the_stated_lemmas() -> None:

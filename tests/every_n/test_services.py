@@ -27,6 +27,7 @@ from conclave.models.promotion import Promotion
 from conclave.models.redlock import Redlock
 from conclave.models.sentinel import Kind, Sentinel
 from conclave.specs.election import uniqueness
+from tests.every_n.test_diagnosis import explained
 from tests.every_n.waiting_lines import WaitingLines
 from tests.random_cases import large
 
@@ -110,7 +111,7 @@ def test_a_state_that_lemmas_have_to_exclude_names_parties() -> None:
     prover = InvariantProver(ClockJumps())
     gap = prover.prove(uniqueness)
     assert isinstance(gap, ProofGap)
-    assert "holder[store " in prover.describe_cti(uniqueness, gap)
+    assert "store 0" in str(explained(ClockJumps(), gap).example.before)
 
 
 def test_no_lemmas_are_guessed_for_queues() -> None:

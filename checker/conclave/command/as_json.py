@@ -6,6 +6,7 @@ from conclave.base.errors import Position
 from conclave.base.version import VERSION
 from conclave.language.diagnostics.warnings import ModelWarning
 from conclave.runs.election_properties import unclaimed_among
+from conclave.runs.failed_proof import FailedProof
 from conclave.runs.probabilistic_results import Chances, Value, format_exact
 from conclave.runs.trace import Trace
 from conclave.runs.verdict import Bound, Cost, Run, Statistics, Verdict
@@ -64,6 +65,20 @@ def warning_as_dict(warning: ModelWarning) -> dict[str, Any]:
     return {"kind": warning.kind, "problem": warning.problem, "remedy": warning.remedy, "position": position}
 
 
+def _failed_proof_as_dict(proof: FailedProof) -> dict[str, Any]:
+    example = proof.example
+    return {
+        "failures": dict(proof.failures),
+        "n": example.nodes,
+        "before": example.before,
+        "step": example.step,
+        "lines": [position_as_dict(position) for position, _ in example.lines],
+        "after": example.after,
+        "confirmed": example.is_confirmed,
+        "feature": example.feature,
+    }
+
+
 def verdict_as_dict(verdict: Verdict) -> dict[str, Any]:
     data: dict[str, Any] = {
         "verdict": verdict.outcome.value,
@@ -90,6 +105,8 @@ def verdict_as_dict(verdict: Verdict) -> dict[str, Any]:
 
     if verdict.reason:
         data["reason"] = verdict.reason
+    if verdict.failed_proof is not None:
+        data["failed_proof"] = _failed_proof_as_dict(verdict.failed_proof)
     if verdict.beyond:
         data["beyond"] = verdict.beyond
     if verdict.why:

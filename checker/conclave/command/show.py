@@ -41,6 +41,7 @@ def show_run(result: Run, everything: bool = False, diagram: bool = False, print
 
     verdicts = verdicts_text(result)
     traces = violations_text([*shown, *reached], everything, diagram)
+    traces = PARAGRAPH.join(filter(None, [traces, *map(_failed_proof_text, result.verdicts)]))
     footer = [_hidden_traces_hint(violated, shown)]
     if witnesses != reached:
         footer.append("add --all to see the run to each state that is reached\n")
@@ -60,6 +61,15 @@ def show_run(result: Run, everything: bool = False, diagram: bool = False, print
 
         print()
         show_chances(result.chances)
+
+
+def _failed_proof_text(verdict: Verdict) -> str:
+    if verdict.failed_proof is None:
+        return ""
+    from conclave.reports.failed_proof import failed_proof_text
+
+    heading = colorize(f"{verdict.property}: no proof found", verdict.outcome)
+    return f"{heading}\n{failed_proof_text(verdict.failed_proof, terminal_width() or 120)}"
 
 
 def _hidden_traces_hint(violated: Sequence[Verdict], shown: Sequence[Verdict]) -> str:

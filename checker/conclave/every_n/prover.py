@@ -15,7 +15,6 @@ from conclave.every_n.invariants.lemmas import CandidateLemmas, Lemma
 from conclave.every_n.invariants.predicates import PredicateSet, predicate_sets
 from conclave.every_n.invariants.proof import Proof, ProofGap, infer_invariant, prove_by_voting, prove_first
 from conclave.every_n.invariants.samples import sample_instances
-from conclave.every_n.invariants.small_instance import describe_example
 from conclave.every_n.invariants.structures import SampledStates
 from conclave.every_n.translation.declarations import vocabulary_of
 from conclave.every_n.translation.evidence import PredicateFormula
@@ -101,11 +100,6 @@ class InvariantProver:
         if not lemmas:
             return []
         return [*lemmas, *self._history_lemmas]
-
-    def describe_cti(self, function: Callable[[Any], bool], gap: ProofGap) -> str:
-        """Describe a state that further lemmas must exclude. The text is empty if none is found with few nodes."""
-        lemmas = [] if gap.step.is_first else [self._goal(function), *self._stated_lemmas(function)]
-        return describe_example(self._rules, gap.violation, lemmas) or ""
 
     def inexact_position(self, gap: ProofGap) -> Position | None:
         """Return a place in the failing step that depends on a count whose exact value the formulas lack."""

@@ -3,6 +3,7 @@
 from functools import partial
 
 from conclave.base.numerals import in_units
+from conclave.reports.failed_proof import failed_proof_markup
 from conclave.reports.flow import MessageFlow, idle_steps, message_flow, routine_steps
 from conclave.reports.markup import EMPTY, Markup, element, embedded_json, join
 from conclave.reports.page import paragraph
@@ -81,6 +82,8 @@ def evidence_body(
         trace_view = element("p", "The run is the same as for ", same_run, ".")
     elif verdict.trace is not None:
         trace_view = trace_player(verdict.trace, f"{section_id}-data", trace_caption(verdict), explorer)
+    elif verdict.failed_proof is not None:
+        trace_view = failed_proof_markup(verdict.failed_proof)
 
     return join(
         [

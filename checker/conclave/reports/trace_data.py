@@ -2,116 +2,24 @@
 
 from __future__ import annotations
 
-import inspect
-import sys
-from collections.abc import Sequence
-from dataclasses import dataclass
-from functools import lru_cache
-from types import CodeType, FrameType
 from typing import Any
 
-from conclave.base.annotations import own_members
-from conclave.base.errors import Position
-from conclave.language.model import Model, RuleAction
 from conclave.reports.flow import MessageFlow
 from conclave.reports.sequence.frame import arrow_tooltip
 from conclave.reports.state_table import StateTable
 from conclave.runs.arrows import Arrow
-from conclave.runs.subject import subject_of
+from conclave.runs.executed_lines import LineTracer, MethodSource
 from conclave.runs.trace import TraceStep
 from conclave.runs.trace_text import (
     describe_loop,
     doc_summary,
     format_content,
-    format_position,
     format_send,
     format_step,
     format_step_kind,
     printable,
     short_node_name,
 )
-
-
-@dataclass(frozen=True)
-class MethodSource:
-    """The dedented source of a method, which starts at line ``first`` of ``file``."""
-
-    name: str
-    file: str
-    first: int
-    lines: tuple[str, ...]
-
-    def as_data(self) -> dict[str, Any]:
-        place = format_position(Position(self.file, self.first, 1))
-        return {"place": place, "name": self.name, "first": self.first, "lines": self.lines}
-
-
-class LineTracer:
-    """Re-executes steps under ``sys.settrace`` to record the model's lines."""
-
-    def __init__(self, model: Model) -> None:
-        self._subject = subject_of(model)
-        self._methods = _method_sources(self._subject.source_classes())
-
-    def executed_lines(self, step: TraceStep) -> dict[MethodSource, set[int]]:
-        """Return the lines that a step executed by method, in order of entry; none for link steps or without source."""
-        if step.rule.action is not RuleAction.METHOD or step.rule.function is None:
-            return {}
-
-        by_method: dict[MethodSource, set[int]] = {}
-        for file, line in self._record_lines(step, inspect.unwrap(step.rule.function).__code__):
-            enclosing = [m for m in self._methods if m.file == file and m.first <= line < m.first + len(m.lines)]
-            if enclosing:
-                innermost = min(enclosing, key=lambda method: len(method.lines))
-                by_method.setdefault(innermost, set()).add(line)
-        return by_method
-
-    def _record_lines(self, step: TraceStep, start: CodeType) -> dict[tuple[str, int], None]:
-        """Return the lines of the rule and of the model code that it calls directly, in order of first execution."""
-        files = {method.file for method in self._methods}
-        seen: dict[tuple[str, int], None] = {}
-        traced: set[FrameType] = set()
-
-        def trace_function(frame: FrameType, event: str, argument: Any) -> Any:
-            code = frame.f_code
-            if event == "call":
-                # Only a rule is the start of its step. Handlers and threads are called from a runtime.
-                is_called = frame.f_back in traced or not self._subject.has_editable_rules
-                if code is not start and not (is_called and code.co_filename in files):
-                    return None
-                traced.add(frame)
-            elif event == "line":
-                seen.setdefault((code.co_filename, frame.f_lineno))
-            return trace_function
-
-        with self._subject.prepared_step(step) as execute:
-            previous = sys.gettrace()  # a debugger or a coverage tool may be tracing
-            sys.settrace(trace_function)
-            try:
-                execute()
-            finally:
-                sys.settrace(previous)
-        return seen
-
-
-def _method_sources(classes: Sequence[type]) -> list[MethodSource]:
-    """Return the source of each method of the classes and their bases, excluding Conclave's base classes."""
-    bases = dict.fromkeys(base for cls in classes for base in cls.__mro__ if base not in Model.__mro__)
-    own = (base for base in bases if not base.__module__.startswith(("conclave.actors.", "conclave.programs.")))
-    functions = (value for base in own for value in own_members(base).values() if inspect.isfunction(value))
-    return list(filter(None, map(method_source, functions)))
-
-
-@lru_cache(maxsize=1000)
-def method_source(function: Any) -> MethodSource | None:
-    try:
-        lines, first = inspect.getsourcelines(inspect.unwrap(function))
-    except (OSError, TypeError):
-        return None
-
-    margin = min((len(line) - len(line.lstrip()) for line in lines if line.strip()), default=0)
-    text = tuple(line.rstrip("\n")[margin:] for line in lines)
-    return MethodSource(function.__name__, inspect.unwrap(function).__code__.co_filename, first, text)
 
 
 def trace_data(flow: MessageFlow, is_whole: bool = False) -> dict[str, Any]:

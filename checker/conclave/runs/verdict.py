@@ -28,6 +28,7 @@ from conclave.runs.subject import subject_of
 from conclave.runs.trace import Trace
 
 if TYPE_CHECKING:
+    from conclave.runs.failed_proof import FailedProof
     from conclave.runs.probabilistic_results import Chances
 
 
@@ -98,6 +99,8 @@ class Verdict:
     """The open size that would need more capacity than there can be, if that is the cause."""
     is_met_initially: bool = False
     """Whether the property is vacuous because its goal is true in every initial state."""
+    failed_proof: FailedProof | None = None
+    """Where a proof for every number of nodes fails, if a small instance shows it."""
 
     def __post_init__(self) -> None:
         cause = None

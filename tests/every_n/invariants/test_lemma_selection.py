@@ -12,6 +12,7 @@ from conclave.every_n.prover import InvariantProver
 from conclave.every_n.translation.transitions import translate_rules
 from conclave.models.ring import Ring
 from conclave.specs.election import uniqueness
+from tests.every_n.test_diagnosis import explained
 
 
 @pytest.mark.full
@@ -31,4 +32,4 @@ def test_a_state_with_few_nodes_ends_the_search(monkeypatch: pytest.MonkeyPatch)
     prover = InvariantProver(Ring(restarts=1, crashes=1))
     found = prover.prove(uniqueness)
     assert isinstance(found, ProofGap)
-    assert "leader[1] is 1" in prover.describe_cti(uniqueness, found)  # also where messages carry sets
+    assert explained(Ring(restarts=1, crashes=1), found).example.is_confirmed  # also where messages carry sets

@@ -26,10 +26,12 @@ CANDIDATES_PER_CTI = 12
 
 @dataclass(frozen=True)
 class ProofGap:
-    """The point at which a proof fails: a step that may violate a lemma."""
+    """The point at which a proof fails: a step that may violate a lemma, although the lemmas ``proved`` hold."""
 
     step: GuardedTransition
     lemma: Lemma
+    rules: TranslatedRules
+    proved: Sequence[Lemma]
 
     @property
     def violation(self) -> list[Term]:
@@ -109,7 +111,7 @@ def _strengthen(lemmas: list[Lemma], candidates: CandidateLemmas, instance: Smal
         if step is None:
             worklist.pop(0)
         elif worklist[0] is lemmas[0]:
-            return ProofGap(step, lemmas[0])
+            return ProofGap(step, lemmas[0], instance.rules, lemmas)
         else:
             candidates.reject(worklist[0])
             lemmas.remove(worklist[0])
@@ -186,7 +188,7 @@ def prove_inductive(
         with closing(shared_map(premises, obligations)) as results:
             for (lemma, step), positions in zip(obligations, results, strict=True):
                 if positions is None:
-                    return ProofGap(step, lemma)
+                    return ProofGap(step, lemma, rules, lemmas)
                 used = proof[lemma][step] = [known[k] for k in positions]
                 worklist += [other for other in used if other not in worklist]
     return proof

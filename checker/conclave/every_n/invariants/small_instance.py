@@ -101,7 +101,7 @@ class SmallInstance:
         for leaf in self.rules.leaves.values():
             if leaf in self.rules.identifiers:
                 continue
-            ranges = [self._values(kind.sort, kind) for kind in leaf.keys]
+            ranges = [self.values(kind.sort, kind) for kind in leaf.keys]
             if prod(map(len, ranges)) > MAX_ENTRIES:
                 continue
             for keys in product(*ranges):
@@ -120,6 +120,18 @@ class SmallInstance:
         if check(self._solver, *assumptions) == z3.sat:
             none_value = self._solver.model().eval(NIL, True)
         return [(place, NIL if value.eq(none_value) else value) for place, value in changed]
+
+    def may_violate(self, step: GuardedTransition, lemma: Lemma, assumed: Sequence[Lemma]) -> bool:
+        """Return whether Z3 finds a counterexample to induction in time."""
+        return bool(self._check(self._violation(step, lemma, assumed), assumed, RLIMIT) == z3.sat)
+
+    def solver_with(self, step: GuardedTransition, lemma: Lemma, assumed: Sequence[Lemma]) -> Any:
+        """Return a new solver whose solutions are the counterexamples to induction."""
+        solver = z3.SimpleSolver()
+        solver.set("rlimit", 5 * RLIMIT)
+        solver.add(*self._violation(step, lemma, assumed), *self._assume(assumed))
+        solver.add(self._solver.assertions())
+        return solver
 
     def core(self, step: GuardedTransition, lemma: Lemma, assumed: Sequence[Lemma]) -> Sequence[Lemma] | None:
         """Return a subset of ``assumed`` under which ``step`` preserves ``lemma``, or None if Z3 finds none in time."""
@@ -191,7 +203,7 @@ class SmallInstance:
             yield self._ground(formula)
             for term in subterms(formula):
                 if z3.is_const(term) and z3.is_array(term) and term.decl().kind() == z3.Z3_OP_UNINTERPRETED:
-                    yield z3.Or([term == value for value in self._values(term.sort())])
+                    yield z3.Or([term == value for value in self.values(term.sort())])
 
     def _ground(self, formula: Term) -> Term:
         return self._expand(z3.substitute(formula, *self._sizes))
@@ -227,13 +239,13 @@ class SmallInstance:
             if name == str(MAJORITY):
                 yield [*map(z3.IntVal, range(len(finite_majorities(self._nodes))))]
             else:
-                yield self._values(sort, self.rules.vocabulary.kinds[name] if sort == z3.IntSort() else None)
+                yield self.values(sort, self.rules.vocabulary.kinds[name] if sort == z3.IntSort() else None)
 
-    def _values(self, sort: Any, kind: ScalarKind | None = None) -> list[Term]:
+    def values(self, sort: Any, kind: ScalarKind | None = None) -> list[Term]:
         """Return the values of a sort. Integers are nodes by default; an undeclared ``kind`` has all numbers in use."""
         if sort.kind() == z3.Z3_ARRAY_SORT:
             sets = [z3.K(sort.domain(), FALSE)]
-            for element in self._values(sort.domain()):
+            for element in self.values(sort.domain()):
                 sets += [z3.Store(subset, element, TRUE) for subset in sets]
             return sets
         if sort != z3.IntSort():

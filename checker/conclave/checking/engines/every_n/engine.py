@@ -11,6 +11,7 @@ from conclave.base.deadline import Cause, GaveUp, interruptible
 from conclave.base.errors import ConclaveError, ModelMistake, UsageError
 from conclave.base.shared_work import sharing_work
 from conclave.checking.engine import Engine, PortfolioRole, timed_run
+from conclave.checking.engines.every_n.failed_proofs import with_diagnosis
 from conclave.checking.engines.every_n.small_instances import small_counterexamples, small_violations
 from conclave.checking.engines.every_n.termination import TerminationVerdicts
 from conclave.checking.engines.symbolic.engine import CERTIFICATE, cores_for_proofs, has_fitting_lemmas
@@ -108,13 +109,14 @@ class EveryNEngine(Engine):
         verdicts: list[Verdict] = []
         notes: list[str] = []
         certificates: dict[str, CertificateWriter] = {}
+        gaps: dict[str, ProofGap] = {}
         interrupted = False
         try:
             with interruptible(request.deadline), session():
                 if invariants:
                     prover = InvariantProver(request.model)
                     for invariant in invariants:
-                        verdict, proof_notes = _prove_invariant(prover, invariant, builder, request, certificates)
+                        verdict, proof_notes = _prove_invariant(prover, invariant, builder, request, certificates, gaps)
                         verdicts.append(verdict)
                         notes += proof_notes
 
@@ -143,6 +145,7 @@ class EveryNEngine(Engine):
                 _check_predicates(request)
             if not interrupted:
                 verdicts = _refute_unproved(request, verdicts)
+                verdicts = [with_diagnosis(request, verdict, gaps.get(verdict.property)) for verdict in verdicts]
         verdicts = _test_proofs(request, verdicts)
 
         path = request.option(CERTIFICATE)
@@ -264,8 +267,6 @@ def _describe_gap(prover: InvariantProver, prop: Property, gap: ProofGap) -> str
         subject = f'the lemma "{gap.lemma.description}"'
 
     reason = f"no proof found: step {gap.step.name} may violate {subject}, and no lemma rules this out"
-    if state := prover.describe_cti(prop.function, gap):
-        reason += f". Before the step: {state}; all else as it begins. If no run gets there, say why in a @lemma"
     if position := prover.inexact_position(gap):
         reason += f". {position} depends on a count, of which a proof knows only if it is 0, 1 or a majority"
     return reason
@@ -277,8 +278,9 @@ def _prove_invariant(
     builder: VerdictBuilder,
     request: Request,
     certificates: dict[str, CertificateWriter],
+    gaps: dict[str, ProofGap],
 ) -> tuple[Verdict, list[str]]:
-    """Return the verdict on an invariant, and notes on the lemmas that its proof uses. Add to ``certificates``."""
+    """Return the verdict on an invariant, and notes on the lemmas of its proof. Add to ``certificates`` or ``gaps``."""
     from conclave.every_n.invariants.proof import ProofGap
     from conclave.every_n.prover import LemmasNeeded
     from conclave.every_n.validation.errors import NotCovered, TranslationMismatch
@@ -294,6 +296,7 @@ def _prove_invariant(
     evidence: dict[str, Any] = {"seconds": time.perf_counter() - started}
 
     if isinstance(proof, ProofGap):
+        gaps[prop.name] = proof
         return builder.build(prop, Outcome.UNKNOWN, _describe_gap(prover, prop, proof), **evidence), []
 
     try:

@@ -1,0 +1,50 @@
+"""Adds a diagnosis to the verdict on a failed proof: a false lemma, or a counterexample to induction."""
+
+from __future__ import annotations
+
+from contextlib import suppress
+from dataclasses import replace
+from typing import TYPE_CHECKING
+
+from conclave.base.deadline import GaveUp, interruptible
+from conclave.base.numerals import plural
+from conclave.checking.engines.every_n.small_instances import small_counterexamples
+from conclave.language.diagnostics.source_positions import position_of
+from conclave.language.lemmas import lemmas_for, needs_history
+from conclave.runs.election_properties import normalize_property_name
+from conclave.runs.request import Request
+from conclave.runs.verdict import Outcome, Verdict
+
+if TYPE_CHECKING:
+    from conclave.every_n.invariants.proof import ProofGap
+
+
+def with_diagnosis(request: Request, verdict: Verdict, gap: ProofGap | None) -> Verdict:
+    """Return the verdict as it is if there is no gap, or if time runs out."""
+    from conclave.every_n.diagnosis.explanation import explain
+    from conclave.smt.solvers import session
+
+    if gap is None or verdict.outcome is not Outcome.UNKNOWN:
+        return verdict
+    if (blamed := _with_false_lemma(request, verdict)) is not None:
+        return blamed
+
+    prop = next(prop for prop in request.selection.states if prop.name == verdict.property)
+    with suppress(GaveUp), interruptible(request.deadline), session():
+        return replace(verdict, failed_proof=explain(request.model, prop, gap))
+    return verdict
+
+
+def _with_false_lemma(request: Request, verdict: Verdict) -> Verdict | None:
+    """No further lemma helps if a small instance violates one of those that are stated."""
+    model = request.model
+    names = [name for name in lemmas_for(model, verdict.property) if not needs_history(model, name)]
+    refuted = small_counterexamples(request, [normalize_property_name(name) for name in names])
+    for name in names:
+        refutation = refuted.get(normalize_property_name(name))
+        if refutation is not None and (trace := refutation.trace) is not None:
+            nodes = f"n={trace.model.parameters['n']}"
+            problem = f"the lemma {name} is violated for {nodes} in {plural(len(trace), 'step')}"
+            reason = f"no proof found: {problem}. To see the run, use {nodes} --engine explorer --property {name}"
+            return replace(verdict, reason=reason, position=position_of(getattr(type(model), name)))
+    return None
