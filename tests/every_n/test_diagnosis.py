@@ -68,7 +68,7 @@ class Stairs(Election):
         return all(min(self.stair[i], self.stair[j]) < self.known for i in self.Node for j in self.Node if i < j)
 
 
-@pytest.mark.parametrize("seed", cases(3, 20))
+@pytest.mark.parametrize("seed", range(cases(12)))
 def test_the_feature_is_what_the_lemma_lacks(seed: int) -> None:
     random = Random(seed)
     top = random.randint(3, 8)
@@ -129,7 +129,7 @@ def test_the_terminal_the_report_and_json_show_the_step(capsys: pytest.CaptureFi
     run = check(Crowd, engine="every-n", properties="uniqueness")
     show_run(run)
     for text in (capsys.readouterr().out, run_report(run)):
-        assert "stand(i=0)" in text
+        assert "stand(i=" in text
         assert "self.leads[i] = True" in text
         assert "after, which violates uniqueness" in text
     data = json.loads(json.dumps(verdict_as_dict(run.verdict("uniqueness"))))

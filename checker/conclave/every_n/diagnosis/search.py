@@ -74,16 +74,25 @@ def plausible_state(
     for node in roles:
         query.prefer([node == k for k in range(query.solution.eval(node, True).as_long() + 1)])
 
+    with query.tentatively():
+        _, best = min(_states_in_turn(query, parts, reachable), key=lambda pair: pair[0])
+    return best if query.require(and_(*(fact.formula for fact in best))) else None
+
+
+def _states_in_turn(
+    query: Narrowing, parts: Sequence[Part], reachable: ReachableFacts
+) -> Iterator[tuple[int, list[Fact]]]:
+    """Yield the smallest state after its number of impossible pairs, rule these out if possible, and repeat."""
     tried: set[Feature] = set()
     for _ in range(MAX_ROUNDS):
         with query.tentatively():
-            facts = [fact for fact in _smallest_state(query, parts) if reachable.states_with(fact)]
-        features = [feature for feature in reachable.features(facts, 2) if feature not in tried]
-        if not features:
-            break
-        tried.update(features)
-        query.prefer([not_(and_(*(fact.formula for fact in feature))) for feature in features])
-    return _smallest_state(query, parts)
+            facts = _smallest_state(query, parts)
+        pairs = list(reachable.features([fact for fact in facts if reachable.states_with(fact)], 2))
+        yield len(pairs), facts
+        if tried.issuperset(pairs):
+            return
+        query.prefer([not_(and_(*(fact.formula for fact in pair))) for pair in pairs if pair not in tried])
+        tried.update(pairs)
 
 
 def _smallest_state(query: Narrowing, parts: Sequence[Part]) -> list[Fact]:
