@@ -84,7 +84,7 @@ def run(args: argparse.Namespace) -> int:
         json.dump(table_as_dict(args.model, table), sys.stdout, indent=2)
         print()
     else:
-        with FaultDisplay(schedule.title, schedule.candidates, deadline) as display:
+        with FaultDisplay(schedule.title, schedule.candidates, deadline, schedule.has_outages) as display:
             table = schedule.run(deadline, display.show_row, display.show_status)
         display.show_end(table)
 
@@ -180,6 +180,8 @@ def _row_as_dict(row: FaultRow) -> dict[str, Any]:
         "never_enabled": list(row.never_enabled),
         "unknown": list(row.undecided),
         "reason": row.reason,
+        "swept": row.swept,
+        "without_leader": row.outage and row.outage.as_dict(),
         "command": row.command,
         "run": row.rendered.get(_JSON),
     }

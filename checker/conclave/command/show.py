@@ -42,6 +42,8 @@ def show_run(result: Run, everything: bool = False, diagram: bool = False, print
     verdicts = verdicts_text(result)
     traces = violations_text([*shown, *reached], everything, diagram)
     traces = PARAGRAPH.join(filter(None, [traces, *map(_failed_proof_text, result.verdicts)]))
+    if everything:
+        traces = PARAGRAPH.join(filter(None, [traces, _outage_text(result, diagram)]))
     footer = [_hidden_traces_hint(violated, shown)]
     if witnesses != reached:
         footer.append("add --all to see the run to each state that is reached\n")
@@ -70,6 +72,16 @@ def _failed_proof_text(verdict: Verdict) -> str:
 
     heading = colorize(f"{verdict.property}: no proof found", verdict.outcome)
     return f"{heading}\n{failed_proof_text(verdict.failed_proof, terminal_width() or 120)}"
+
+
+def _outage_text(result: Run, diagram: bool) -> str:
+    """Format the run with the longest time without a leader, unless a verdict has it."""
+    trace = result.outage.trace() if result.outage else None
+    if trace is None or any(verdict.trace is trace for verdict in result.verdicts):
+        return ""
+    timeline = subject_of(trace.model).timeline(trace, True)
+    assert timeline is not None
+    return f"the longest time without a leader: {result.outage}{PARAGRAPH}{_format_timeline(timeline, True, diagram)}"
 
 
 def _hidden_traces_hint(violated: Sequence[Verdict], shown: Sequence[Verdict]) -> str:

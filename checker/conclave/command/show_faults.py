@@ -16,12 +16,16 @@ from conclave.tolerance.rows import FaultRow, FaultTable
 _MIN_RESULT_WIDTH = 32
 """With less room beside the names, the result of a row goes below them."""
 _INDENT = 6
+_OUTAGE = "without leader"
 
 
 class FaultDisplay:
     """A context manager that prints rows above a status line. ``candidates`` are the rows that may come."""
 
-    def __init__(self, title: str, candidates: Sequence[FaultRow], deadline: Deadline) -> None:
+    def __init__(
+        self, title: str, candidates: Sequence[FaultRow], deadline: Deadline, has_outages: bool = False
+    ) -> None:
+        self._has_outages = has_outages
         self._title = title
         self._deadline = deadline
         self._status = StatusLine()
@@ -30,6 +34,8 @@ class FaultDisplay:
 
     def __enter__(self) -> FaultDisplay:
         print(f"{self._title}\n", flush=True)
+        if self._has_outages and self._has_columns():
+            print(f"    {self._columns('', '', _OUTAGE)}".rstrip())
         return self
 
     def __exit__(self, *problem: object) -> None:
@@ -43,16 +49,24 @@ class FaultDisplay:
         self._status.clear()
         print(self._row_text(row), flush=True)
 
-    def _row_text(self, row: FaultRow) -> str:
-        names = f"{row.fault:<{self._name_width}}  {row.switch_text:<{self._switch_width}}  "
-        result = printable(reworded(row.result_text))
+    def _columns(self, fault: str, switches: str, outage: str) -> str:
+        names = f"{fault:<{self._name_width}}  {switches:<{self._switch_width}}  "
+        return f"{names}{outage:<{len(_OUTAGE)}}  " if self._has_outages else names
+
+    def _has_columns(self) -> bool:
         width = terminal_width()
+        return width is None or width - len(self._columns("", "", "")) - 4 >= _MIN_RESULT_WIDTH
+
+    def _row_text(self, row: FaultRow) -> str:
+        names = self._columns(row.fault, row.switch_text, str(row.outage or ""))
+        result = printable(reworded(row.result_text))
 
         # The lines are wrapped before they get colors, whose codes take no room.
-        if width is None or width - len(names) - 4 >= _MIN_RESULT_WIDTH:
+        if self._has_columns():
             text = wrap_text(result, f"  {row.outcome.sign} {names}", len(names) + 4)
         else:
             names = f"{row.fault} ({row.switch_text})" if row.switches else row.fault
+            result += f"; {_OUTAGE}: {row.outage}" if row.outage else ""
             text = wrap_text(f"{names}: {result}", f"  {row.outcome.sign} ", _INDENT)
         text = text.replace(row.outcome.sign, mark(row.outcome), 1)
 

@@ -6,6 +6,7 @@ import threading
 import time
 from collections.abc import Callable, Container, Iterable
 from dataclasses import replace
+from functools import cache
 
 from conclave.actors.last_tick import UNFINISHED, ends_at_last_tick, withhold
 from conclave.actors.local import HiddenState
@@ -21,10 +22,12 @@ from conclave.programs.horizon import ends_too_early
 from conclave.programs.live.beside import SEED as DEFAULT_SEED
 from conclave.programs.live.beside import RunsBeside
 from conclave.programs.live.binding import LiveSystem
-from conclave.programs.live.simulation import MAX_LENGTH, Finding, LiveSimulation, Tally, confirm
+from conclave.programs.live.replay import Finding, Leaderless, Replayer
+from conclave.programs.live.simulation import MAX_LENGTH, LiveSimulation, Tally
 from conclave.programs.model import ProgramSystem
 from conclave.runs.engine_names import EXPLORER, SIMULATE
 from conclave.runs.merging import merge
+from conclave.runs.outage import Outage
 from conclave.runs.progress import Progress
 from conclave.runs.request import Request
 from conclave.runs.scope_text import Extent, Method
@@ -39,6 +42,8 @@ _FINISHING_TURNS = 5
 """A search that has refuted all that was asked may still end in this time, and then has exact counts."""
 _MAX_SEARCHABLE_LENGTH = 250
 """A counterexample that is still longer after shrinking is beyond such a short search."""
+_SWEEP_SECONDS = 3.0
+_OF_OUTAGES = ("termination", "recovery")
 
 Search = Callable[[Request], Run]
 """Binds the model of a request for a search, and searches. May raise ``HiddenState``."""
@@ -62,7 +67,7 @@ def simulate(request: Request, model: LiveSystem) -> Run:
             while simulation.tally.runs != runs and not verdicts.are_enough(simulation.tally):
                 for finding in iter(findings.__next__, None):  # those of one run
                     verdicts.confirm(finding)
-                _report_progress(request, simulation.tally, verdicts.found)
+                _report_progress(request, simulation.tally, verdicts.found, simulation.leaderless)
     except (GaveUp, KeyboardInterrupt):
         interrupted = deadline.remaining != 0
 
@@ -72,7 +77,10 @@ def simulate(request: Request, model: LiveSystem) -> Run:
     stop = Stop(Cause.INCONCLUSIVE, f"no violation in {tally}")
     builder = verdicts.builder(tally)
     results = tuple(verdicts.found.get(prop.name, builder.unknown(prop, stop)) for prop in states)
-    return _result(request, results, notes=(note,), interrupted=interrupted)
+    stop = Stop(Cause.UNSUPPORTED, f"--engine {SIMULATE} cannot check this property; use --engine {EXPLORER}")
+    results += tuple(builder.unknown(prop, stop) for prop, _ in request.selection.temporal)
+    result = _result(request, results, notes=(note,), interrupted=interrupted)
+    return verdicts.with_outage(result, simulation.leaderless, tally)
 
 
 def search_alone(request: Request, search: Search) -> Run:
@@ -97,6 +105,7 @@ class RunThenProve:
         self._request = request
         self._verdicts = _Verdicts(request, model, DEFAULT_SEED)
         self._runs = RunsBeside(model, request, is_alone=has_searched)
+        self._has_searched = has_searched
         self._explorer = Task(EXPLORER)
         self._tasks = [self._explorer, self._runs]
         self._scheduler = Scheduler(usable_cores())
@@ -108,10 +117,14 @@ class RunThenProve:
     def check(self, search: Search) -> Run:
         with self._runs.process:
             self._give_turns()
+            self._verdicts.is_beside_search = True
             result = self._search(search)
+            self._verdicts.is_beside_search = any(verdict.trace is not None for verdict in result.verdicts)
             self._tasks.remove(self._explorer)
             self._give_turns()
-            result = replace(result, interrupted=result.interrupted or self._await_runs(result))
+            result = replace(
+                result, interrupted=result.interrupted or self._await_runs(result) or self._await_sweep(result)
+            )
 
         cancel_alarm()
         problem = self._runs.problem
@@ -123,8 +136,10 @@ class RunThenProve:
 
         result = self._merged(result)
         if needs_long_runs(self._request, result) and (doubt := self._doubt_of_runs(result)):
-            return withhold(result, doubt)
-        return result
+            result = withhold(result, doubt)
+        if self._has_searched:
+            return result
+        return self._verdicts.with_outage(result, self._runs.leaderless, self._runs.tally)
 
     def _give_turns(self) -> None:
         self._next_poll = self._request.deadline.elapsed + POLL_SECONDS
@@ -209,6 +224,15 @@ class RunThenProve:
 
         return self._wait(is_done)
 
+    def _await_sweep(self, result: Run) -> bool:
+        """A quick proof that a leader comes waits a little for the runs that tell how soon."""
+        runs = self._runs
+        if self._has_searched or not any(
+            v.property in _OF_OUTAGES and v.outcome is Outcome.HOLDS for v in result.verdicts
+        ):
+            return False
+        return self._wait(lambda: runs.tally.is_swept or runs.tally.processor_seconds > _SWEEP_SECONDS)
+
     def _doubt_of_runs(self, result: Run) -> Stop | None:
         """Return why the live runs do not support what holds up to the last tick, if they do not."""
         runs = self._runs
@@ -292,6 +316,8 @@ class _Verdicts:
         self.properties: dict[str, Property] = {p.name: p for p in (NO_MODEL_ERROR, *request.selection.states)}
         self._tried: set[str] = set()
         self.found: dict[str, Verdict] = {}
+        self.is_beside_search = False
+        """Whether a search needs the libraries to stay as they are. A replay may import more, so it gets new ones."""
 
     def builder(self, tally: Tally) -> VerdictBuilder:
         extent = Extent(Method.RANDOM_RUNS, steps=tally.max_steps, details=(f"seed {self._seed}",))
@@ -310,14 +336,43 @@ class _Verdicts:
             return
         self._tried.add(finding.name)
 
-        # A violation that is found in time is replayed even after the deadline.
-        remaining = self._request.deadline.remaining
-        limit = Deadline(None if remaining is None else remaining + RUN_SECONDS / 2)
-        verdict = confirm(self._model, finding, self.properties[finding.name], self._seed, limit)
+        verdict = self._replayer().confirm(finding, self.properties[finding.name], self._seed)
         if verdict is not None:
             self.found[verdict.property] = verdict
             if self._request.on_verdict is not None:
                 self._request.on_verdict(verdict)
+
+    def _replayer(self) -> Replayer:
+        """A run that is found in time is replayed even after the deadline."""
+        remaining = self._request.deadline.remaining
+        limit = Deadline(None if remaining is None else remaining + RUN_SECONDS / 2)
+        return Replayer(self._model, limit, has_new_libraries=self.is_beside_search)
+
+    def with_outage(self, result: Run, leaderless: Leaderless | None, tally: Tally) -> Run:
+        """Add the longest time without a leader. If none has come, its run goes with the property that asks for one."""
+        outage = _outage_of(self._request, leaderless, tally)
+        if leaderless is None or outage is None or _has_model_error(result):
+            return result
+
+        replay = cache(lambda: self._replayer().trace(leaderless))
+        result = replace(result, outage=replace(outage, replay=replay))
+        names = _OF_OUTAGES[1:] if leaderless.has_had_leader else _OF_OUTAGES
+
+        def shown(verdict: Verdict) -> Verdict:
+            if not outage.is_stalled or verdict.property not in names or verdict.is_final or replay() is None:
+                return verdict
+            reason = f"{outage.symptom}; leader_within in the class makes that a violation. No proof: {verdict.reason}"
+            return replace(verdict, trace=replay(), reason=reason, is_shortest=False)
+
+        return result if result.interrupted else replace(result, verdicts=tuple(map(shown, result.verdicts)))
+
+
+def _outage_of(request: Request, leaderless: Leaderless | None, tally: Tally) -> Outage | None:
+    """A program that never has a leader, and need not have one, is no election."""
+    is_asked = any(prop.name in _OF_OUTAGES for prop, _ in request.selection.temporal)
+    if leaderless is None or not (tally.has_had_leader or is_asked):
+        return None
+    return replace(leaderless.outage, is_swept=tally.is_swept)
 
 
 def _is_stuck(result: Run) -> bool:
@@ -367,7 +422,9 @@ def _result(request: Request, verdicts: tuple[Verdict, ...], *, notes: tuple[str
     )
 
 
-def _report_progress(request: Request, tally: Tally, violated: Iterable[str]) -> None:
+def _report_progress(
+    request: Request, tally: Tally, violated: Iterable[str], leaderless: Leaderless | None = None
+) -> None:
     if request.on_progress is None:
         return
     progress = Progress(
@@ -382,6 +439,8 @@ def _report_progress(request: Request, tally: Tally, violated: Iterable[str]) ->
         seconds=request.deadline.elapsed,
         violated=tuple(violated),
         runs=tally.runs,
+        swept=tally.swept if tally.is_swept else None,
+        outage=_outage_of(request, leaderless, tally),
         activity=f"live run {format_count(tally.runs + 1)}, {plural(tally.steps, 'step')}",
     )
     request.on_progress(progress)

@@ -45,6 +45,10 @@ class ComparedDurations:
             gaps = self._gaps.setdefault(key, {})
             gaps[now] = min(gaps.get(now, math.inf), abs(threshold - value))
 
+    def lengths(self) -> set[int]:
+        """Return the milliseconds of the first operand of each operator."""
+        return {round(seconds * 1000) for _, seconds in self._first.values()}
+
     def longest(self) -> Duration:
         found = [_duration(site, seconds) for site, (_, seconds) in self._first.items()]
         for (site, _, _, is_own), gaps in self._gaps.items():

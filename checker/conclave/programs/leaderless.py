@@ -8,7 +8,7 @@ from conclave.actors.model import CRASH
 from conclave.language.classes.overriding import override
 from conclave.language.data.domains import Range, Set, Var
 from conclave.language.rules import invariant, when, within
-from conclave.language.timers import count_down, runs, skip_ticks
+from conclave.language.timers import count_down, runs
 from conclave.programs.model import ProgramSystem
 
 LEADER_WITHIN = "leader within"
@@ -24,19 +24,6 @@ class LeaderlessSystem(ProgramSystem):
 
     if TYPE_CHECKING:
         net_duplicates_left: Any
-
-    def _is_leaderless(self) -> bool:
-        is_led = any(self.is_alive(i) and self.is_leader(i) for i in self.Node)
-        return not is_led and self.can_elect() and not self._does_fault_last()
-
-    def _does_fault_last(self) -> bool:
-        """A node that is down and a link that is cut do not count: the others have to do without them."""
-        return (
-            self._is_any_broken()
-            or any(self.is_paused(i) or self.start_is_late[i] for i in self.Member)
-            or any(self.suspected[i][j] for i in self.Node for j in self.Node)
-            or any(not self.is_up(i) for i in range(self.n, self._constants.size))
-        )
 
     def _is_counting(self) -> bool:
         return self.leaderless_ticks <= self._constants.allowed_ticks and self._is_leaderless()
@@ -63,7 +50,7 @@ class LeaderlessSystem(ProgramSystem):
         for _ in range(count // stride):
             if leader_within(self):
                 self._count_leaderless(stride)
-            skip_ticks(self, stride)
+            self._skip_ticks(stride)
 
     def _take(self, i: int, kind: int, payload: int, sender: int, way: int) -> None:
         is_fault = kind >= CRASH or self.tcp_is_lossy[i]

@@ -94,7 +94,23 @@ class ProgramSystem(ProgramLinks):
         return self.stopwatch[i] if i < self.n else self.party_stopwatch[i - self.n]
 
     def _pass_ticks(self, count: int) -> None:
+        self._skip_ticks(count)
+
+    def _skip_ticks(self, count: int) -> None:
         skip_ticks(self, count)
+
+    def _is_leaderless(self) -> bool:
+        is_led = any(self.is_alive(i) and self.is_leader(i) for i in self.Node)
+        return not is_led and self.can_elect() and not self._does_fault_last()
+
+    def _does_fault_last(self) -> bool:
+        """A node that is down and a link that is cut do not count: the others have to do without them."""
+        return (
+            self._is_any_broken()
+            or any(self.is_paused(i) or self.start_is_late[i] for i in self.Member)
+            or any(self.suspected[i][j] for i in self.Node for j in self.Node)
+            or any(not self.is_up(i) for i in range(self.n, self._constants.size))
+        )
 
     def _is_counting(self) -> bool:
         """Return whether a property needs time to pass, even if no timer runs."""

@@ -612,6 +612,10 @@ class ProgramProcess(VirtualProcess):
 
     def stacks(self) -> list[list[FrameType]]:
         """Return the user's frames of each waiting thread and task, the innermost first."""
+        own = ([frame for frame in stack if is_users(frame.f_code.co_filename)] for stack in self.whole_stacks())
+        return [stack for stack in own if stack]
+
+    def whole_stacks(self) -> list[list[FrameType]]:
         stacks = [frames_of(thread.greenlet.gr_frame) for thread in self.machine.threads]
 
         # A suspended coroutine has no callers. Its stack is the chain of awaits, from one that nothing awaits.
@@ -622,9 +626,7 @@ class ProgramProcess(VirtualProcess):
             while getattr(link, "cr_frame", None):
                 stacks[-1].insert(0, link.cr_frame)
                 link = link.cr_await
-
-        own = ([frame for frame in stack if is_users(frame.f_code.co_filename)] for stack in stacks)
-        return [stack for stack in own if stack]
+        return stacks
 
     def waits(self) -> list[tuple[str, Position]]:
         """Return the name and the line of each thread and task that waits in the user's code."""

@@ -21,6 +21,7 @@ from conclave.actors.sandbox import Retuned, without_collector
 from conclave.actors.subject import ActorSubject
 from conclave.base.deadline import interruptible
 from conclave.base.errors import ModelMistake, UsageError
+from conclave.base.stack import call_on_large_stack
 from conclave.language.model import Model
 from conclave.language.params import UNLIMITED
 from conclave.programs import leaderless
@@ -33,8 +34,8 @@ from conclave.programs.horizon import search_far_enough
 from conclave.programs.idle_faults import reject_idle_faults, unnoticed_faults
 from conclave.programs.links import BOOKKEEPING
 from conclave.programs.live.behavior import OverBudget
-from conclave.programs.live.binding import LiveBinder, LiveSystem, can_run_live
-from conclave.programs.live.simulation import live_behavior
+from conclave.programs.live.binding import LiveBinder, LiveSystem, can_run_live, live_behavior
+from conclave.programs.live.simulation import warmed_up
 from conclave.programs.model import ProgramSystem
 from conclave.programs.network_scope import shared_port_notes
 from conclave.programs.remarks import with_remarks
@@ -172,6 +173,15 @@ class LiveSubject(ProgramSubject):
         search = partial(self._search, engine=AUTO, call=call, has_live_runs=True)
         with without_collector():
             return RunThenProve(request, self.model).check(search)
+
+    @contextmanager
+    def preloaded(self) -> Iterator[None]:
+        with without_collector():
+            LiveBinder.template = call_on_large_stack(lambda: warmed_up(self.model))
+        try:
+            yield
+        finally:
+            LiveBinder.template = None
 
     def explain_growth(self, result: Run) -> Run:
         return result  # there has been no search

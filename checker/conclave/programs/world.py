@@ -5,6 +5,7 @@ import os
 import sys
 from collections import defaultdict
 from collections.abc import Mapping
+from copy import deepcopy
 from traceback import walk_stack
 from typing import Any, ClassVar, NoReturn
 
@@ -63,6 +64,10 @@ class World:
         self.places: dict[int, list[Position]] = {}
         """The stack, from the inside, at which each duration that the tick has to divide has first occurred."""
         self.version = 0
+
+    def learn_from(self, other: "World") -> None:
+        """Take over what the same programs have shown in runs that are possible here, too."""
+        vars(self).update(deepcopy(vars(other)))
 
     @property
     def tick(self) -> int:

@@ -1,6 +1,7 @@
 """The HTML report of ``conclave faults``: the table, and the evidence of each row."""
 
 from collections.abc import Iterator
+from functools import partial
 from typing import NamedTuple
 
 from conclave.reports.evidence import evidence_body, outcome_badge
@@ -53,12 +54,13 @@ def render_evidence(run: Run) -> Evidence:
 
 def fault_report(table: FaultTable) -> str:
     first = next((k for k, row in enumerate(table.rows) if row.violations), 0)
+    table_row = partial(_table_row, has_outages=any(row.outage for row in table.rows))
     body = element(
         "main",
         element("h1", f"Which faults does {table.title} survive?"),
         paragraph(table.summary + (" (interrupted)" if table.interrupted else ""), "reason"),
         warning_boxes(table.warnings),
-        element("table", element("tbody", *map(_table_row, table.rows, _row_ids(table))), class_="faults"),
+        element("table", element("tbody", *map(table_row, table.rows, _row_ids(table))), class_="faults"),
         *(
             paragraph(f"Not tried: {', '.join(names)} ({why})", "muted")
             for why, names in table.not_tried_by_reason.items()
@@ -84,7 +86,7 @@ def _section_ids(row: FaultRow, row_id: str) -> list[str]:
     return [row_id, *(f"{row_id}-{k + 1}" for k in range(1, len(row.violations)))]
 
 
-def _table_row(row: FaultRow, row_id: str) -> Markup:
+def _table_row(row: FaultRow, row_id: str, has_outages: bool) -> Markup:
     result: list[object] = [] if row.result_text == Outcome.HOLDS.value else [row.result_text]
     if row.violations:
         links = zip(row.violations, _section_ids(row, row_id), strict=True)
@@ -98,6 +100,7 @@ def _table_row(row: FaultRow, row_id: str) -> Markup:
         "tr",
         element("td", outcome_badge(row.outcome, href=f"#{row_id}")),
         element("th", row.fault, " ", element("code", row.switch_text, class_="muted"), scope="row"),
+        element("td", f"without leader: {row.outage}" if row.outage else "", class_="muted") if has_outages else EMPTY,
         element("td", *result),
         data_evidence=row_id,
     )

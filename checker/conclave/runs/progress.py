@@ -4,6 +4,8 @@ from collections import deque
 from collections.abc import Callable
 from dataclasses import dataclass
 
+from conclave.runs.outage import Outage
+
 RATE_WINDOW_SECONDS = 3.0
 """Minimum length of the sliding window over which the rate is averaged."""
 
@@ -43,6 +45,9 @@ class Progress:
     """False if the explorer's states will probably not fit into memory."""
     runs: int = 0
     """The number of live runs that have ended."""
+    swept: str | None = None
+    """What the sweep of live runs has covered, once it has ended."""
+    outage: Outage | None = None
 
 
 ProgressCallback = Callable[[Progress], None]

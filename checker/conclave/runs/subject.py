@@ -94,6 +94,10 @@ class Subject(ABC):
         """Return the faults that no step so far would have noticed, by parameter, each with the reason."""
         return {}
 
+    def preloaded(self) -> AbstractContextManager[None]:
+        """Return a context in which forked processes bind this model with more faults sooner."""
+        return nullcontext()
+
     def speculation(self) -> AbstractContextManager[None]:
         """Return a context for steps from states that may be unreachable. It may abandon its block."""
         return nullcontext()

@@ -23,6 +23,7 @@ from conclave.runs.coverage import UnreachedLines, coverage_note
 from conclave.runs.display_hooks import render_picture
 from conclave.runs.election_properties import normalize_property_name
 from conclave.runs.limits import Limit
+from conclave.runs.outage import Outage
 from conclave.runs.scope_text import Extent, Method, describe_scope
 from conclave.runs.subject import subject_of
 from conclave.runs.trace import Trace
@@ -344,6 +345,8 @@ class Run:
     """After a complete search, the lines of the model's rules that no reachable step executed."""
     assumptions: tuple[str, ...] = ()
     """What the verdicts "holds" assume of actors or programs, one line each. The notes repeat them."""
+    outage: Outage | None = None
+    """For programs, the longest time without a leader that live runs have met."""
 
     def assuming(self, assumptions: list[str]) -> Run:
         notes = (*self.notes, *(f"assumed: {line}" for line in assumptions))
@@ -366,6 +369,8 @@ class Run:
             names.setdefault(reason, []).append(name)
 
         remarks = list(self.notes)
+        if self.outage is not None:
+            remarks.append(self.outage.note)
         if self.unreached:
             remarks.append(coverage_note(self.unreached))
         if self.sizes:

@@ -27,6 +27,7 @@ from conclave.language.parameter_text import instantiate
 from conclave.language.properties import NO_MODEL_ERROR
 from conclave.runs.covering import withdraw_uncovered
 from conclave.runs.engine_names import AUTO, SIMULATE
+from conclave.runs.outage import Outage
 from conclave.runs.progress import Progress
 from conclave.runs.request import Request
 from conclave.runs.subject import subject_of
@@ -100,6 +101,7 @@ class Report:
     row: what it has decided, if that is new.
     no_effect: why the fault cannot happen.
     enabled: after a complete search, the rules of faults that are enabled in some state.
+    swept, outage: see ``Progress``.
     is_last: whether its process ends.
     """
 
@@ -108,6 +110,8 @@ class Report:
     row: FaultRow | None = None
     no_effect: str = ""
     enabled: frozenset[str] | None = None
+    swept: str | None = None
+    outage: Outage | None = None
     is_last: bool = False
 
 
@@ -179,7 +183,7 @@ class RowCheck:
         if question.records and is_complete:
             row = replace(row, rendered={**row.rendered, RECORD: _recorded(result, self._fault)})
         if not is_complete or not result.rules:
-            return Report(self._covered, idle, row)
+            return Report(self._covered, idle, row, outage=result.outage and replace(result.outage, replay=None))
 
         enabled = frozenset(rule.name for rule in result.rules if rule.is_fault and rule.enabled)
         if self._fault.is_variant and not enabled:
@@ -213,7 +217,7 @@ class RowCheck:
         if has_row or now - self._reported_at >= POLL_SECONDS:
             row = self._row_so_far() if has_row else None
             idle = subject_of(self._request.model).idle_faults()
-            self._channel.send(Report(self._covered, idle, row))
+            self._channel.send(Report(self._covered, idle, row, swept=progress.swept, outage=progress.outage))
             self._reported_at = now
 
     def _row_so_far(self) -> FaultRow:

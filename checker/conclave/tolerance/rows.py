@@ -11,6 +11,7 @@ from conclave.language.diagnostics.warnings import ModelWarning
 from conclave.language.model import Model
 from conclave.runs.election_properties import election_property_names
 from conclave.runs.limits import Limit
+from conclave.runs.outage import Outage
 from conclave.runs.verdict import Outcome, Verdict
 
 _BY_WEIGHT = (Outcome.MODEL_ERROR, Outcome.VIOLATED, Outcome.UNKNOWN, Outcome.HOLDS)
@@ -90,6 +91,8 @@ class FaultRow:
     rendered: what the caller has asked for of the ``Run`` in the row's process, by name.
     vacuous: why a property holds only vacuously, by its name. ``limits`` has what its verdict leaves out.
     never_enabled: the rules of the fault, if none of them is enabled in any state.
+    swept: for a program, the places and durations at which live runs have put the fault, if they got to the end.
+    outage: for a program, the longest time without a leader in these runs.
     """
 
     fault: str
@@ -107,6 +110,8 @@ class FaultRow:
     vacuous: Mapping[str, str] = field(default_factory=dict)
     limits: Mapping[str, tuple[Limit, ...]] = field(default_factory=dict)
     never_enabled: tuple[str, ...] = ()
+    swept: str | None = None
+    outage: Outage | None = None
 
     @property
     def violated(self) -> dict[str, Violation]:

@@ -25,9 +25,11 @@ from conclave.tolerance import faults
 from conclave.tolerance.faults import NO_FAULT, NO_FURTHER_FAULT, Fault
 from conclave.tolerance.job import RECORD, Question, Report, RowCheck, import_engines
 from conclave.tolerance.rows import FaultRow, FaultTable, telling
-from conclave.tolerance.trial import Job, Trial
+from conclave.tolerance.trial import SWEEP_SHARE, Job, Trial
 
 _MIN_JOB_BYTES = 512 << 20
+_FIRST_ROW_SHARE = 4 * SWEEP_SHARE
+"""The other rows of a program say little until the one without faults is decided."""
 _NO_SWITCH = "it is never enabled with these parameters; give those that allow it"
 
 
@@ -54,6 +56,9 @@ class FaultSchedule:
         self._idle = self._subject.idle_faults()
 
         self._first = self._new_trial(self._first_fault())
+        if self._subject.has_live_runs:
+            for job in self._first.jobs:
+                job.share = _FIRST_ROW_SHARE
         singles = [self._new_trial(fault) for fault in self._single_faults()]
         if self._subject.has_compiled_steps:
             for trial in singles:
@@ -70,6 +75,11 @@ class FaultSchedule:
         return format_title(self._question.name, self._question.as_text(values))
 
     @property
+    def has_outages(self) -> bool:
+        """Whether rows may tell the longest time without a leader."""
+        return self._subject.has_live_runs and self._subject.leaderless_advice() is not None
+
+    @property
     def candidates(self) -> list[FaultRow]:
         """The rows that the table may get."""
         return [trial.row for trial in self._trials if not trial.no_effect]
@@ -78,7 +88,7 @@ class FaultSchedule:
 
     def _new_trial(self, fault: Fault, *parts: Trial) -> Trial:
         if self._subject.has_live_runs:
-            jobs = [Job(f"{fault.name} (live runs)", engine=SIMULATE), Job(f"{fault.name} (search)")]
+            jobs = [Job(f"{fault.name} (live runs)", SWEEP_SHARE, engine=SIMULATE), Job(f"{fault.name} (search)")]
         else:
             jobs = [Job(fault.name, engine=EXPLORER if self._question.records else AUTO)]
         return Trial(fault, jobs, self._question.row(fault, Outcome.UNKNOWN), parts)
@@ -141,7 +151,7 @@ class FaultSchedule:
         """
         self._on_row = on_row
         try:
-            with suppress(GaveUp), interruptible(deadline):
+            with suppress(GaveUp), interruptible(deadline), self._subject.preloaded():
                 while self._open_trials():
                     check_deadlines()
                     self._give_turns()
@@ -241,7 +251,7 @@ class FaultSchedule:
         """Make a row final. ``stop`` says why its jobs end early."""
         if trial.is_shown:
             return
-        row = trial.row
+        row = replace(trial.row, swept=trial.swept, outage=trial.outage)
         self._scheduler.note(f"{trial.fault.name}: {row.outcome.value}")
         if row.outcome is Outcome.UNKNOWN:
             row = replace(row, reason=trial.why_unknown(stop))

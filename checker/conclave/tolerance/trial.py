@@ -8,6 +8,7 @@ from typing import Any
 
 from conclave.base.scheduler import FIRST_TURN_SECONDS, Task
 from conclave.runs.engine_names import EXPLORER, SIMULATE
+from conclave.runs.outage import Outage
 from conclave.runs.verdict import Outcome
 from conclave.tolerance.faults import Fault
 from conclave.tolerance.job import RECORD, Report
@@ -15,6 +16,9 @@ from conclave.tolerance.rows import FaultRow
 
 _EXTRA_TURNS = 6
 """After a counterexample, a search looks for those of other properties for the length of this many first turns."""
+SWEEP_SHARE = 8.0
+_DRAWING_SHARE = 0.25
+"""The time of live runs during their sweep and after it, relative to that of a search."""
 
 
 @dataclass(eq=False)
@@ -42,7 +46,7 @@ class Trial:
 
     row: what is known so far, which is final once it ``is_shown``.
     parts: for a pair, its two faults.
-    no_effect, enabled: see ``Report``.
+    no_effect, enabled, swept, outage: see ``Report``.
     losses: why jobs have ended without an answer.
     max_seconds: when the row is final, although some properties are undecided.
     """
@@ -54,6 +58,8 @@ class Trial:
     is_shown: bool = False
     no_effect: str = ""
     enabled: frozenset[str] | None = None
+    swept: str | None = None
+    outage: Outage | None = None
     record: Any = field(default=None, repr=False)
     losses: list[str] = field(default_factory=list)
     max_seconds: float = math.inf
@@ -88,6 +94,10 @@ class Trial:
             job.expected_seconds = math.inf
             job.seconds = 0
         job.covered = report.covered or job.covered
+        self.outage = report.outage or self.outage
+        if report.swept is not None:
+            self.swept = report.swept
+            job.share = _DRAWING_SHARE
         if report.enabled is not None:
             self.enabled = report.enabled
         if report.no_effect:
@@ -125,8 +135,11 @@ class Trial:
             reason = f"{stop} for {undecided} after {self.seconds:.0f} s; the other properties hold{row.caveat}"
         elif attempts:
             reason = f"no violation in {' and '.join(attempts)}"
+            reason += f", with {self.swept}" if self.swept else ""
         else:
             reason = f"{stop} before anything was checked"
+        if self.outage is not None and self.outage.is_stalled:
+            reason = f"{self.outage.symptom}; {reason}"
         return f"{reason}. No proof: {obstacles}" if obstacles else reason
 
 

@@ -4,23 +4,28 @@ from __future__ import annotations
 
 import gc
 import math
+import sys
 from collections.abc import Hashable, Sequence
 from contextlib import suppress
 from typing import Any
 
 from conclave.actors.local import EventOutcomes, HiddenState, LocalState
-from conclave.actors.process import ActorEvent, ActorMove, CheckedProcess, EventKind
+from conclave.actors.process import MAX_EFFECTS, ActorEvent, ActorMove, CheckedProcess, EventKind, InternedMessage
 from conclave.actors.sandbox import StepAborted, capture_output
 from conclave.language.tables import ROW_LOCK
 from conclave.programs.behavior import ProgramBehavior, new_modules
 from conclave.programs.config import ProgramConfig
 from conclave.programs.loading.modules import Modules
+from conclave.programs.machine.packets import Datagram, Segment
 from conclave.programs.process import ProgramProcess
 from conclave.programs.program import Program
 from conclave.programs.world import World
 
 MAX_TICKS = 1 << 30
 """More than any run needs: twelve days, even if a tick is a millisecond."""
+SEEDS = 1 << 30
+DEVIATION = SEEDS - MAX_EFFECTS
+"""With the seed ``DEVIATION + k``, choice number k of a step takes its last option, and all others take their first."""
 _COLLECTION_THRESHOLD = 200_000
 """After so many new objects, the garbage of earlier runs is collected."""
 
@@ -63,12 +68,16 @@ class LiveBehavior(ProgramBehavior):
         journal, which costs several times as much as a step.
     """
 
-    def __init__(self, config: ProgramConfig, may_crash: Sequence[bool], modules: Sequence[Modules]) -> None:
+    def __init__(self, config: ProgramConfig, may_crash: Sequence[bool], modules: list[Modules]) -> None:
         self.own_modules = modules
         self._living: dict[int, tuple[LocalState, CheckedProcess]] = {}
         self.moves = 0
         """The number of moves that processes have taken, including those that restore a state."""
         self.max_moves = math.inf
+        self._is_watched = [
+            self._is_sandboxed(cls) and not cls.__module__.startswith("conclave.") for cls in config.classes
+        ]
+        """The sandbox has to see the calls only of the user's own servers."""
         super().__init__(config, may_crash, modules[0])
 
     def renewed(self) -> LiveBehavior:
@@ -79,15 +88,18 @@ class LiveBehavior(ProgramBehavior):
         self.close()
         return LiveBehavior(self.config, self.may_crash, self.own_modules)
 
-    def with_new_libraries(self, world: World, are_separate: bool, keeps_first: bool = False) -> LiveBehavior:
-        """Return a behavior without any steps that shares no libraries with this one, except if it ``keeps_first``."""
+    def in_world(self, world: World, has_new_libraries: bool) -> LiveBehavior:
+        """Return a behavior without any steps or processes."""
         config = ProgramConfig.of(self.config, world)
-        first = self.modules if keeps_first else new_modules(config)
-        modules = [first] * config.size
-        for me in range(1, config.size):
-            if are_separate and issubclass(config.classes[me], Program):
-                modules[me] = new_modules(config)
+        modules = [new_modules(config)] * config.size if has_new_libraries else self.own_modules
         return LiveBehavior(config, self.may_crash, modules)
+
+    def separate_libraries(self) -> None:
+        """Give each program its own libraries, here and in all behaviors that share the list. That costs an import."""
+        self.close()
+        for me, cls in enumerate(self.config.classes):
+            if me and issubclass(cls, Program) and self.own_modules[me] is self.modules:
+                self.own_modules[me] = new_modules(self.config)
 
     def close(self) -> None:
         """End all processes. A later step brings them back by their histories."""
@@ -96,7 +108,7 @@ class LiveBehavior(ProgramBehavior):
                 _, (_, process) = self._living.popitem()
                 process.close()
             if gc.get_count()[0] > _COLLECTION_THRESHOLD:
-                gc.collect()
+                gc.collect(0)  # the libraries are older, and take long to go through
 
     def new_process(self, me: int) -> CheckedProcess:
         if issubclass(self.config.classes[me], Program):
@@ -127,6 +139,23 @@ class LiveBehavior(ProgramBehavior):
         self._living[local.me] = local, process
         return process
 
+    def step(self, local: LocalState, event: ActorEvent) -> EventOutcomes:
+        outcomes = local.steps.get(event)
+        if outcomes is None:
+            with ROW_LOCK, capture_output() as output:
+                outcomes = local.steps[event] = self._execute(local, event, output)
+        return outcomes
+
+    def _take(self, process: CheckedProcess, move: ActorMove) -> bool:
+        if not self._is_watched[process.me]:
+            sys.setprofile(None)
+        return super()._take(process, move)
+
+    def _intern_message(self, value: Any, sender: int) -> InternedMessage:
+        if type(value) is Segment or type(value) is Datagram:
+            return self._messages.setdefault((type(value), value), InternedMessage(value))
+        return super()._intern_message(value, sender)
+
     def _spend(self, moves: int) -> None:
         self.moves += moves
         if self.moves > self.max_moves:
@@ -143,7 +172,7 @@ class LiveBehavior(ProgramBehavior):
         after = None
         try:
             with self.running():
-                outcome = self.take(local, process, ActorMove(event), output)
+                outcome = self.take(local, process, _move_for(event), output)
             after = outcome.after
         finally:
             if after is None:
@@ -162,6 +191,12 @@ class LiveBehavior(ProgramBehavior):
         with suppress(HiddenState):
             return super().parts(local)
         return {}
+
+
+def _move_for(event: ActorEvent) -> ActorMove:
+    if event.seed < DEVIATION:
+        return ActorMove(event)
+    return ActorMove(event._replace(seed=0), (0,) * (event.seed - DEVIATION) + (sys.maxsize,))
 
 
 def _is_resumable(process: CheckedProcess) -> bool:

@@ -16,7 +16,8 @@ from conclave.base.scheduler import Task
 from conclave.base.worker import Worker
 from conclave.programs.live.behavior import LiveWorld
 from conclave.programs.live.binding import LiveSystem
-from conclave.programs.live.simulation import MAX_LENGTH, Finding, LiveSimulation, Tally
+from conclave.programs.live.replay import Finding, Leaderless
+from conclave.programs.live.simulation import MAX_LENGTH, LiveSimulation, Tally
 from conclave.runs.request import Request
 
 SEED = 0
@@ -31,6 +32,7 @@ class RunsBeside(Task):
     def __init__(self, model: LiveSystem, request: Request, is_alone: bool) -> None:
         super().__init__("live runs")
         self.findings: list[Finding] = []
+        self.leaderless: Leaderless | None = None
         self.tally = Tally()
         self.problem: Exception | None = None
         """What has ended the runs; see ``Worker.messages``."""
@@ -44,7 +46,7 @@ class RunsBeside(Task):
         return {finding.name for finding in self.findings}
 
     def prefer_long_runs(self) -> None:
-        """Have the long runs come first, and end after them."""
+        """Have the long runs come first."""
         self.process.send(None)
 
     def listen(self) -> None:
@@ -53,17 +55,22 @@ class RunsBeside(Task):
                 if isinstance(message, Finding):
                     self.findings.append(message)
                 else:
-                    self.tally = message
+                    self.tally, leaderless = message
+                    self.leaderless = leaderless or self.leaderless
         except (ConclaveError, GaveUp) as problem:  # raised here, it would pass for one of the search
             self.problem = problem
 
 
 def _take_runs(model: LiveSystem, request: Request, is_alone: bool, channel: Channel) -> None:
     is_reporting = threading.Lock()
+    reported: Leaderless | None = None
 
     def report() -> None:
+        nonlocal reported
         with is_reporting:  # so that no older tally follows a newer one
-            channel.send(simulation.progress())
+            leaderless = simulation.leaderless
+            channel.send((simulation.progress(), None if leaderless is reported else leaderless))
+            reported = leaderless
 
     def keep_reporting() -> None:
         while True:  # in a thread, since one run of a large program may take minutes
@@ -82,6 +89,6 @@ def _take_runs(model: LiveSystem, request: Request, is_alone: bool, channel: Cha
         for finding in simulation.findings():
             if finding is not None:
                 channel.send(finding)
-            elif simulation.is_awaited() and simulation.tally.longest is not None:
+            elif is_alone and simulation.tally.longest is not None:
                 break
     report()

@@ -15,7 +15,7 @@ from conclave.actors.local import EventOutcomes, LocalState, MoveOutcome
 from conclave.actors.model import ActorSystem
 from conclave.actors.numbering import LookupKind, Numbering, TableShape
 from conclave.actors.process import ActorEvent, EventKind
-from conclave.actors.tables import AFTER, ENABLED, RUNNING, TIMED, TIMERS, WITHIN, Tables
+from conclave.actors.tables import AFTER, ENABLED, TIMED, TIMERS, WITHIN, Tables
 from conclave.language.classes.bound_rules import Rule, RuleParameter
 from conclave.language.classes.model_state import plain_value
 from conclave.language.data.types import Plain
@@ -26,11 +26,10 @@ from conclave.language.tables import NumberedType, look_up
 from conclave.programs.behavior import new_modules
 from conclave.programs.binder import ProgramBinder
 from conclave.programs.config import ProgramConfig
-from conclave.programs.live.behavior import MAX_TICKS, LiveBehavior, LiveWorld
+from conclave.programs.live.behavior import MAX_TICKS, SEEDS, LiveBehavior, LiveWorld
 from conclave.programs.machine.packets import Alarm
 from conclave.programs.model import ProgramSystem
 
-SEEDS = 1 << 30
 ALARM = 0
 """The number of the only timer of a process."""
 _MAX_STATES = 1 << 24
@@ -62,10 +61,14 @@ class LiveNumbering(Numbering):
     def _note_step(self, local: LocalState, lookup: LookupKind, step: EventOutcomes) -> None:
         """Only give numbers: the shape has room for everything."""
         for outcome in (*step.outcomes, *step.cuts):
-            if outcome.after is not None:
-                self._add_state(outcome.after)
-            for _, message in outcome.sent:
-                self._add_message(message)
+            self.number(outcome)
+
+    def number(self, outcome: MoveOutcome) -> None:
+        if outcome.after is not None and outcome.after not in self.numbers:
+            self.numbers[outcome.after] = len(self.states)
+            self.states.append(outcome.after)
+        for _, message in outcome.sent:
+            self._add_message(message)
 
     def shape(self, generation: int) -> TableShape:
         size = self.behavior.config.size
@@ -84,6 +87,7 @@ class LiveNumbering(Numbering):
 class LiveTables(Tables):
     """The ``way`` of a step is the seed of its choices. A row has only the first three fields."""
 
+    numbering: LiveNumbering
     _last: tuple[int, tuple[LocalState, MoveOutcome | None]] | None = None
 
     def outcome(self, key: int) -> tuple[LocalState, MoveOutcome | None]:
@@ -150,9 +154,6 @@ class LiveSystem(ProgramSystem):
     def __is_lock__(self) -> bool:
         return self._constants.may_be_lock and not self._constants.world.has_followers
 
-    def _may_start_or_time_out(self, i: int) -> bool:
-        return not self._view(i, RUNNING) or self._is_due(i, ALARM)
-
     def _ticks_to_next_alarm(self) -> int | None:
         """Return how long nothing expires in a process that is not paused; None if nothing ever does."""
         left = [self._left(i, ALARM) for i in self.Member if not self.is_paused(i)]
@@ -161,6 +162,12 @@ class LiveSystem(ProgramSystem):
     def _does_time_matter(self) -> bool:
         has_alarm = any(self._view(i, TIMERS + ALARM) == TIMED for i in self.Member)
         return has_alarm or self._constants.has_timed_views or any(self.is_paused(i) for i in self.Node)
+
+
+def live_behavior(model: LiveSystem) -> LiveBehavior:
+    behavior = model._tables.behavior
+    assert isinstance(behavior, LiveBehavior)
+    return behavior
 
 
 def tick(model: LiveSystem, count: int) -> None:
@@ -174,9 +181,15 @@ class LiveBinder(ProgramBinder):
     numbering_class = LiveNumbering
     tables_class = LiveTables
     mixins = (LiveSystem,)
+    template: ClassVar[LiveBehavior | None] = None
+    """The same programs with fewer faults. A forked process takes over its copy of their libraries and their world."""
 
     def new_behavior(self, config: ActorConfig, may_crash: Sequence[bool]) -> LiveBehavior:
         live_config = ProgramConfig.of(config, LiveWorld(dict(config.values)))
+        template = self.template
+        if template is not None and template.config.classes == config.classes:
+            live_config.world.learn_from(template.world)
+            return LiveBehavior(live_config, may_crash, template.own_modules)
         return LiveBehavior(live_config, may_crash, [new_modules(live_config)] * config.size)
 
     def link_capacity(self, numbering: Numbering, values: Mapping[str, Any]) -> int:

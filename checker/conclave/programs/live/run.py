@@ -2,18 +2,22 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
-from typing import NamedTuple
+from bisect import bisect_left
+from collections.abc import Iterator, Sequence
+from itertools import starmap
+from typing import Any, NamedTuple
 
 from conclave.base.deadline import check_deadlines
-from conclave.base.errors import ModelFault
+from conclave.base.errors import Disabled, ModelFault
 from conclave.language.data.sizes import Overflow
 from conclave.language.data.types import Plain
-from conclave.language.model import Rule
+from conclave.language.model import Rule, State
+from conclave.language.network import FIFO
 from conclave.language.properties import NO_MODEL_ERROR, Property, Scope
 from conclave.language.rules import RuleKind, Timing
 from conclave.language.steps import Argument, Step
 from conclave.programs.live.binding import LiveSystem
+from conclave.programs.live.events import EventQueue, plain_class
 from conclave.runs.interpreter import Interpreter, StepOutcome
 from conclave.runs.refutation import is_in_scope
 from conclave.runs.replay import rule_signature
@@ -30,7 +34,7 @@ Leadership = tuple[tuple[int, int] | None, ...]
 class Choice(NamedTuple):
     """A step in a form that another run can take, in which messages have other numbers.
 
-    values: the arguments; in place of a message, its position on the link.
+    values: the arguments; in place of a message, its position on the link, or by its text if the link has no order.
     """
 
     rule: str
@@ -45,7 +49,7 @@ class Rules:
         self.interpreter = Interpreter(model)
         self.by_name = {rule.name: rule for rule in model.rules}
         self.signatures = {rule.name: rule_signature(model, rule) for rule in model.rules}
-        self.places = {name: place for place, name in enumerate(model.variables)}
+        self.plain_class = plain_class(model)
         self.initial = next(model.initial_states())
 
         regular = [rule for rule in model.rules if rule.kind is not RuleKind.FAULT]
@@ -53,17 +57,37 @@ class Rules:
         self.urgent = [rule for rule in regular if rule.timing is Timing.PROMPT]
         self.optional = [rule for rule in model.rules if rule is not self.tick and rule not in self.urgent]
         """Faults, and the steps that end them."""
+        self.regular = {rule.name for rule in (self.tick, *self.urgent)}
+        self._steps: dict[tuple[str, tuple[Plain, ...]], Step] = {}
+
+    def step(self, rule: str, values: tuple[Plain, ...]) -> Step:
+        if (rule, values) not in self._steps:
+            pairs = zip(self.signatures[rule], values, strict=True)
+            self._steps[rule, values] = Step(rule, tuple(Argument(name, typ, value) for (name, typ), value in pairs))
+        return self._steps[rule, values]
+
+
+class Gap(NamedTuple):
+    """A time without a leader and without a fault. It ``is_open`` if it has not ended after so many ``steps``."""
+
+    ticks: int
+    steps: int
+    is_open: bool
 
 
 class LiveRun:
-    """``violations`` has, by the name of a property, the number of steps after which it is first violated."""
+    """``violations`` has, by the name of a property, the number of steps after which it is first violated.
 
-    def __init__(self, rules: Rules, properties: Sequence[Property]) -> None:
+    is_interpreted: whether the interpreter takes all steps, and not only faults and what is unusual.
+    """
+
+    def __init__(self, rules: Rules, properties: Sequence[Property], is_interpreted: bool = False) -> None:
         self.rules = rules
-        self.state = rules.initial
+        self.queue = EventQueue(rules.model, rules.plain_class)
         self.steps: list[Step] = []
         self.choices: list[Choice] = []
         self.last_outcome: StepOutcome | None = None
+        """That of the last step that the interpreter has taken."""
         self.now = 0
         """The ticks that have passed in steps that are no faults."""
         self.violations: dict[str, int] = {}
@@ -71,40 +95,65 @@ class LiveRun:
         self.leadership: Leadership = ()
         self.first_leader: int | None = None
         """The number of steps after which some node first leads."""
+        self.longest_gap: Gap | None = None
+        """Of those that a leader has ended."""
 
         self._properties = properties
-        self._check_invariants()
+        self._invariants = [prop for prop in properties if prop.scope is Scope.ALWAYS]
+        self._is_interpreted = is_interpreted
+        self._leaderless_since: int | None = None
+        self._load(rules.initial)
+        self._check_invariants(follows_fault=True)
+
+    def _load(self, state: State) -> None:
+        self.queue.load(state)
+        self._checkpoint = state
+        self._since_checkpoint: list[tuple[Rule, tuple[Plain, ...]]] = []
+
+    @property
+    def state(self) -> State:
+        if self._since_checkpoint:
+            self._checkpoint = self.queue.dump()
+            self._since_checkpoint = []
+        return self._checkpoint
+
+    @property
+    def open_gap(self) -> Gap | None:
+        if self._leaderless_since is None:
+            return None
+        return Gap(self.now - self._leaderless_since, len(self.steps), is_open=True)
 
     def leaders(self) -> list[int]:
         return [i for i, view in enumerate(self.leadership) if view is not None and view[0] == i + 1]
 
-    def urgent_steps(self) -> list[Step]:
-        """Return the starts, arrivals and timeouts that may be enabled. Time passes only if none is."""
-        model = self.rules.model
-        model.load(self.state)
-        is_due = [model._may_start_or_time_out(i) for i in model.Member]
-
-        steps = []
-        for rule in self.rules.urgent:
-            if rule.network is not None:
-                steps += self.steps_of(rule)
-            elif any(is_due):
-                steps += [step for step in self.steps_of(rule) if is_due[step.arguments[0].value]]
-        return steps
+    def urgent_steps(self) -> Iterator[Step]:
+        """Yield the starts, arrivals and timeouts that may be enabled. Time passes only if none is."""
+        return starmap(self.rules.step, list(self.queue.pending(self.rules.urgent)))
 
     def steps_of(self, rule: Rule) -> list[Step]:
         return list(self.rules.interpreter.steps(self.state, [rule]))
 
+    def is_enabled(self, step: Step) -> bool:
+        return self.rules.interpreter.perform(self.state, step) is not None
+
     def ticks_to_next_alarm(self) -> int | None:
-        self.rules.model.load(self.state)
-        return self.rules.model._ticks_to_next_alarm()
+        return self.queue.system._ticks_to_next_alarm()
 
     def pass_time(self, ticks: int) -> bool:
         """Let so many ticks pass, or fewer if something expires earlier. Return whether that was enabled."""
         count = min(ticks, self.ticks_to_next_alarm() or ticks)
-        has_passed = self.follow(Choice(self.rules.tick.name, (count,)))
-        self.now += count if has_passed else 0
-        return has_passed
+        if count > 1 and self.rules.model._constants.has_timed_views and self._changes_within(count - 1):
+            count = bisect_left(range(count), True, lo=1, key=self._changes_within)  # a lease ends without any event
+        return self.take(self.rules.step(self.rules.tick.name, (count,)))
+
+    def _changes_within(self, ticks: int) -> bool:
+        system: Any = self.queue.system
+        readings = system.stopwatch
+        system.stopwatch = [max(reading - ticks, 0) for reading in readings]
+        try:
+            return _leadership(system) != self.leadership
+        finally:
+            system.stopwatch = readings
 
     def follow(self, choice: Choice) -> bool:
         """Take a step of another run, and return whether it was enabled."""
@@ -118,29 +167,55 @@ class LiveRun:
             if values[_MESSAGE] >= len(link):
                 return False
             values[_MESSAGE] = link[values[_MESSAGE]]
-        pairs = zip(self.rules.signatures[rule.name], values, strict=True)
-        return self.take(Step(rule.name, tuple(Argument(name, typ, value) for (name, typ), value in pairs)))
+        return self.take(self.rules.step(rule.name, tuple(values)))
 
     def take(self, step: Step) -> bool:
         """Take a step if it is enabled, and return whether it was."""
         check_deadlines()
-        outcome = None if self.is_over else self.rules.interpreter.perform(self.state, step)
-        if outcome is None:
+        if self.is_over:
             return False
-        if isinstance(outcome.fault, Overflow):  # messages pile up; that is a limit of the run, and no error
-            self.is_over = True
+        choice = self.choice_of(step)
+        if not self._take_directly(step) and not self._interpret(step):
             return False
 
-        self.choices.append(self._choice_of(step))
+        self.choices.append(choice)
         self.steps.append(step)
+        if step.rule == self.rules.tick.name:
+            self.now += choice.values[0]
+        if self.is_over:
+            self.violations[NO_MODEL_ERROR.name] = len(self.steps)
+        else:
+            self._check_invariants(follows_fault=step.rule not in self.rules.regular)
+        return True
+
+    def _take_directly(self, step: Step) -> bool:
+        rule = self.rules.by_name[step.rule]
+        if self._is_interpreted or step.rule not in self.rules.regular:
+            return False
+        if rule is self.rules.tick and any(self.queue.pending(self.rules.urgent)):
+            return False
+
+        values = tuple([argument.value for argument in step.arguments])
+        try:
+            self.queue.take(rule, values)
+        except (Disabled, ModelFault):  # This is rare, and the steps of processes are not executed again.
+            self.queue.load(self._checkpoint)
+            for earlier in self._since_checkpoint:
+                self.queue.take(*earlier)
+            return False
+        self._since_checkpoint.append((rule, values))
+        return True
+
+    def _interpret(self, step: Step) -> bool:
+        outcome = self.rules.interpreter.perform(self.state, step)
+        if outcome is None:
+            return False
         self.last_outcome = outcome
         if outcome.state is None:
-            self.violations[NO_MODEL_ERROR.name] = len(self.steps)
             self.is_over = True
         else:
-            self.state = outcome.state
-            self._check_invariants()
-        return True
+            self._load(outcome.state)
+        return not isinstance(outcome.fault, Overflow)  # messages pile up; that is a limit of the run, and no error
 
     def end(self) -> None:
         """Check the properties of quiescent and terminal states, if this state is one."""
@@ -151,38 +226,51 @@ class LiveRun:
                 self.violations.setdefault(prop.name, len(self.steps))
         self.is_over = True
 
-    def _choice_of(self, step: Step) -> Choice:
+    def choice_of(self, step: Step) -> Choice:
         values = [argument.value for argument in step.arguments]
         network = self.rules.by_name[step.rule].network
         if network is not None:
             values[_MESSAGE] = self._link(network, values).index(values[_MESSAGE])
         return Choice(step.rule, tuple(values))
 
-    def _link(self, network: str, values: Sequence[Plain]) -> tuple[int, ...]:
-        links = self.state[self.rules.places[network]]
-        link: tuple[int, ...] = links[values[_SOURCE]][values[_RECEIVER]]
-        return link
+    def _link(self, network: str, values: Sequence[Plain]) -> Sequence[int]:
+        model = self.rules.model
+        link = self.queue.link(network, values[_SOURCE], values[_RECEIVER])
+        if model.networks[network].order is FIFO:
+            return link
+        return sorted(link, key=lambda number: repr(model._tables.numbering.messages[number].value))
 
-    def _check_invariants(self) -> None:
+    def _check_invariants(self, follows_fault: bool) -> None:
         before = self.leadership
-        try:
-            self.leadership = self.rules.interpreter.evaluate(_leadership, self.state)
-        except ModelFault:  # the property that reads it fails, too
-            self.leadership = ()
-        if self.first_leader is None and self.leaders():
-            self.first_leader = len(self.steps)
+        self.leadership = _leadership(self.queue.system)
+        is_unchanged = bool(before) and self.leadership == before
+        if follows_fault or not is_unchanged:
+            self._note_leaders(follows_fault)
 
-        for prop in self._properties:
-            is_unchanged = prop.name in _OF_LEADERS and bool(before) and self.leadership == before
-            if prop.scope is Scope.ALWAYS and not is_unchanged and not self._holds(prop):
+        for prop in self._invariants:
+            if not (is_unchanged and prop.name in _OF_LEADERS) and not self._holds(prop):
                 self.violations.setdefault(prop.name, len(self.steps))
+
+    def _note_leaders(self, follows_fault: bool) -> None:
+        if self.leaders():
+            if self.first_leader is None:
+                self.first_leader = len(self.steps)
+            ticks = self.open_gap.ticks if self.open_gap else 0
+            if self.longest_gap is None or ticks > self.longest_gap.ticks:
+                self.longest_gap = Gap(ticks, len(self.steps), is_open=False)
+            self._leaderless_since = None
+        elif follows_fault or self._leaderless_since is None:
+            self._leaderless_since = self.now if self.leadership and self.queue.system._is_leaderless() else None
 
     def _holds(self, prop: Property) -> bool:
         try:
-            return bool(self.rules.interpreter.evaluate(prop.function, self.state))
+            return bool(prop.function(self.queue.system))
         except ModelFault:  # the replay makes a model error of it
             return False
 
 
 def _leadership(model: LiveSystem) -> Leadership:
-    return tuple((model._leader_number(i), model.term_of(i)) if model.alive[i] else None for i in model.Node)
+    try:
+        return tuple([(model._leader_number(i), model.term_of(i)) if model.alive[i] else None for i in model.Node])
+    except ModelFault:  # the property that reads it fails, too
+        return ()

@@ -1,35 +1,31 @@
-"""Takes live runs one after the other, and turns what they find into verdicts."""
+"""Takes live runs one after the other, and keeps what they find."""
 
 from __future__ import annotations
 
+import gc
 import time
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import suppress
 from copy import deepcopy
 from dataclasses import dataclass, replace
 from functools import partial
-from itertools import takewhile
+from itertools import chain
 from random import Random
-from typing import NamedTuple
 
 from conclave.actors.binding import rebind
 from conclave.actors.last_tick import Duration
 from conclave.actors.sandbox import Retuned
-from conclave.base.deadline import Deadline, OutOfTime, deadline_scope, without_deadlines
+from conclave.base.errors import ModelMistake
 from conclave.base.numerals import plural
-from conclave.language.properties import NO_MODEL_ERROR, Property
+from conclave.language.properties import Property
 from conclave.programs.live.behavior import LiveBehavior
-from conclave.programs.live.binding import LiveSystem
+from conclave.programs.live.binding import LiveSystem, live_behavior
+from conclave.programs.live.replay import Finding, Leaderless
 from conclave.programs.live.run import Choice, LiveRun, Rules
 from conclave.programs.live.shrinking import shrink
 from conclave.programs.live.swarm import Swarm, possible_faults, run_plainly, run_with_long_fault
-from conclave.programs.world import World
-from conclave.runs.engine_names import SIMULATE
-from conclave.runs.refutation import confirm_violation
-from conclave.runs.replay import ReplayError, trace_step
-from conclave.runs.scope_text import Extent, Method
-from conclave.runs.trace import DeferredChanges, Trace
-from conclave.runs.verdict import Verdict, VerdictBuilder
+from conclave.programs.live.sweep import Drive, Sweep
+from conclave.runs.outage import Outage
 
 LONG_RUN = 4000
 """The steps of the first long run. Each later one is twice as long, up to ``MAX_LENGTH``."""
@@ -42,18 +38,10 @@ _SHRINKING_STEPS = 500
 """For shorter runs that violate the same property; and as many again for leaving steps out."""
 _STATES_PER_MODEL = 20_000
 """The tables of a model keep every state. After so many, the runs go on with a new model."""
-_SEPARATE_FROM = 150
-"""To replay a run of so many steps, it pays to import the libraries for each process."""
-_REPLAYS = 3
-"""A program that depends on addresses may need several attempts to repeat a run."""
-
-
-class Finding(NamedTuple):
-    """A run that violates a property. It counts time in the ticks of ``world``."""
-
-    name: str
-    choices: list[Choice]
-    world: World
+_FIRST_RUN = 60
+"""The steps of the first run, for which the programs share one import of their libraries."""
+_RANDOM_SHARE = 0.25
+"""Beside a sweep, random runs get this share of the steps: they combine faults, and vary the order of events."""
 
 
 @dataclass
@@ -70,6 +58,10 @@ class Tally:
     """The longest duration met. None until the long plain run and the runs with long faults have ended."""
     is_sample: bool = False
     """Whether enough runs have ended to find a violation that is frequent. It does not depend on the clock."""
+    swept: str = ""
+    """What the sweep has covered, once it ``is_swept``."""
+    is_swept: bool = False
+    has_had_leader: bool = False
 
     def __str__(self) -> str:
         seconds = self.max_seconds
@@ -79,17 +71,15 @@ class Tally:
             duration = plural(int(seconds / 60), "minute")
         else:
             duration = f"{seconds:.3g} s"
-        return f"{plural(self.runs, 'run')} of up to {duration}"
+        runs = f"{plural(self.runs, 'run')} of up to {duration}"
+        return f"{runs}, with {self.swept}" if self.swept else runs
 
 
 class LiveSimulation:
     """Live runs, each of at most ``max_length`` steps. They take over the libraries of the model."""
 
     def __init__(self, model: LiveSystem, properties: Sequence[Property], seed: int, max_length: int) -> None:
-        behavior = live_behavior(model)
-        separate = behavior.with_new_libraries(behavior.world, are_separate=True, keeps_first=True)
-        behavior.close()
-        self._rules = Rules(rebind(model, separate))
+        self._rules = Rules(rebind(model, live_behavior(model).restarted()))
 
         self._open = [prop for prop in properties if not prop.is_about_steps]
         self._random = Random(seed)
@@ -99,6 +89,9 @@ class LiveSimulation:
         self.tally = Tally()
         self.is_awaited: Callable[[], bool] = bool
         """Whether a verdict waits for the long runs, which then come first."""
+        self.leaderless: Leaderless | None = None
+        """The run with the longest time without a leader."""
+        self._sweep = Sweep(model._constants.world, max_length)
         self._current: LiveRun | None = None
         self._started = time.process_time()
 
@@ -110,39 +103,73 @@ class LiveSimulation:
                 self.found.add(name)
                 yield self._shrunk(name, run.choices[: run.violations[name]])
                 self._open = [prop for prop in self._open if prop.name != name]
+            self._note_outage(run)
             self.tally.is_sample = self.tally.runs >= _SAMPLE_RUNS or self.tally.steps >= LONG_RUN // 2
             yield None
 
-    def _schedule(self) -> Iterator[Callable[[LiveRun], None]]:
-        """Long runs and short ones get about the same number of steps. Faults need short ones, so these may lead."""
+    def _schedule(self) -> Iterator[Drive]:
+        """The sweep comes first. Then long runs and short ones get about the same number of steps."""
         length = min(LONG_RUN, self._max_length)
-        if possible_faults(self._rules):
-            yield lambda run: run_plainly(run, min(4 * _FIRST_SPAN, length))
-            yield from takewhile(lambda _: not self.is_awaited(), self._short_runs(LONG_RUN))
-        yield from self._to_its_end(partial(run_plainly, length=length))
-        for fault in possible_faults(self._rules):
-            steps = min(_LONG_FAULT, length // 2)
-            yield from self._to_its_end(partial(run_with_long_fault, name=fault.name, length=steps))
-        self.tally.longest = self._rules.model._constants.world.longest_duration()
+        yield lambda run: run_plainly(run, min(_FIRST_RUN, length))
+        live_behavior(self._rules.model).separate_libraries()
+
+        long_runs = self._long_runs(length)
+        short_runs = self._short_runs(LONG_RUN if possible_faults(self._rules) else 0)
+        for drive in chain(self._swept_runs(), short_runs):
+            if self.is_awaited():
+                yield from long_runs
+            yield drive
+        yield from long_runs
 
         while True:
             yield from self._short_runs(length)
             length = min(2 * length, MAX_LENGTH, self._max_length)
             yield lambda run: Swarm(run, self._random, span=length // 3 + 1).run(length)  # noqa: B023
 
-    def _to_its_end(self, drive: Callable[[LiveRun], None]) -> Iterator[Callable[[LiveRun], None]]:
+    def _swept_runs(self) -> Iterator[Drive]:
+        drawn = 0
+        for drive in self._sweep.runs():
+            yield from self._to_its_end(drive)
+            before = self.tally.steps
+            if drawn < _RANDOM_SHARE * before and possible_faults(self._rules):
+                yield from self._short_runs(1)
+                drawn += self.tally.steps - before
+        self.tally = replace(self.tally, swept=self._sweep.coverage(), is_swept=True)
+
+    def _long_runs(self, length: int) -> Iterator[Drive]:
+        yield from self._to_its_end(partial(run_plainly, length=length))
+        for fault in possible_faults(self._rules):
+            steps = min(_LONG_FAULT, length // 2)
+            yield from self._to_its_end(partial(run_with_long_fault, name=fault.name, length=steps))
+        self.tally.longest = self._rules.model._constants.world.longest_duration()
+
+    def _note_outage(self, run: LiveRun) -> None:
+        """Only the sweep waits for a leader. Any other run may end just after it has lost one."""
+        world = run.rules.model._constants.world
+        is_given_up = run is self._sweep.given_up
+        gap = run.open_gap if is_given_up else run.longest_gap
+        if gap is None:
+            return
+
+        outage = Outage(gap.ticks * world.tick, gap.is_open, is_given_up and self._sweep.is_stalled(run))
+        if self.leaderless is None or outage.rank > self.leaderless.outage.rank:
+            self.leaderless = Leaderless(
+                outage, run.choices[: gap.steps], deepcopy(world), run.first_leader is not None
+            )
+
+    def _to_its_end(self, drive: Drive) -> Iterator[Drive]:
         """A run stops at a violation or a witness, so it is repeated for the other properties."""
         known = None
         while known != len(self.found):
             known = len(self.found)
             yield drive
 
-    def _short_runs(self, steps: int) -> Iterator[Callable[[LiveRun], None]]:
+    def _short_runs(self, steps: int) -> Iterator[Drive]:
         end = self.tally.steps + self.tally.runs + max(steps, 1)
         while self.tally.steps + self.tally.runs < end:  # a run may have no step
             yield lambda run: Swarm(run, self._random, self._span).run(min(20 * self._span, self._max_length))
 
-    def _perform(self, drive: Callable[[LiveRun], None]) -> LiveRun:
+    def _perform(self, drive: Drive) -> LiveRun:
         """Take one run. It begins again whenever the programs show a new need, such as a finer tick."""
         while True:
             run = None
@@ -163,6 +190,7 @@ class LiveSimulation:
         behavior.close()
         if len(behavior.states) > _STATES_PER_MODEL:
             self._rules = Rules(rebind(model, behavior.restarted()))
+            gc.collect()
         return LiveRun(self._rules, self._open)
 
     def progress(self) -> Tally:
@@ -174,6 +202,7 @@ class LiveSimulation:
         if run is not None:
             seconds = run.now * run.rules.model._constants.world.tick / 1000
             tally.runs += 1
+            tally.has_had_leader |= run.first_leader is not None
             tally.steps += len(run.steps)
             tally.max_steps = max(tally.max_steps, len(run.steps))
             tally.max_seconds = max(tally.max_seconds, seconds)
@@ -188,7 +217,7 @@ class LiveSimulation:
     def _shrunk(self, name: str, choices: list[Choice]) -> Finding:
         world = self._rules.model._constants.world
         finding = Finding(name, choices, deepcopy(world))
-        if len(choices) > _SHRINKING_STEPS // 2:
+        if len(choices) > _SHRINKING_STEPS // 2 or self.tally.runs == 1:  # the first run is short and plain
             return finding
 
         try:
@@ -207,53 +236,12 @@ class LiveSimulation:
             return finding
 
 
-def live_behavior(model: LiveSystem) -> LiveBehavior:
-    behavior = model._tables.behavior
-    assert isinstance(behavior, LiveBehavior)
-    return behavior
-
-
-def confirm(model: LiveSystem, finding: Finding, prop: Property, seed: int, limit: Deadline) -> Verdict | None:
-    """Repeat a run on new processes with new libraries, and return its verdict; None if it does not repeat in time."""
-    with without_deadlines(), suppress(OutOfTime), deadline_scope(limit):
-        return _confirm(model, finding, prop, seed)
-    return None
-
-
-def _confirm(model: LiveSystem, finding: Finding, prop: Property, seed: int) -> Verdict | None:
-    are_separate = len(finding.choices) >= _SEPARATE_FROM
-    behavior = live_behavior(model).with_new_libraries(deepcopy(finding.world), are_separate)
-    failures = 0
-    while failures < _REPLAYS:
-        fresh = rebind(model, behavior)
-        try:
-            verdict = _replayed(fresh, finding, prop, seed)
-        except Retuned:  # the new libraries have imported a module
-            behavior = live_behavior(fresh).restarted()
-            continue
-        if verdict is not None:
-            return verdict
-        failures += 1
-        behavior = live_behavior(fresh).restarted()
-    return None
-
-
-def _replayed(model: LiveSystem, finding: Finding, prop: Property, seed: int) -> Verdict | None:
-    run = LiveRun(Rules(model), ())
-    steps = []
-    for number, choice in enumerate(finding.choices, 1):
-        before = run.state
-        if not run.follow(choice) or run.last_outcome is None:
-            return None
-        rule = run.rules.by_name[choice.rule]
-        steps.append(trace_step(model, rule, number, before, run.last_outcome, DeferredChanges))
-    trace = Trace(model, run.rules.initial, tuple(steps), None)
-
-    extent = Extent(Method.RANDOM_RUNS, steps=max(len(run.steps), 1), details=(f"seed {seed}",))
-    builder = VerdictBuilder(SIMULATE, model, extent, finds_shortest=False)
-    if trace.fault is not None:
-        return builder.model_error(NO_MODEL_ERROR, trace.fault, trace)
-    try:
-        return confirm_violation(builder, prop, trace)
-    except ReplayError:
-        return None
+def warmed_up(model: LiveSystem) -> LiveBehavior:
+    """Return a behavior without processes whose libraries and world have what the first steps of a plain run need."""
+    live_behavior(model).separate_libraries()
+    while True:
+        model = rebind(model, live_behavior(model).restarted())
+        with suppress(Retuned):
+            with suppress(ModelMistake):  # a check meets it again, and may find a violation first
+                run_plainly(LiveRun(Rules(model), ()), _FIRST_RUN)
+            return live_behavior(model).restarted()

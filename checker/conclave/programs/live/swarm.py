@@ -7,17 +7,17 @@ With fixed weights, all runs are alike: a fault is spent early and ends soon. (A
 from __future__ import annotations
 
 from collections.abc import Callable
-from dataclasses import dataclass, replace
+from dataclasses import dataclass
 from random import Random
 
 from conclave.language.model import Rule
 from conclave.language.rules import RuleKind
-from conclave.language.steps import Step
-from conclave.programs.live.binding import SEEDS
+from conclave.language.steps import Argument, Step
+from conclave.programs.live.behavior import SEEDS
 from conclave.programs.live.run import LiveRun, Rules
 from conclave.runs.scope_text import has_budget
 
-_CUTS = {
+CUTS = {
     "on_start": "crash_in_start",
     "on_message": "crash_in_message",
     "on_segment": "crash_in_segment",
@@ -49,18 +49,18 @@ class _Fault:
 
 def possible_faults(rules: Rules) -> list[Rule]:
     """Return the faults that the parameters allow, except for restarts and for crashes within a step."""
-    faults = (rule for rule in rules.optional if not _is_recovery(rule) and rule.name not in _CUTS.values())
+    faults = (rule for rule in rules.optional if not is_recovery(rule) and rule.name not in CUTS.values())
     return [rule for rule in faults if has_budget(rules.model, rule)]
 
 
-def _is_recovery(rule: Rule) -> bool:
+def is_recovery(rule: Rule) -> bool:
     return rule.kind is not RuleKind.FAULT or rule.name.startswith("restart")
 
 
 def run_plainly(run: LiveRun, length: int) -> None:
     """Take no fault, the first option of each choice, and events in the order of the rules."""
     while len(run.steps) < length and not run.is_over and not run.violations:
-        if not take_any_urgent(run) and not _idle(run):
+        if not take_any_urgent(run) and not idle(run):
             run.end()
 
 
@@ -70,7 +70,7 @@ def run_with_long_fault(run: LiveRun, name: str, length: int) -> None:
     def go_on(steps: int, is_done: Callable[[], object] = bool) -> None:
         end = len(run.steps) + steps
         while len(run.steps) < end and not run.violations:
-            if not take_any_urgent(run) and (is_done() or not _idle(run)):
+            if not take_any_urgent(run) and (is_done() or not idle(run)):
                 return
 
     go_on(length // 8, run.leaders)
@@ -83,16 +83,22 @@ def run_with_long_fault(run: LiveRun, name: str, length: int) -> None:
         return
 
     go_on(length, lambda: set(run.leaders()) - leaders)
-    for rule in filter(_is_recovery, run.rules.optional):
+    for rule in filter(is_recovery, run.rules.optional):
         any(run.take(step) for step in run.steps_of(rule))
     go_on(length // 8)
 
 
+def seeded(step: Step, seed: int) -> Step:
+    """Return the step of a process with another seed for its choices."""
+    *others, way = step.arguments
+    return Step(step.rule, (*others, Argument(way.name, way.type, seed)))
+
+
 def take_any_urgent(run: LiveRun) -> bool:
-    return any(run.take(step) for step in run.urgent_steps())
+    return any(map(run.take, run.urgent_steps()))
 
 
-def _idle(run: LiveRun) -> bool:
+def idle(run: LiveRun) -> bool:
     ticks = run.ticks_to_next_alarm()
     return ticks is not None and run.pass_time(ticks)
 
@@ -204,7 +210,7 @@ class Swarm:
         return any(self._run.take(step) for step in steps)
 
     def _plan_recoveries(self) -> None:
-        for rule in filter(_is_recovery, self._run.rules.optional):
+        for rule in filter(is_recovery, self._run.rules.optional):
             if rule.name not in self._recoveries and self._may_recover(rule):
                 self._recoveries[rule.name] = self._run.now + self._duration(rule)
 
@@ -213,7 +219,7 @@ class Swarm:
         run = self._run
         if rule.kind is RuleKind.FAULT:  # to try a restart would start the program
             return has_budget(run.rules.model, rule)
-        return any(run.rules.interpreter.perform(run.state, step) for step in run.steps_of(rule))
+        return any(map(run.is_enabled, run.steps_of(rule)))
 
     def _duration(self, recovery: Rule) -> int:
         """Draw how long a fault lasts: hardly at all, or about as long as one of the programs' own waits."""
@@ -243,7 +249,7 @@ class Swarm:
 
     def _take_urgent(self) -> bool:
         random = self._random
-        steps = self._run.urgent_steps()
+        steps = list(self._run.urgent_steps())
         while steps:
             weights = [self._priorities[step.arguments[0].value] for step in steps]
             [index] = random.choices(range(len(steps)), weights)
@@ -258,12 +264,10 @@ class Swarm:
     def _seeded(self, step: Step) -> Step:
         if self._random.random() >= self._unusual:
             return step
-        seed = self._random.randrange(SEEDS)
-        arguments = (replace(one, value=seed) if one.name == "way" else one for one in step.arguments)
-        return Step(step.rule, tuple(arguments))
+        return seeded(step, self._random.randrange(SEEDS))
 
     def _take_with_crash(self, step: Step) -> bool:
-        name = _CUTS.get(step.rule, "")
+        name = CUTS.get(step.rule, "")
         if name not in self._run.rules.by_name or self._random.random() >= self._cuts:
             return False
         if not self._run.take(Step(name, step.arguments)):

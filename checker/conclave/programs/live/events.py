@@ -1,0 +1,232 @@
+"""The pending events of a live run, and a quick way to take one.
+
+Starts, arrivals, timeouts and ticks are nearly all steps. For these, the methods of the model run on plain lists,
+without the interpreter, the checks of types, and the table of steps. So there is no second statement of the rules.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from typing import TYPE_CHECKING, Any, ClassVar
+
+from conclave.actors.local import EventOutcomes, LocalState
+from conclave.actors.model import MESSAGE, START, TIMEOUT, ActorSystem
+from conclave.actors.process import ActorEvent, EventKind
+from conclave.actors.tables import LEADER, RIGHTFUL, RUNNING, TERM
+from conclave.base.errors import Disabled
+from conclave.language.data.types import MapType, Plain, Type
+from conclave.language.model import Rule, State
+from conclave.language.network import FIFO
+from conclave.language.timers import bound_timers
+from conclave.programs.constants import LEADER as TIMED_LEADER
+from conclave.programs.constants import LISTENS, SPAN
+from conclave.programs.live.binding import ALARM, LiveSystem, LiveTables
+from conclave.programs.machine.packets import Alarm
+
+_EVENTS = {START: EventKind.START, MESSAGE: EventKind.MESSAGE, TIMEOUT: EventKind.TIMEOUT}
+
+
+class _Links:
+    """The operations of a ``Network`` that the steps of processes use."""
+
+    def __init__(self, model: LiveSystem, name: str, queues: list[list[tuple[int, ...]]]) -> None:
+        self._model = model
+        self._capacity = model.networks[name].capacity
+        self._is_fifo = model.networks[name].order is FIFO
+        self.queues = queues
+
+    def count(self, source: int, target: int) -> int:
+        return len(self.queues[source][target])
+
+    def between(self, source: int, target: int) -> tuple[int, ...]:
+        return self.queues[source][target]
+
+    def send(self, source: int, target: int, message: int) -> None:
+        if not self._model.gets_through(source, target):
+            return
+        queue = (*self.queues[source][target], message)
+        if len(queue) > self._capacity:
+            raise Disabled
+        self.queues[source][target] = queue if self._is_fifo else tuple(sorted(queue))
+
+    def arriving(self, source: int, target: int) -> tuple[int, ...]:
+        queue = self.queues[source][target]
+        return queue[:1] if self._is_fifo else tuple(dict.fromkeys(queue))
+
+    def remove(self, source: int, target: int, message: int) -> None:
+        if message not in self.arriving(source, target):
+            raise Disabled
+        queue = list(self.queues[source][target])
+        queue.remove(message)
+        self.queues[source][target] = tuple(queue)
+
+
+class _DirectSteps(ActorSystem):
+    """Stands behind the rules of programs, and asks the process in place of the table."""
+
+    if TYPE_CHECKING:
+        _tables: ClassVar[LiveTables]
+        _last_event: EventOutcomes
+
+    def _take(self, i: int, kind: int, payload: int, sender: int, way: int) -> None:
+        numbering = self._tables.numbering
+        local = numbering.states[self.actor[i]]
+        if local.is_running == (kind == START):
+            raise Disabled
+
+        content: Any = numbering.messages[payload] if kind == MESSAGE else Alarm.wait if kind == TIMEOUT else None
+        now = numbering.behavior.time_at(local, self._reading(i))
+        event = ActorEvent(_EVENTS[kind], content, sender, self._environment(i), now, way)
+        self._last_event = numbering.behavior.step(local, event)
+        outcome = self._last_event.outcomes[0]
+        if outcome.after is None:
+            raise Disabled
+
+        numbering.number(outcome)
+        self.actor[i] = numbering.numbers[outcome.after]
+        for _, left in outcome.ticks:
+            self._set_ticks(i, ALARM, left)
+        for target, message in outcome.sent:
+            self._post(i, target, numbering.numbers[message])
+
+
+class _PlainSystem(LiveSystem):
+    """Stands before the rules, and reads local states in place of the tables about them."""
+
+    if TYPE_CHECKING:
+        _states: list[LocalState]
+        _timer_names: set[str]
+
+    def _view(self, i: int, field: int) -> int:
+        local = self._states[self.actor[i]]
+        if field == RUNNING:
+            return local.is_running
+        if field == LEADER:
+            return 0 if local.leader is None else local.leader + 1
+        if field == TERM:
+            return local.term
+        return local.is_rightful if field == RIGHTFUL else ActorSystem._view(self, i, field)
+
+    def _machine(self, i: int, field: int) -> int:
+        view = self._states[self.actor[i]].machine
+        if field == SPAN:
+            return view.span
+        return view.listens if field == LISTENS else self._constants._machine(self.actor[i])[field]
+
+    def _timed_view(self, i: int, field: int) -> int:
+        local = self._states[self.actor[i]]
+        if local.move is not None and local.move.event.now == local.machine.span - self.stopwatch[i]:
+            return self._view(i, LEADER if field == TIMED_LEADER else TERM)  # no time has passed since its step
+        return super()._timed_view(i, field)
+
+    def _left(self, i: int, timer: int) -> int:
+        return self.timer[i][timer] if i < self.n else self.party_timer[i - self.n][timer]
+
+    def _is_due(self, i: int, timer: int) -> bool:
+        return bool(self._states[self.actor[i]].timers) and self._left(i, timer) == 0
+
+    def _is_up(self, party: int) -> bool:
+        if party < self.n:
+            return self.alive[party]
+        return "party_is_up" not in self.variables or bool(self.party_is_up[party])
+
+    def _skip_ticks(self, count: int) -> None:
+        for name in self._timer_names:
+            vars(self)[name] = _counted_down(vars(self)[name], count)
+
+
+def _counted_down(timers: Any, count: int) -> Any:
+    return [_counted_down(one, count) for one in timers] if type(timers) is list else max(timers - count, 0)
+
+
+def plain_class(model: LiveSystem) -> type[_PlainSystem]:
+    """Return a subclass in which variables are ordinary attributes, and parameters are constants."""
+    bound: Any = type(model)
+    cls: type[_PlainSystem] = type(bound)(bound.__name__, (_PlainSystem, bound, _DirectSteps), {})
+    members: dict[str, Any] = dict.fromkeys(model.variables) | dict(model.parameters)
+    members |= {name: tuple(getattr(model, name)) for name in ("Node", "Member", "Alarm")}
+    members["_states"] = model._tables.numbering.states
+    members["_timer_names"] = {timer.variable for timer in bound_timers(model)}
+    members["is_up"] = cls._is_up  # the body of a class may not replace these two
+    members["__setattr__"] = object.__setattr__
+    for name, member in members.items():
+        setattr(cls, name, member)
+    return cls
+
+
+class EventQueue:
+    """One state, which its steps change in place. Properties can read ``system`` like any model."""
+
+    def __init__(self, model: LiveSystem, cls: type[_PlainSystem]) -> None:
+        self.system = object.__new__(cls)
+        self._values = vars(self.system)
+        self._values.update(vars(model))
+
+    def load(self, state: State) -> None:
+        for (name, typ), value in zip(self.system.variables.items(), state, strict=True):
+            self._values[name] = _thawed(typ, value)
+        for name in self.system.networks:
+            self._values[name] = _Links(self.system, name, self._values[name])
+
+    def dump(self) -> State:
+        return tuple(_frozen(self._values[name]) for name in self.system.variables)
+
+    def local(self, i: int) -> LocalState:
+        return self.system._states[self.system.actor[i]]
+
+    @property
+    def last_event(self) -> EventOutcomes:
+        """What the last process that has taken a step here did in it."""
+        event: EventOutcomes = self._values["_last_event"]
+        return event
+
+    def link(self, network: str, source: int, target: int) -> tuple[int, ...]:
+        links: _Links = self._values[network]
+        return links.between(source, target)
+
+    def pending(self, rules: list[Rule]) -> Iterator[tuple[str, tuple[int, ...]]]:
+        """Yield the urgent steps that may be enabled, each as its rule and its arguments, with the seed 0."""
+        system = self.system
+        for rule in rules:
+            if rule.network is not None:
+                links = self._values[rule.network]
+                for i in system.Member:
+                    for j in system.Member:
+                        if links.queues[j][i] and system._is_active(i) and system._may_pass(j, i):
+                            yield from ((rule.name, (i, j, message, 0)) for message in links.arriving(j, i))
+            elif rule.name == "on_start":
+                for i in system.Member:
+                    if not self.local(i).is_running and system._is_active(i):
+                        yield rule.name, (i, 0)
+            else:
+                for i in system.Member:
+                    if system._is_due(i, ALARM) and system._is_active(i):
+                        yield rule.name, (i, ALARM, 0)
+
+    def take(self, rule: Rule, values: tuple[Plain, ...]) -> None:
+        """Take an urgent step, or a tick if none is pending.
+
+        ``Disabled`` or a ``ModelFault`` says only that the step is unusual, and leaves the state half changed.
+        """
+        if rule.is_node_step and not self.system._is_active(values[0]):
+            raise Disabled
+        if rule.network is not None:
+            target, source, message = values[:3]
+            self._values[rule.network].remove(source, target, message)
+        assert rule.function is not None
+        rule.function(self.system, *values)
+
+
+def _thawed(typ: Type, value: Plain) -> Any:
+    if not isinstance(typ, MapType):
+        return value
+    elements = [_thawed(typ.element_type, element) for element in value]
+    return elements if typ.keys[0] == 0 else dict(zip(typ.keys, elements, strict=True))
+
+
+def _frozen(value: Any) -> Plain:
+    if type(value) is list:
+        return tuple(map(_frozen, value))
+    if type(value) is dict:
+        return _frozen([*value.values()])
+    return _frozen(value.queues) if type(value) is _Links else value

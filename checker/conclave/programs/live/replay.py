@@ -1,0 +1,108 @@
+"""Repeats a live run on new processes, with the interpreter taking every step."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from contextlib import contextmanager, suppress
+from copy import deepcopy
+from dataclasses import dataclass
+from typing import NamedTuple
+
+from conclave.actors.binding import rebind
+from conclave.actors.sandbox import Retuned, without_collector
+from conclave.base.deadline import Deadline, OutOfTime, deadline_scope, without_deadlines
+from conclave.language.properties import NO_MODEL_ERROR, Property
+from conclave.programs.live.binding import LiveSystem, live_behavior
+from conclave.programs.live.run import Choice, LiveRun, Rules
+from conclave.programs.world import World
+from conclave.runs.engine_names import SIMULATE
+from conclave.runs.outage import Outage
+from conclave.runs.refutation import confirm_violation
+from conclave.runs.replay import ReplayError, trace_step
+from conclave.runs.scope_text import Extent, Method
+from conclave.runs.trace import DeferredChanges, Trace
+from conclave.runs.verdict import Verdict, VerdictBuilder
+
+_SEPARATE_FROM = 150
+"""To replay a run of so many steps, it pays to import the libraries for each process."""
+_REPLAYS = 3
+"""A program that depends on addresses may need several attempts to repeat a run."""
+
+
+class Finding(NamedTuple):
+    """A run that violates a property. It counts time in the ticks of ``world``."""
+
+    name: str
+    choices: list[Choice]
+    world: World
+
+
+class Leaderless(NamedTuple):
+    """A run that ends with a time without a leader."""
+
+    outage: Outage
+    choices: list[Choice]
+    world: World
+    has_had_leader: bool
+
+
+@dataclass(frozen=True)
+class Replayer:
+    """Its methods return None if a run does not repeat within the ``limit``."""
+
+    model: LiveSystem
+    limit: Deadline
+    has_new_libraries: bool
+
+    def confirm(self, finding: Finding, prop: Property, seed: int) -> Verdict | None:
+        extent = Extent(Method.RANDOM_RUNS, steps=max(len(finding.choices), 1), details=(f"seed {seed}",))
+        with self._in_time():
+            for _, trace in self._attempts(finding):
+                builder = VerdictBuilder(SIMULATE, trace.model, extent, finds_shortest=False)
+                if trace.fault is not None:
+                    return builder.model_error(NO_MODEL_ERROR, trace.fault, trace)
+                with suppress(ReplayError):
+                    return confirm_violation(builder, prop, trace)
+        return None
+
+    def trace(self, leaderless: Leaderless) -> Trace | None:
+        outage = leaderless.outage
+        with self._in_time():
+            for run, trace in self._attempts(leaderless):
+                gap = run.open_gap if outage.is_open else run.longest_gap
+                if gap is not None and gap.ticks * leaderless.world.tick == outage.milliseconds:
+                    return trace
+        return None
+
+    @contextmanager
+    def _in_time(self) -> Iterator[None]:
+        with without_deadlines(), suppress(OutOfTime), deadline_scope(self.limit), without_collector():
+            yield
+
+    def _attempts(self, found: Finding | Leaderless) -> Iterator[tuple[LiveRun, Trace]]:
+        behavior = live_behavior(self.model).in_world(deepcopy(found.world), self.has_new_libraries)
+        if len(found.choices) >= _SEPARATE_FROM:
+            behavior.separate_libraries()
+
+        attempts = 0
+        while attempts < _REPLAYS:
+            fresh = rebind(self.model, behavior)
+            with suppress(Retuned):  # the libraries have imported a module
+                run = LiveRun(Rules(fresh), (), is_interpreted=True)
+                trace = _followed(run, found.choices)
+                attempts += 1
+                if trace is not None:
+                    yield run, trace
+            behavior = live_behavior(fresh).restarted()
+
+
+def _followed(run: LiveRun, choices: list[Choice]) -> Trace | None:
+    model = run.rules.model
+    steps = []
+    for number, choice in enumerate(choices, 1):
+        before = run.state
+        if not run.follow(choice) or run.last_outcome is None:
+            return None
+        rule = run.rules.by_name[choice.rule]
+        steps.append(trace_step(model, rule, number, before, run.last_outcome, DeferredChanges))
+    return Trace(model, run.rules.initial, tuple(steps), None)

@@ -1,0 +1,245 @@
+"""Puts one fault at each place of a plain run, for each duration that matters, and waits for a leader after it."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Callable, Hashable, Iterator
+from functools import partial
+
+from conclave.base.numerals import plural
+from conclave.language.rules import RuleKind
+from conclave.language.steps import Step
+from conclave.programs.live.behavior import DEVIATION, SEEDS
+from conclave.programs.live.places import CHOICE, WITHIN_STEPS, Place, Survey, with_seed
+from conclave.programs.live.run import LiveRun
+from conclave.programs.live.swarm import idle, is_recovery, seeded
+from conclave.programs.world import World
+from conclave.runs.scope_text import has_budget
+
+Drive = Callable[[LiveRun], None]
+
+_UNTIL_SUCCESSOR = -1
+"""In place of a duration: the fault ends as another node takes over, so that what the old leader had begun meets it."""
+_MAX_DURATIONS = 5
+_PLAIN_STEPS = 100
+"""After so many steps of waiting, choices are random. First options may tie forever, or poll without any backoff."""
+_SURVEY_STEPS = 600
+_WAITING_STEPS = 2500
+"""The limit for the duration of a fault, and for the wait for a leader."""
+_AFTERMATH_STEPS = 150
+_PATIENCE = 10
+"""A run has stalled if it has no leader for this many times the longest duration."""
+_REPEATED = ("delay", "gain_tick", "miss_tick")
+"""These faults take one tick, and their budget is their duration."""
+_TITLES = {
+    CHOICE: "another choice",
+    "cut_link": "a cut link",
+    "gain_tick": "a fast clock",
+    "link_fails": "a broken link",
+    "lose_segment": "a lost segment",
+    "miss_tick": "a slow clock",
+    "start_comes_late": "a late start",
+    "suspect_wrongly": "a wrong suspicion",
+}
+
+
+class Sweep:
+    """What is done stays done when the tick becomes finer: places are known by code, and durations in milliseconds."""
+
+    def __init__(self, world: World, max_length: int) -> None:
+        self._world = world
+        self._max_length = max_length
+        self._places: list[Place] = []
+        self._durations: list[int] = []
+        self._done: set[tuple[Hashable, int]] = set()
+        self._struck: defaultdict[str, set[Hashable]] = defaultdict(set)
+        self._lasting: set[Hashable] = set()
+        """The places whose fault has an end."""
+        self._too_long: dict[str, int] = {}
+        """For each fault, the shortest duration that has taken too many steps."""
+        self._choices = 0
+        """The number of choices in the step that was last struck."""
+        self._expects_leader = True
+        self._has_given_up = False
+        self.given_up: LiveRun | None = None
+        """The last run that has waited for a leader in vain."""
+
+    def runs(self) -> Iterator[Drive]:
+        version = None
+        while version != self._world.version:
+            yield self._survey
+            version = self._world.version
+            for drive in self._open_runs():
+                yield drive
+                if version != self._world.version:  # the places may have other moments
+                    break
+
+    def _open_runs(self) -> Iterator[Drive]:
+        for place in self._places:
+            yield from self._runs_at(place, _UNTIL_SUCCESSOR)
+
+        # Some durations show only under a fault. Longer faults would show ever more, as those of a backoff.
+        self._durations = self._durations or durations_of(self._world)
+        for duration in (*self._durations[-1:], 0, *self._durations[:-1]):
+            for place in self._places:
+                is_worthwhile = duration or place.fault.startswith("crash")
+                if place.key in self._lasting and is_worthwhile and self._is_in_reach(place.fault, duration):
+                    yield from self._runs_at(place, duration)
+
+    def _is_in_reach(self, fault: str, duration: int) -> bool:
+        return fault not in self._too_long or duration < self._too_long[fault]
+
+    def _runs_at(self, place: Place, duration: int) -> Iterator[Drive]:
+        if (place.key, duration) in self._done:
+            return
+        self._choices = 0
+        yield partial(self._strike, place=place, duration=duration)
+
+        *arming, step = place.choices
+        for seed in range(DEVIATION + 1, SEEDS):
+            if seed - DEVIATION >= self._choices:
+                break
+            later = place._replace(choices=(*arming, with_seed(step, seed)))
+            yield partial(self._strike, place=later, duration=duration)
+        self._done.add((place.key, duration))
+
+    def coverage(self) -> str:
+        """Return text such as "a pause at each of 34 places, for just over 1, 4 and 16 s"."""
+        parts = []
+        for fault, keys in self._struck.items():
+            places = f"each of {plural(len(keys), 'place')}" if len(keys) > 1 else "1 place"
+            text = f"{_title(fault)} at {places}"
+            reached = [duration for duration in self._durations if self._is_in_reach(fault, duration)]
+            if keys & self._lasting and reached:
+                text += f", for just over {_listed(reached)}"
+            if fault in self._too_long:
+                text += f" (too many steps for {_listed(self._durations[len(reached) :])})"
+            parts.append(text)
+        return "; ".join(parts)
+
+    # Single runs
+
+    def _longest(self) -> int:
+        """Return the ticks that are just beyond the longest duration."""
+        return self._world.longest_duration().length // self._world.tick + 1
+
+    def _survey(self, run: LiveRun) -> None:
+        survey = Survey(run)
+        survey.look()
+        while len(run.steps) < _SURVEY_STEPS and self._plain_step(run) and not run.is_over:
+            survey.look()
+            if run.now - survey.last_news > 2 * self._longest() and run.first_leader is not None:
+                break
+        self._places = sorted(survey.places, key=lambda place: not place.strikes_leader)
+
+        self._await_leader(run)
+        self._expects_leader = bool(run.leaders() or run.violations)
+        if _is_quiescent(run):
+            run.end()
+            if run.first_leader is not None:  # programs that do a job and end owe no further leader
+                self.given_up = None
+
+    def _strike(self, run: LiveRun, place: Place, duration: int) -> None:
+        while len(run.steps) < place.moment and self._plain_step(run):
+            pass
+        leaders = set(run.leaders())
+        if len(run.steps) + len(place.choices) > self._max_length or not all(map(run.follow, place.choices)):
+            return
+        if place.fault in WITHIN_STEPS:
+            self._choices = len(run.queue.last_event.outcomes[0].options)
+            if not self._choices:
+                return
+        self._struck[place.fault].add(place.key)
+
+        for _ in range(min(self._longest(), _AFTERMATH_STEPS) if place.fault in _REPEATED else 0):
+            if not self._goes_on(run) or not run.follow(place.choices[0]):
+                break
+        if ends := _ends_of_fault(run, place.fault):
+            self._lasting.add(place.key)
+            self._endure(run, place, duration, leaders)
+            any(self._goes_on(run) and run.take(step) for step in ends)
+
+        self._wait(run, self._longest(), _AFTERMATH_STEPS)
+        if self._expects_leader:
+            self._await_leader(run)
+        if _is_quiescent(run):
+            run.end()
+
+    def _endure(self, run: LiveRun, place: Place, duration: int, leaders: set[int]) -> None:
+        if duration == _UNTIL_SUCCESSOR:
+            if place.strikes_leader or not leaders:
+                self._wait(run, 3 * self._longest(), _SURVEY_STEPS, lambda: set(run.leaders()) - leaders)
+        elif duration and not self._wait(run, duration // self._world.tick + 1, _WAITING_STEPS):
+            self._too_long[place.fault] = duration
+
+    def _await_leader(self, run: LiveRun) -> None:
+        """One run that waits in vain is enough."""
+        limit = run.rules.model._constants.leader_within or 0
+        if run.open_gap is None or self._has_given_up:
+            return
+        ticks = max(_PATIENCE * self._longest(), limit // self._world.tick + 1)
+        self._wait(run, ticks - run.open_gap.ticks, self._max_length if limit else _WAITING_STEPS, run.leaders)
+        if run.open_gap is not None and not run.violations:
+            self.given_up = run
+            self._has_given_up = True
+
+    def is_stalled(self, run: LiveRun) -> bool:
+        gap = run.open_gap
+        return gap is not None and (_is_quiescent(run) or 2 * gap.ticks >= _PATIENCE * self._longest())
+
+    def _wait(self, run: LiveRun, ticks: int, steps: int, is_done: Callable[[], object] = bool) -> bool:
+        """Let so many ticks pass, or fewer if that ``is_done``. Return False if the steps do not suffice."""
+        first = len(run.steps)
+        end = run.now + ticks
+        while not is_done() and not run.violations:
+            if len(run.steps) >= first + steps or not self._goes_on(run):
+                return False
+            if not _take_urgent(run, first) and (run.now >= end or not run.pass_time(end - run.now)):
+                break
+        return True
+
+    def _plain_step(self, run: LiveRun) -> bool:
+        return self._goes_on(run) and (_take_urgent(run, 0) or idle(run))
+
+    def _goes_on(self, run: LiveRun) -> bool:
+        return len(run.steps) < self._max_length and not run.is_over and not run.violations
+
+
+def _take_urgent(run: LiveRun, first: int) -> bool:
+    length = len(run.steps)
+    is_plain = length < first + _PLAIN_STEPS
+    return any(run.take(step if is_plain else seeded(step, length)) for step in run.urgent_steps())
+
+
+def _is_quiescent(run: LiveRun) -> bool:
+    return run.ticks_to_next_alarm() is None and not any(run.urgent_steps())
+
+
+def _ends_of_fault(run: LiveRun, fault: str) -> list[Step]:
+    ends: list[Step] = []
+    for rule in filter(is_recovery, run.rules.optional):
+        if rule.kind is not RuleKind.FAULT:
+            ends += filter(run.is_enabled, run.steps_of(rule))
+        elif fault.startswith("crash") and has_budget(run.rules.model, rule):  # to try it would start the program
+            ends += run.steps_of(rule)
+    return ends
+
+
+def durations_of(world: World) -> list[int]:
+    """Return what programs and stores wait for or compare with. Of many, each stands for those a little shorter."""
+    durations = sorted({*world.durations, *world.compared.lengths(), world.longest_duration().length} - {0})
+    while len(durations) > _MAX_DURATIONS:
+        nearest = min(range(len(durations) - 1), key=lambda k: durations[k + 1] / durations[k])
+        del durations[nearest]
+    return durations
+
+
+def _title(fault: str) -> str:
+    kind, _, subject = fault.partition("_")
+    titles = {"lose": "a lost datagram", "duplicate": "a duplicated datagram", "crash": f"a crash of {subject}"}
+    return _TITLES.get(fault) or (titles.get(kind, fault) if subject else f"a {fault}")
+
+
+def _listed(durations: list[int]) -> str:
+    *others, last = (f"{duration / 1000:g}" for duration in durations)
+    return f"{', '.join(others)} and {last} s" if others else f"{last} s"

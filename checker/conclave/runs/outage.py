@@ -1,0 +1,58 @@
+"""The longest time without a leader, as a part of a result."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from dataclasses import dataclass, field
+from typing import Any
+
+from conclave.runs.timeline import format_seconds
+from conclave.runs.trace import Trace
+
+
+@dataclass(frozen=True)
+class Outage:
+    """The longest time for which a live run had no leader, although no fault was in effect. It is a lower bound.
+
+    is_open: the run still has no leader at its end.
+    is_stalled: moreover nothing happens any more, or the time is many times the longest duration of the programs.
+    is_swept: the runs include a whole sweep.
+    """
+
+    milliseconds: int
+    is_open: bool = False
+    is_stalled: bool = False
+    is_swept: bool = False
+    replay: Callable[[], Trace | None] | None = field(default=None, repr=False, compare=False)
+
+    @property
+    def seconds(self) -> float:
+        return self.milliseconds / 1000
+
+    @property
+    def rank(self) -> tuple[bool, int]:
+        return self.is_stalled, self.milliseconds
+
+    def trace(self) -> Trace | None:
+        """Return its run; None if that does not repeat, or has stayed in another process."""
+        return self.replay() if self.replay else None
+
+    def __str__(self) -> str:
+        if self.is_stalled:
+            return "no end seen"
+        length = format_seconds(self.milliseconds)
+        return length if self.is_swept and not self.is_open else f"{length} or more"
+
+    @property
+    def symptom(self) -> str:
+        if not self.milliseconds:
+            return "a run ends without a leader"
+        return f"a run still has no leader after {format_seconds(self.milliseconds)} without a fault"
+
+    @property
+    def note(self) -> str:
+        length = f"{self}, {self.symptom}" if self.is_stalled else str(self)
+        return f"longest time without a leader in live runs: {length} (--all shows the run)"
+
+    def as_dict(self) -> dict[str, Any]:
+        return {"seconds": self.seconds, "ended": not self.is_open, "swept": self.is_swept}

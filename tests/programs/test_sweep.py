@@ -1,0 +1,149 @@
+"""A sweep reaches each place and each duration, measures the time without a leader, and takes the steps of the rules."""
+
+from random import Random
+
+import pytest
+
+from conclave import ANY, check, check_faults
+from conclave.actors.binding import rebind
+from conclave.actors.sandbox import Retuned, without_collector
+from conclave.checking.loading.find_model import find_model
+from conclave.command.main import main
+from conclave.programs import behavior
+from conclave.programs.live.run import LiveRun, Rules
+from conclave.programs.live.swarm import Swarm
+from conclave.runs.verdict import Outcome
+from tests.programs.test_live_runs import heartbeats, program
+from tests.random_cases import large
+
+SEEDS = [0, *map(large, range(1, 8))]
+
+
+def swept(path, runs, **asked):
+    return check(path, engine="simulate", options={"runs": runs}, **asked)
+
+
+def lock(expiry, poll, extra=""):
+    """The holder renews each second, and the others poll."""
+    return f"""
+    store = Party("redis", actor=RedisServer)
+    claims = ("uniqueness", "recovery")
+    {extra}
+
+    def main(self):
+        link = socket.create_connection(("localhost", 6379))
+        while link.sendall(b"SET key x NX {expiry}\\r\\n") or link.recv(64) != b"+OK\\r\\n":
+            time.sleep({poll})
+        self.leader = self.me
+        while True:
+            time.sleep(1)
+            link.sendall(b"SET key x {expiry}\\r\\n")
+            link.recv(64)
+    """
+
+
+@pytest.mark.parametrize("seed", SEEDS)
+def test_a_pause_at_one_line_of_many_outlasts_a_duration_that_is_only_compared(tmp_path, seed):
+    random = Random(seed)
+    lines = ["time.sleep(1)"] * 20
+    limit = random.randrange(30, 900)
+    lines[random.randrange(20)] = f"end = time.time() + {limit}; time.sleep(1); assert time.time() < end"
+    path = program(tmp_path, "def main(self):\n " + "\n ".join(lines))
+    assert swept(path, 60, n=1, pauses=1).verdict("no model error").outcome is Outcome.MODEL_ERROR
+
+
+@pytest.mark.parametrize("seed", SEEDS)
+def test_an_unknown_says_what_was_swept(tmp_path, seed):
+    waits = [1, 4, 16, *Random(seed).choices([1, 4], k=seed)]
+    path = program(tmp_path, "def main(self):\n while True:\n" + "".join(f"  time.sleep({one})\n" for one in waits))
+    reason = swept(path, 10 * len(waits), n=1, pauses=1).verdict("uniqueness").reason
+    assert f"a pause at each of {len(waits) + 1} places, for just over 1, 4 and 16 s" in reason  # one is the start
+
+
+@pytest.mark.parametrize("seed", SEEDS)
+def test_the_time_without_a_leader_is_that_of_the_expiry_and_refutes_a_lower_limit(tmp_path, seed):
+    ttl = 2 + seed
+    result = swept(program(tmp_path, lock(f"EX {ttl}", 1)), 15, n=2, crashes=1)
+    assert result.outage.is_swept and ttl <= result.outage.seconds <= ttl + 1
+    assert "crash" in [step.step.rule for step in result.outage.trace()]
+
+    path = program(tmp_path, lock(f"EX {ttl}", 1, f"leader_within = {result.outage.seconds - 0.5}"))
+    assert "leader within" in swept(path, 15, n=2, crashes=1).violated
+    path = program(tmp_path, lock(f"EX {ttl}", 1, f"leader_within = {ttl + 1}"))
+    assert not swept(path, 15, n=2, crashes=1).violated
+
+
+def test_a_lease_that_ends_between_two_events_counts_from_its_end(tmp_path):
+    body = """
+    until = 0
+    leader = property(lambda self: self.me if time.monotonic() < self.until else None)
+
+    def main(self):
+        while True:
+            self.until = time.monotonic() + 2.5
+            time.sleep(0.5)
+            time.sleep(9)
+    """
+    assert swept(program(tmp_path, body), 2, n=1).outage.seconds == 7
+
+
+def test_a_run_without_a_successor_goes_with_the_unknown(tmp_path):
+    verdict = swept(program(tmp_path, lock("", 1)), 6, n=2, crashes=1).verdict("recovery")
+    assert verdict.outcome is Outcome.UNKNOWN and "still has no leader" in verdict.reason
+    assert "crash" in [step.step.rule for step in verdict.trace]
+
+
+def test_all_shows_the_run_without_a_leader(tmp_path, capsys):
+    path = program(tmp_path, "def main(self):\n time.sleep(7)\n self.leader = 0")
+    main(["run", str(path), "n=1", "--engine", "simulate", "--runs", "3", "--all"])
+    assert "the longest time without a leader: 7 s\n" in capsys.readouterr().out
+
+
+@pytest.mark.middle
+def test_rows_import_nothing_again_and_have_the_time_without_a_leader(tmp_path, monkeypatch):
+    log = tmp_path / "imports"
+    original = behavior.Modules
+
+    def counted(*arguments):
+        with log.open("a") as file:
+            file.write("x")
+        return original(*arguments)
+
+    monkeypatch.setattr(behavior, "Modules", counted)
+    table = check_faults(program(tmp_path, "def main(self):\n time.sleep(7)\n self.leader = 0"), n=1, seconds=600)
+    assert log.read_text() == "x"
+    assert table.row("crash and restart").outage.seconds == 7
+
+
+FAULTS = [
+    {"crashes": 1, "restarts": 1, "pauses": 1, "partitions": 1, "losses": 1, "order": ANY, "duplicates": 1},
+    {"broken_links": 2, "late_starts": 1, "delays": 2, "drift": 2, "cut_links": 1, "room": 2},
+]
+
+
+@pytest.mark.parametrize("seed", [0, 1, 2, 3, *map(large, range(4, 24))])
+def test_the_interpreter_takes_each_random_run_through_the_same_states(tmp_path, seed):
+    class Compared(LiveRun):
+        def take(self, step):
+            before = self.queue.dump()
+            expected = self.rules.interpreter.perform(before, step)
+            was_taken = super().take(step)
+            assert was_taken == (expected is not None)
+            assert self.queue.dump() == ((expected and expected.state) or before)
+
+            urgent = self.rules.interpreter.steps(self.queue.dump(), self.rules.urgent)
+            omitted = set(urgent) - set(self.urgent_steps())
+            assert not any(self.rules.interpreter.perform(self.queue.dump(), one) for one in omitted)
+            return was_taken
+
+    body = lock("EX 2", 1, "leader_within = 2") if seed % 4 < 2 else heartbeats(seed)[0]
+    model = find_model(str(program(tmp_path, body)))(n=2, **FAULTS[seed % 2])
+    steps = 0
+    with without_collector():
+        while steps < 300:
+            try:
+                run = Compared(Rules(model), ())
+                Swarm(run, Random(f"{seed} {steps}"), span=10).run(60)
+                steps += len(run.steps)
+            except Retuned:
+                model = rebind(model)
