@@ -1,4 +1,4 @@
-"""A sweep reaches each place and each duration, measures the time without a leader, and takes the steps of the rules."""
+"""A sweep reaches each place and duration, measures the time without a leader, and takes the steps of the rules."""
 
 from random import Random
 

@@ -153,7 +153,7 @@ class LiveBehavior(ProgramBehavior):
 
     def _intern_message(self, value: Any, sender: int) -> InternedMessage:
         if type(value) is Segment or type(value) is Datagram:
-            return self._messages.setdefault((type(value), value), InternedMessage(value))
+            return self._messages.setdefault((type(value).__name__, value), InternedMessage(value))
         return super()._intern_message(value, sender)
 
     def _spend(self, moves: int) -> None:
