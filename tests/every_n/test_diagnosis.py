@@ -10,7 +10,7 @@ from typing import Any
 import pytest
 
 from benchmarks.elections import DRAFTS
-from conclave import Election, Map, Param, Range, check, lemma, rule, when
+from conclave import Election, Map, Param, Range, check, lemma, measure, rule, when
 from conclave.command.as_json import verdict_as_dict
 from conclave.command.show import show_run
 from conclave.every_n.diagnosis.explanation import explain
@@ -159,3 +159,29 @@ def test_a_step_that_only_the_formulas_have_is_not_confirmed() -> None:
     example = explained(Unsummed()).example
     assert not example.is_confirmed
     assert example.after == example.feature == ()
+
+
+class Ascent(Stairs):
+    """Node 0 never finds the stairs taken, since the others do not start."""
+
+    whistle = None
+    alone = None
+
+    def climb(self, i: int) -> None:
+        when(self.stair[i] < self.top and (i == 0 or self.stair[i] > 0))
+        when(all(self.stair[j] < 2 for j in self.Node if j != i))
+        self.stair[i] += 1
+
+    @measure
+    def stairs_left(self, i: int) -> int:
+        return self.top - self.stair[i]
+
+    @lemma(proves="termination")
+    def others_are_low(self) -> bool:
+        return all(self.stair[j] < 2 for j in self.Node if j != 0)
+
+
+def test_a_lemma_of_a_termination_proof_is_explained() -> None:
+    proof = check(Ascent, engine="every-n", properties="termination").verdict("termination").failed_proof
+    assert proof is not None
+    assert proof.example.feature == ("stair[1] is 1",)

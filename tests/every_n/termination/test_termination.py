@@ -57,7 +57,7 @@ SLOW = () if is_full else (endless.GoesRound, endless.SwallowsAll, endless.Stand
 
 @pytest.mark.parametrize("of", some([one for one in endless.OF_ELECTIONS if one not in SLOW], 1))
 def test_elections_with_a_mistake_are_not_proved(of: type[Model]) -> None:
-    with pytest.raises(NotProved, match="In such a state"):
+    with pytest.raises(NotProved, match="no lemma rules this out"):
         proof_of(of(), "termination")
 
 
@@ -71,7 +71,7 @@ def test_infinite_runs_and_bad_ends_are_not_proved(of: type[Model], why: str) ->
 def test_all_follow_the_highest_where_elections_have_ended() -> None:
     found, endings = endings_of(Bully(), "agreement")
     found.validate(found.prove("agreement", endings))
-    with pytest.raises(NotProved, match="In such a state"):
+    with pytest.raises(NotProved, match="no lemma rules this out"):
         proof_of(endless.Vain(), "agreement")
 
 

@@ -22,13 +22,13 @@ from conclave.every_n.invariants.structures import numbers_of
 from conclave.every_n.translation.formulas import symbols_in
 from conclave.every_n.translation.records import constants_of
 from conclave.every_n.translation.signature import BOOL, TRUE, Term
-from conclave.every_n.translation.transitions import TranslatedRules
+from conclave.every_n.translation.transitions import TranslatedRules, is_built_in
 from conclave.every_n.validation.compiled_instance import InstanceSize, with_size
 from conclave.language.data.lifted_bounds import LIFTED
 from conclave.language.data.sizes import resized
 from conclave.language.lemmas import lemmas_for
 from conclave.language.model import Model, Rule, State
-from conclave.language.properties import Property
+from conclave.language.properties import Property, Scope, TemporalProperty
 from conclave.language.rules import IGNORES_BOUNDS
 from conclave.language.steps import Argument, Message, Step
 from conclave.runs.absolute_counters import absolute_model
@@ -66,7 +66,7 @@ class Claim:
     function: Callable[[Any], bool]
 
 
-def explain(model: Model, prop: Property, first: ProofGap) -> FailedProof | None:
+def explain(model: Model, prop: Property | TemporalProperty, first: ProofGap) -> FailedProof | None:
     """Explain why a property and its stated lemmas are not inductive. Return None if few nodes do not show it."""
     rules = first.rules
     claims = _claims(model, prop, rules)
@@ -95,8 +95,10 @@ def explain(model: Model, prop: Property, first: ProofGap) -> FailedProof | None
     return None
 
 
-def _claims(model: Model, prop: Property, rules: TranslatedRules) -> dict[Lemma, Claim]:
-    claims = {translate_goal(rules.vocabulary, prop.function): Claim(prop.name, prop.function)}
+def _claims(model: Model, prop: Property | TemporalProperty, rules: TranslatedRules) -> dict[Lemma, Claim]:
+    claims = {}
+    if isinstance(prop, Property) and prop.scope is Scope.ALWAYS:
+        claims[translate_goal(rules.vocabulary, prop.function)] = Claim(prop.name, prop.function)
     for name in lemmas_for(model, prop.name):
         function = getattr(type(model), name)
         claims |= dict.fromkeys(translate_lemmas(rules.vocabulary, function), Claim(f"the lemma {name}", function))
@@ -264,4 +266,6 @@ def _messages(model: Model, network: str, links: Any) -> Rows:
 def _lines(model: Model, step: TraceStep) -> Iterator[tuple[Position, str]]:
     for method, numbers in LineTracer(model).executed_lines(step).items():
         for number in sorted(numbers):
-            yield Position(method.file, number, 1), method.lines[number - method.first].removeprefix("    ")
+            position = Position(method.file, number, 1)
+            if not is_built_in(position):
+                yield position, method.lines[number - method.first].removeprefix("    ")

@@ -56,7 +56,14 @@ class TerminationProof:
 
 
 class NotProved(Exception):
-    """Z3 could not refute a condition. The message names it, and a state that the lemmas do not exclude."""
+    """Z3 could not refute a condition. The message names it, and a state that the lemmas do not exclude.
+
+    If a lemma is not inductive, there is a ``gap`` instead of the state.
+    """
+
+    def __init__(self, message: str, gap: ProofGap | None = None) -> None:
+        super().__init__(message)
+        self.gap = gap
 
 
 class TerminationProver:
@@ -94,8 +101,7 @@ class TerminationProver:
         result = prove_inductive(self._rules, used, lemmas, self._selector, earlier)
         if isinstance(result, ProofGap):
             problem = f'step {result.step.name} may violate the lemma "{result.lemma.description}"'
-            assumed = () if result.step.is_first else lemmas
-            raise self._failure(problem, result.violation, assumed)
+            raise NotProved(f"{problem}, and no lemma rules this out", result)
         earlier.update(result)
         return TerminationProof(conditions, discharged, result, end_lemmas, self._limits(name, conditions))
 

@@ -126,6 +126,7 @@ class EveryNEngine(Engine):
                     verdicts.append(verdict)
                     notes += proof_notes
                 certificates |= termination.certificates
+                gaps |= termination.gaps
         except ModelMistake as mistake:
             if request.is_beside_explorer:
                 raise
@@ -266,6 +267,8 @@ def _describe_gap(prover: InvariantProver, prop: Property, gap: ProofGap) -> str
     if gap.lemma.description:
         subject = f'the lemma "{gap.lemma.description}"'
 
+    if gap.step.is_first:
+        return f"no proof found: an initial state may violate {subject}"
     reason = f"no proof found: step {gap.step.name} may violate {subject}, and no lemma rules this out"
     if position := prover.inexact_position(gap):
         reason += f". {position} depends on a count, of which a proof knows only if it is 0, 1 or a majority"

@@ -11,6 +11,7 @@ from conclave.base.numerals import plural
 from conclave.checking.engines.every_n.small_instances import small_counterexamples
 from conclave.language.diagnostics.source_positions import position_of
 from conclave.language.lemmas import lemmas_for, needs_history
+from conclave.language.properties import Property, TemporalProperty
 from conclave.runs.election_properties import normalize_property_name
 from conclave.runs.request import Request
 from conclave.runs.verdict import Outcome, Verdict
@@ -29,7 +30,9 @@ def with_diagnosis(request: Request, verdict: Verdict, gap: ProofGap | None) -> 
     if (blamed := _with_false_lemma(request, verdict)) is not None:
         return blamed
 
-    prop = next(prop for prop in request.selection.states if prop.name == verdict.property)
+    selected: list[Property | TemporalProperty] = [prop for prop, _ in request.selection.temporal]
+    selected += request.selection.states
+    prop = next(prop for prop in selected if prop.name == verdict.property)
     with suppress(GaveUp), interruptible(request.deadline), session():
         return replace(verdict, failed_proof=explain(request.model, prop, gap))
     return verdict

@@ -16,6 +16,7 @@ from conclave.runs.request import Request
 from conclave.runs.verdict import Outcome, Stop, Verdict, VerdictBuilder
 
 if TYPE_CHECKING:
+    from conclave.every_n.invariants.proof import ProofGap
     from conclave.every_n.termination.prover import TerminationProver
 
 NO_MEASURE = "the model does not say why runs end: write a @measure, or use --engine explorer"
@@ -27,6 +28,7 @@ class TerminationVerdicts:
 
     def __init__(self, request: Request, builder: VerdictBuilder, bug_notice: str) -> None:
         self.certificates: dict[str, CertificateWriter] = {}
+        self.gaps: dict[str, ProofGap] = {}
         self._request = request
         self._builder = builder
         self._bug_notice = bug_notice
@@ -70,8 +72,10 @@ class TerminationVerdicts:
         try:
             proof = termination.prove(prop.name, endings)
             validated = termination.validate(proof)
-        except NotProved as gap:
-            return unknown(f"no proof found: {gap}", cause=Cause.INCONCLUSIVE)
+        except NotProved as failure:
+            if failure.gap is not None:
+                self.gaps[prop.name] = failure.gap
+            return unknown(f"no proof found: {failure}", cause=Cause.INCONCLUSIVE)
         except NotCovered as problem:
             return unknown(f"the proof is not validated: {problem}", problem.position)
         except TranslationMismatch as problem:
