@@ -78,7 +78,7 @@ def explain(model: Model, prop: Property | TemporalProperty, first: ProofGap) ->
 
     for nodes in range(max(2, rules.vocabulary.min_nodes), MAX_NODES + 1):
         instance = SmallInstance(rules, nodes)
-        if sum(instance.count_cases(lemma.closed) for lemma in assumed) > MAX_CASES:
+        if nodes > SAMPLED_NODES and sum(instance.count_cases(lemma.closed) for lemma in assumed) > MAX_CASES:
             break
 
         gaps = [gap for gap in obligations if instance.may_violate(gap.step, gap.lemma, assumed)]
