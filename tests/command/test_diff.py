@@ -152,7 +152,8 @@ def test_an_interrupt_ends_it(capsys: pytest.CaptureFixture[str], monkeypatch: p
         old.deadline.is_interrupted = True
         return BehaviorDifference(unknown="interrupted after 2 s")
 
-    monkeypatch.setattr("conclave.comparing.difference.behavior_difference", interrupted)
+    monkeypatch.setattr("conclave.comparing.by_rules.RuleComparison.prove", lambda _: None)
+    monkeypatch.setattr("conclave.comparing.versions.behavior_difference", interrupted)
     assert main(["diff", "chang-roberts", "chang-roberts"]) == EXIT_FAILED
     out, error = capsys.readouterr()
     assert out.count("chang-roberts → chang-roberts") == 1

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import argparse
+import re
 from collections.abc import Iterator, Sequence
 from contextlib import ExitStack, suppress
 from pathlib import Path
@@ -31,8 +32,17 @@ def add_to(commands: Subcommands) -> None:
     )
 
     command.add_argument("old", nargs="?", metavar="OLD", help="the old version")
-    command.add_argument("new", nargs="?", metavar="NEW", help="the new version")
+    command.add_argument("new", nargs="?", metavar="NEW", help="the new version; with --old or --new, OLD by default")
     command.add_argument("parameters", nargs="*", metavar="name=value", help="one configuration, such as n=3 crashes=1")
+    for side in ("old", "new"):
+        command.add_argument(
+            f"--{side}",
+            dest=f"{side}_settings",
+            action="append",
+            default=[],
+            metavar="NAME=VALUE",
+            help=f"a parameter of the {side} version alone (may be repeated)",
+        )
     command.add_argument(
         "--since", metavar="COMMIT", help="compare all models in this folder and below that may have changed since"
     )
@@ -40,9 +50,10 @@ def add_to(commands: Subcommands) -> None:
         "--seen",
         metavar="NAMES",
         default="messages,properties",
-        help="what counts as visible: messages, properties, variables (default: messages,properties)",
+        help="what counts as visible: messages, properties, names of variables (default: messages,properties)",
     )
     command.add_argument("--seconds", type=float, metavar="S", help="time limit in seconds for each configuration")
+    command.add_argument("--all", action="store_true", help="draw all runs, in every configuration that has changed")
     command.add_argument("--summary", metavar="FILE.md", help="write the result in Markdown, for a pull request")
     command.set_defaults(action=run)
 
@@ -51,15 +62,16 @@ def run(args: argparse.Namespace) -> int:
     from conclave.command.progress import load_kernels
     from conclave.command.write_reports import write_file
     from conclave.comparing.changed_models import NotCompared, SkipReason
-    from conclave.reports.change_text import change_markdown, change_text, not_compared_text
+    from conclave.reports.change_text import Detail, change_markdown, change_text, not_compared_text
 
-    if bool(args.since) == bool(args.new):
-        raise UsageError("give two versions to compare, or --since COMMIT for all that have changed")
+    _resolve_versions(args)
     load_kernels(quiet=False)
 
     changes: list[VersionChange] = []
     skipped: list[NotCompared] = []
-    with ExitStack() as stack:
+    held: list[VersionChange] = []
+    with ExitStack() as stack, ExitStack() as printing:
+        printing.callback(_print_changed, held)  # also after an interrupt
         compare = _compare_since if args.since else _compare_named
         for item in compare(args, stack):
             if isinstance(item, NotCompared):
@@ -67,8 +79,14 @@ def run(args: argparse.Namespace) -> int:
                 print(not_compared_text(item), flush=True)
             else:
                 changes.append(item)
-                print(change_text(item), flush=True)
+                if args.all:
+                    print(change_text(item, Detail.ALL), flush=True)
+                elif item.is_none:
+                    print(change_text(item, Detail.LINE), flush=True)
+                else:
+                    held.append(item)
 
+        printing.close()
         if not changes and not skipped:
             print("no model and no suite has changed in this folder and below")
         if args.summary:
@@ -83,6 +101,32 @@ def run(args: argparse.Namespace) -> int:
     if all(change.is_none for change in changes) and reasons <= {SkipReason.NEW, SkipReason.LEFT_OUT}:
         return EXIT_OK
     return EXIT_FAILED
+
+
+def _resolve_versions(args: argparse.Namespace) -> None:
+    """Tell the second version from a parameter. Two settings of one model need no second version."""
+    has_settings = bool(args.old_settings or args.new_settings)
+    if args.since and has_settings:
+        raise UsageError("--old and --new do not work with --since: name the model, as in diff ring --new crashes=1")
+    if args.new and re.match(r"\w+=", args.new) and ".py" not in args.new:
+        args.parameters = [args.new, *args.parameters]
+        args.new = None
+    if has_settings:
+        args.new = args.new or args.old
+    if bool(args.since) == bool(args.new) or (args.since and args.parameters):
+        raise UsageError(
+            "give two versions to compare, or --since COMMIT for all that have changed, "
+            "or one model with --new NAME=VALUE"
+        )
+
+
+def _print_changed(changes: Sequence[VersionChange]) -> None:
+    """Print the configurations with changed verdicts first. Only the first gets more than a line."""
+    from conclave.reports.change_text import Detail, change_text
+
+    ordered = sorted(changes, key=lambda change: (change.is_unknown, not any(change.verdicts())))
+    for k, change in enumerate(ordered):
+        print(change_text(change, Detail.LINE if k else Detail.SCREEN), flush=True)
 
 
 def _print_totals(changes: Sequence[VersionChange]) -> None:
@@ -151,16 +195,22 @@ def _compare_pair(
     args: argparse.Namespace, old: ModelVersion, new: ModelVersion, suites: Sequence[Suite]
 ) -> Iterator[VersionChange]:
     from conclave.base.deadline import Deadline
-    from conclave.comparing.difference import compare_versions
+    from conclave.comparing.versions import compare_versions
+    from conclave.language.parameter_text import parse_parameters, shown_parameters
     from conclave.runs.request import Request
 
     configurations = [("", args.parameters)] if args.parameters else _configurations([new, old], suites)
-    pair = f"{old.name} → {new.name}"
+    sides = ((old, args.old_settings), (new, args.new_settings))
+    pair = " → ".join(" ".join([version.name, *settings]) for version, settings in sides)
+    for version, settings in sides:  # a mistake in these is not one of a configuration
+        with version.entered():
+            parse_parameters(version.model, settings)
+
     is_compared = False
     for title, parameters in configurations:
         deadline = Deadline(args.seconds)
         try:
-            before, after = (Request(v.instantiate(parameters), v.name, deadline=deadline) for v in (old, new))
+            before, after = (Request(v.instantiate(parameters, own), v.name, deadline=deadline) for v, own in sides)
         except UsageError as mistake:
             if len(configurations) == 1:
                 raise
@@ -169,7 +219,8 @@ def _compare_pair(
             continue
 
         is_compared = True
-        shown = after.title.removeprefix(new.name).strip()
+        own = {setting.partition("=")[0] for setting in args.new_settings}
+        shown = " ".join(f"{name}={text}" for name, text in shown_parameters(after.model).items() if name not in own)
         heading = ": ".join(filter(None, (pair, title or shown)))
         yield compare_versions(
             heading, old=before, new=after, visible=args.seen.split(","), in_old=old.entered, in_new=new.entered

@@ -12,8 +12,6 @@ import numpy as np
 from conclave.audit.by_coverage import audit_search
 from conclave.base.deadline import GaveUp, interruptible
 from conclave.base.errors import ModelFault
-from conclave.checking.run_engine import run_engine
-from conclave.checking.verdicts.simplification import simplify_traces
 from conclave.comparing.observations import (
     MESSAGES,
     PROPERTIES,
@@ -41,11 +39,24 @@ EnterTree = Callable[[], AbstractContextManager[None]]
 
 
 @dataclass(frozen=True)
+class ChangedLines:
+    """The lines that only the version of a run executes, and those that only the other one does.
+
+    step: the first step that differs. None if the versions differ in what they observe in the last state.
+    """
+
+    step: int | None
+    own: tuple[str, ...]
+    other: tuple[str, ...]
+
+
+@dataclass(frozen=True)
 class DistinguishingRun:
-    """A shortest run that the other version cannot match. ``last`` describes the observable effect of its last step."""
+    """A run that the other version cannot match. ``last`` describes the observable effect of its last step."""
 
     trace: Trace
     last: str
+    lines: ChangedLines | None = None
 
 
 @dataclass(frozen=True)
@@ -191,6 +202,10 @@ class VersionChange:
     difference: BehaviorDifference
     in_old: EnterTree
     in_new: EnterTree
+    evidence: str = ""
+    """How it is known that nothing has changed, if so, and up to which bounds."""
+    is_exhaustive: bool = True
+    """Whether the explorer gave all verdicts. Of those of several engines, only the outcomes are comparable."""
 
     @property
     def is_none(self) -> bool:
@@ -209,12 +224,21 @@ class VersionChange:
         for name in dict.fromkeys([*old, *new]):
             before = old.get(name)
             after = new.get(name)
-            if before is None or after is None or _comparison_key(before) != _comparison_key(after):
+            if self.is_exhaustive:
+                if before is None or after is None or _comparison_key(before) != _comparison_key(after):
+                    yield name, before, after
+            elif _has_other_outcome(before, after):
                 yield name, before, after
+
+    def undecided(self) -> list[str]:
+        """Return the other properties whose verdict is unknown in a version."""
+        changed = {name for name, _, _ in self.verdicts()}
+        unknown = (v.property for v in (*self.old.verdicts, *self.new.verdicts) if not v.is_final)
+        return [name for name in dict.fromkeys(unknown) if name not in changed]
 
     def costs(self) -> Iterator[tuple[str, str, str]]:
         """Yield (name, old, new) for the size of the state graph and the ranges of messages and steps per run."""
-        if self.old.figures is not None and self.new.figures is not None:
+        if self.is_exhaustive and self.old.figures is not None and self.new.figures is not None:
             for size in ("states", "transitions"):
                 yield size, str(getattr(self.old.figures, size)), str(getattr(self.new.figures, size))
         new = {cost.what: cost for cost in self.new.costs}
@@ -224,27 +248,14 @@ class VersionChange:
                 yield cost.what, f"{cost.fewest} to {cost.most}", f"{new_cost.fewest} to {new_cost.most}"
 
 
+def _has_other_outcome(before: Verdict | None, after: Verdict | None) -> bool:
+    """Return whether just one version fails. One engine may leave out a property that another proves."""
+    failures = (Outcome.VIOLATED, Outcome.MODEL_ERROR)
+    return sum(verdict is not None and verdict.outcome in failures for verdict in (before, after)) == 1
+
+
 def _comparison_key(verdict: Verdict) -> tuple[Outcome, int | None, bool]:
     length = None
     if verdict.trace is not None and verdict.trace.loop_start is None:
         length = len(verdict.trace)
     return verdict.outcome, length, verdict.vacuous is not None
-
-
-def compare_versions(
-    title: str, old: Request, new: Request, visible: Sequence[str], in_old: EnterTree, in_new: EnterTree
-) -> VersionChange:
-    """Check both versions and compare their ``visible`` behavior. Raises the errors of ``behavior_difference``."""
-    before = _check_in_tree(old, in_old)
-    after = _check_in_tree(new, in_new)
-
-    # The comparison needs the sizes that the checks have found.
-    old = replace(old, model=before.model)
-    new = replace(new, model=after.model)
-    difference = behavior_difference(old, new, visible, in_old=in_old, in_new=in_new)
-    return VersionChange(title, old=before, new=after, difference=difference, in_old=in_old, in_new=in_new)
-
-
-def _check_in_tree(request: Request, in_tree: EnterTree) -> Run:
-    with in_tree():
-        return simplify_traces(run_engine(replace(request, options={"exhaustive": True, "bounds": True})))

@@ -6,18 +6,22 @@ Versions of a model are compared by observations alone, so their variables, rule
 import re
 from collections.abc import Hashable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
+from itertools import chain, product
 
 import numpy as np
 from numpy.typing import NDArray
 
+from conclave.base.deadline import check_deadlines
 from conclave.base.errors import ModelFault, UsageError
-from conclave.language.data.types import MapType, Type
+from conclave.language.data.types import Plain, Type
 from conclave.language.election import Election
 from conclave.language.formulas.formula import Atom, atoms_of, steps_of
-from conclave.language.model import Model
-from conclave.language.properties import LeftOut, Scope, temporal_of
+from conclave.language.model import Model, State
+from conclave.language.properties import LeftOut, Scope, is_checked_if_enabled, temporal_of
+from conclave.liveness.graph.step_names import matches_step_name
 from conclave.liveness.resolve import resolve_atoms
 from conclave.liveness.run_graph import RunGraph
+from conclave.runs.interpreter import Interpreter
 from conclave.search.exploration import Exploration
 from conclave.search.handover import level_blocks
 
@@ -66,7 +70,7 @@ def observation_ids(states: int, columns: Sequence[Column], table: ValueTable) -
         rows = [()] * len(first)
 
     # Absent values are left out of the key, so that a column that one version lacks makes no difference.
-    numbers = [table.intern(tuple(pair for pair in zip(titles, row, strict=True) if pair[1])) for row in rows]
+    numbers = [table.intern(frozenset(pair for pair in zip(titles, row, strict=True) if pair[1])) for row in rows]
     return np.array(numbers, np.int64)[group]
 
 
@@ -103,7 +107,7 @@ _CHANGES = (
 def describe_change(before: Mapping[str, int], after: Mapping[str, int], table: ValueTable) -> str:
     """Describe how the observations of two states differ. Both are given as value numbers by title."""
     parts = []
-    for title in dict.fromkeys([*before, *after]):
+    for title in sorted(dict.fromkeys([*before, *after]), key=table.links.__contains__):
         old = table.value(before.get(title, 0))
         new = table.value(after.get(title, 0))
         if old == new or (title == QUIESCENT and after.get(TERMINAL)):
@@ -114,6 +118,8 @@ def describe_change(before: Mapping[str, int], after: Mapping[str, int], table: 
             parts.append(re.sub(pattern, begins if new else ends, title, count=1))
         elif title in table.links and not (old and new):
             parts.append(f"{title} gets {new}" if new else f"{title} is emptied of {old}")
+        elif title in table.links and str(new).startswith(kept := f"{str(old)[:-1]}, "):
+            parts.append(f"{title} gets {kept[0]}{str(new).removeprefix(kept)}")
         else:
             parts.append(f"{title} changes from {old or 'empty'} to {new or 'empty'}")
     return "; ".join(parts)
@@ -137,6 +143,87 @@ def temporal_titles(model: Model) -> set[str]:
     return {*atoms, *map(_ENABLED.format, steps)}
 
 
+def check_observed(model: Model, observed: Sequence[str]) -> None:
+    """Raise ``UsageError`` for a name that cannot be observed."""
+    unknown = set(observed) - {MESSAGES, PROPERTIES, *model.variables}
+    if unknown:
+        listed = ", ".join([MESSAGES, PROPERTIES, *(name for name in model.variables if name not in model.networks)])
+        names = ", ".join(sorted(unknown))
+        raise UsageError(f"{type(model).__name__} has no variable {names}; what may be seen: {listed}")
+
+
+def observed_atoms(model: Model, shared: set[str]) -> tuple[list[Atom], list[Atom]]:
+    """Return the predicates that count as properties: those that are seen if true, and the invariants."""
+    temporal, _ = temporal_atoms(model)
+    atoms = list(_election_atoms(model)) if isinstance(model, Election) else []
+    atoms += [temporal[name] for name in temporal if name in shared]
+    return atoms, [Atom(name, getattr(type(model), name)) for name in model.invariant_names]
+
+
+def _observed_steps(model: Model, shared: set[str]) -> list[str]:
+    _, steps = temporal_atoms(model)
+    return sorted(name for name in steps if _ENABLED.format(name) in shared)
+
+
+class StateObserver:
+    """Observes single states in the interpreter, as ``columns_of`` does all states of a graph."""
+
+    def __init__(self, model: Model, observed: Sequence[str], table: ValueTable, shared: set[str]) -> None:
+        self.model = model
+        self.table = table
+        self._observed = observed
+        self._interpreter = Interpreter(model)
+        self._atoms, self._invariants = observed_atoms(model, shared)
+        self._steps = _observed_steps(model, shared)
+        self._links = {name: list(_link_titles(model, name)) for name in model.networks if MESSAGES in observed}
+        table.links.update(*self._links.values())
+
+    def observe(self, state: State) -> dict[str, int]:
+        """Return the numbers of the values that are not absent, by title. Raise ``ModelFault`` if a predicate fails."""
+        check_deadlines()
+        true = self._true_titles(state) if PROPERTIES in self._observed else ()
+        values = {title: number for title, number in self._values(state) if number}
+        return dict.fromkeys(true, self.table.intern(True)) | values
+
+    def has_values(self, state: State, wanted: Mapping[str, int]) -> bool:
+        """Return whether links and variables look as wanted. This is the cheap part of ``observe``."""
+        return all(wanted.get(title, 0) == number for title, number in self._values(state))
+
+    def _values(self, state: State) -> Iterator[tuple[str, int]]:
+        for (name, value_type), value in zip(self.model.variables.items(), state, strict=True):
+            if name in self._links:
+                link = self.model.networks[name].link
+                for title, content in zip(self._links[name], chain(*value), strict=True):
+                    yield title, _value_id(link, content, self.table)
+            elif name in self._observed:
+                yield name, _value_id(value_type, value, self.table)
+
+    def _true_titles(self, state: State) -> Iterator[str]:
+        yield from (atom.name for atom in self._atoms if self._holds(atom, state))
+        yield from (f"{atom.name} is violated" for atom in self._invariants if not self._holds(atom, state))
+
+        interpreter = self._interpreter
+        for name in self._steps:
+            steps = (outcome.step for outcome in interpreter.outcomes(state))
+            if any(matches_step_name(self.model, name, step.rule, step.arguments) for step in steps):
+                yield _ENABLED.format(name)
+
+        if self._is_in_scope(state, Scope.QUIESCENT):
+            yield TERMINAL if self._is_in_scope(state, Scope.STUCK) else QUIESCENT
+
+    def _holds(self, atom: Atom, state: State) -> bool:
+        predicate = atom.predicate
+        assert predicate is not None
+        if atom.arguments:
+            return bool(self._interpreter.evaluate(lambda model: predicate(model, *atom.arguments), state))
+        return bool(self._interpreter.evaluate(predicate, state))
+
+    def _is_in_scope(self, state: State, scope: Scope) -> bool:
+        rules = [rule for rule in self.model.rules if not is_checked_if_enabled(rule, scope)]
+        rules.sort(key=lambda rule: rule.network is None)  # a delivery is the most likely step to be enabled
+        return not any(self._interpreter.is_enabled(state, step) for step in self._interpreter.steps(state, rules))
+
+
 def columns_of(runs: RunGraph, observed: Sequence[str], table: ValueTable, shared: set[str]) -> Iterator[Column]:
     """Yield all observations.
 
@@ -147,24 +234,19 @@ def columns_of(runs: RunGraph, observed: Sequence[str], table: ValueTable, share
     model = exploration.model
     words = packed_states(exploration)
 
-    unknown = set(observed) - {MESSAGES, PROPERTIES, *model.variables}
-    if unknown:
-        listed = ", ".join([MESSAGES, PROPERTIES, *(name for name in model.variables if name not in model.networks)])
-        names = ", ".join(sorted(unknown))
-        raise UsageError(f"{type(model).__name__} has no variable {names}; what may be seen: {listed}")
-
+    check_observed(model, observed)
     if PROPERTIES in observed:
         yield from _property_columns(runs, table, shared)
         yield from _ending_columns(runs, table)
 
     for name, (value_type, cells) in exploration.system.places.items():
         if name in model.networks and MESSAGES in observed:
-            suffix = ""
-            if len(model.networks) > 1:  # by position, since the versions may name their networks differently
-                suffix = f" on network {list(model.networks).index(name) + 1}"
-            for title, link, link_cells in _links(value_type, cells):
-                table.links.add(f"{title}{suffix}")
-                yield f"{title}{suffix}", _value_ids(exploration, words, value_type=link, cells=link_cells, table=table)
+            titles = list(_link_titles(model, name))
+            table.links.update(titles)
+            size = len(cells) // len(titles)
+            for k, title in enumerate(titles):
+                link_cells = cells[k * size : (k + 1) * size]
+                yield title, _value_ids(exploration, words, model.networks[name].link, link_cells, table)
         elif name in observed:
             yield name, _value_ids(exploration, words, value_type, cells, table=table)
 
@@ -175,13 +257,7 @@ def _property_columns(runs: RunGraph, table: ValueTable, shared: set[str]) -> It
     Raise ``ModelFault`` if evaluating one of them is a model error.
     """
     model = runs.exploration.model
-    invariants = [Atom(name, getattr(type(model), name)) for name in model.invariant_names]
-    temporal, steps = temporal_atoms(model)
-    atoms: list[Atom] = []
-    if isinstance(model, Election):
-        atoms += _election_atoms(model)
-    atoms += [temporal[name] for name in temporal if name in shared]
-
+    atoms, invariants = observed_atoms(model, shared)
     runs.evaluate([*atoms, *invariants])
     for atom in (*atoms, *invariants):
         values = runs.values(atom)
@@ -194,7 +270,7 @@ def _property_columns(runs: RunGraph, table: ValueTable, shared: set[str]) -> It
         yield f"{atom.name} is violated", np.where(runs.values(atom).holds, 0, table.intern(True))
 
     graph = runs.graph
-    for name in sorted(name for name in steps if _ENABLED.format(name) in shared):
+    for name in _observed_steps(model, shared):
         sources = np.searchsorted(graph.offsets, np.flatnonzero(runs.step_mask(name)[graph.labels]), side="right") - 1
         is_enabled = np.bincount(sources, minlength=graph.states) > 0
         yield _ENABLED.format(name), np.where(is_enabled, table.intern(True), 0)
@@ -211,21 +287,21 @@ def _ending_columns(runs: RunGraph, table: ValueTable) -> Iterator[Column]:
     yield QUIESCENT, np.where(quiescent & ~terminal, table.intern(True), 0)
 
 
-def _links(network: Type, cells: Sequence[int]) -> Iterator[tuple[str, Type, Sequence[int]]]:
-    """Yield the title, type and cells of each link of a network."""
-    assert isinstance(network, MapType) and isinstance(network.element_type, MapType)
-    link = network.element_type.element_type
-    start = 0
-    size = len(cells) // (len(network.keys) * len(network.element_type.keys))
-    for source in network.keys:
-        for target in network.element_type.keys:
-            yield f"the link from {source} to {target}", link, cells[start : start + size]
-            start += size
+def _link_titles(model: Model, network: str) -> Iterator[str]:
+    suffix = ""
+    if len(model.networks) > 1:  # by position, since the versions may name their networks differently
+        suffix = f" on network {list(model.networks).index(network) + 1}"
+    for source, target in product(model.networks[network].type.keys, repeat=2):
+        yield f"the link from {source} to {target}{suffix}"
 
 
 def packed_states(exploration: Exploration) -> NDArray[np.uint64]:
     search = exploration.search.all_in_memory
     return np.concatenate([block.copy() for level in range(search.depth + 1) for block in level_blocks(search, level)])
+
+
+def _value_id(value_type: Type, value: Plain, table: ValueTable) -> int:
+    return table.intern(value_type.show(value) if value != () else ABSENT)
 
 
 def _value_ids(
@@ -252,8 +328,7 @@ def _value_ids(
                 leaves.append(place.decode([next(raw) for _ in place.fields]))
             else:
                 leaves.append(constants[cell])
-        value = value_type.join(leaves)
-        numbers.append(table.intern(value_type.show(value) if value != () else ABSENT))
+        numbers.append(_value_id(value_type, value_type.join(leaves), table))
     return np.array(numbers, np.int64)[group]
 
 

@@ -198,13 +198,20 @@ class ModelVersion:
         """Return the context in which to evaluate the model, whose code may read files or import at any time."""
         return nullcontext() if self.tree is None else self.tree.entered()
 
-    def instantiate(self, parameters: Sequence[str] | Mapping[str, Any]) -> Model:
-        """Bind parameters from the command line or from a suite. Raise ``UsageError`` if this version lacks one."""
+    def instantiate(self, parameters: Sequence[str] | Mapping[str, Any], settings: Sequence[str] = ()) -> Model:
+        """Bind parameters from the command line or from a suite. Raise ``UsageError`` if this version lacks one.
+
+        settings: assignments that take precedence.
+        """
         try:
             with self.entered():
                 if isinstance(parameters, Mapping):
-                    return instantiate(self.model, parameters_from_table(self.model, parameters))
-                return instantiate(self.model, parse_parameters(self.model, parameters))
+                    values = parameters_from_table(self.model, parameters)
+                else:
+                    values = parse_parameters(self.model, parameters)
+                parsed = parse_parameters(self.model, settings)  # it includes the model's own ``where``
+                names = (setting.partition("=")[0].strip() for setting in settings)
+                return instantiate(self.model, values | {name: parsed[name] for name in names})
         except UsageError as mistake:
             raise UsageError(f"{self.name}: {mistake}") from None
 

@@ -3,26 +3,41 @@
 import html
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
+from enum import Enum, auto
 from textwrap import indent
 
 from conclave.base.numerals import agreeing, plural
 from conclave.comparing.changed_models import NotCompared
-from conclave.comparing.difference import EnterTree, VersionChange
+from conclave.comparing.difference import DistinguishingRun, EnterTree, VersionChange
 from conclave.reports.outputs.summary import code_block
 from conclave.reports.sequence.text import diagram_text
 from conclave.runs.trace import Trace
-from conclave.runs.trace_text import join_with_and
+from conclave.runs.trace_text import format_step, join_with_and
 from conclave.runs.verdict import Outcome, Verdict
 
 WIDTH = 100
+_STEPS = 12
+_FURTHER_STEPS = 3
+"""A screen has so many of the last steps of the first run, and of each further run."""
+_EFFECTS = 3
 
 
-def change_text(change: VersionChange) -> str:
+class Detail(Enum):
+    """How much room a changed configuration gets."""
+
+    LINE = auto()
+    SCREEN = auto()
+    ALL = auto()
+
+
+def change_text(change: VersionChange, detail: Detail) -> str:
     """Describe the changes in one configuration, in a single line if none is observable."""
     if change.is_none:
-        return f"  same  {change.title}"
+        return f"  same  {change.title}  ({change.evidence})"
     status = "unknown" if change.is_unknown else "CHANGED"
-    return "\n".join([f"\n  {status}  {change.title}", *_change_lines(change)])
+    if detail is Detail.LINE:
+        return f"  {status}  {change.title}  ({_gist(change)})"
+    return "\n".join([f"  {status}  {change.title}", *_change_lines(change, detail), ""])
 
 
 def not_compared_text(skipped: NotCompared) -> str:
@@ -50,43 +65,98 @@ def change_markdown(changes: Sequence[VersionChange], skipped: Sequence[NotCompa
     if skipped:
         parts.append(code_block("\n".join(map(not_compared_text, skipped))))
     for change in changed:
-        text = code_block("\n".join(_change_lines(change)))
+        text = code_block("\n".join(_change_lines(change, Detail.ALL)))
         parts.append(f"<details><summary>{html.escape(change.title)}</summary>\n\n{text}\n\n</details>")
     if unchanged and changed:
         parts.append(f"{unchanged} are the same.")
     return "\n\n".join(parts) + "\n"
 
 
-def _change_lines(change: VersionChange) -> Iterator[str]:
+def _gist(change: VersionChange) -> str:
+    verdicts = list(_verdict_lines(change))
+    if verdicts:
+        return _first_of(verdicts, 1)
+    diff = change.difference
+    if diff.only_old and diff.only_new:
+        return "each version has a run that the other lacks"
+    return diff.unknown or f"a run is possible only in the {'old' if diff.only_old else 'new'} version"
+
+
+def _first_of(parts: Sequence[str], count: int) -> str:
+    text = "; ".join(parts[:count])
+    return f"{text}; and {len(parts) - count} more" if len(parts) > count else text
+
+
+def _verdict_lines(change: VersionChange) -> Iterator[str]:
     for name, before, after in change.verdicts():
-        yield f"    {name}: {_describe_verdict(before)} → {_describe_verdict(after)}"
-    for cost, old, new in change.costs():
-        if old != new:
-            yield f"    {cost}: {old} → {new}"
+        yield f"{name}: {_describe_verdict(before)} → {_describe_verdict(after)}"
+
+
+def _change_lines(change: VersionChange, detail: Detail) -> Iterator[str]:
+    yield from (f"    {line}" for line in _verdict_lines(change))
+    if not change.is_exhaustive and (undecided := change.undecided()):
+        yield f"    not decided in both versions (--seconds allows more time): {', '.join(undecided)}"
+    costs = [f"{cost}: {old} → {new}" for cost, old, new in change.costs() if old != new]
+    for k in range(0, len(costs), 2):
+        yield f"    {'; '.join(costs[k : k + 2])}"
 
     diff = change.difference
     if diff.unknown:
         yield f"    whether each can do all that the other can is unknown: {diff.unknown}"
-    for split, side, in_tree in ((diff.only_old, "old", change.in_old), (diff.only_new, "new", change.in_new)):
-        if split is not None:
-            run = "the run below, at whose end" if len(split.trace) else "an initial state that differs:"
-            yield f"\n  Possible only in the {side} version: {run} {split.last}"
-            yield _diagram(split.trace, in_tree)
+    steps = _STEPS
+    for run, side, in_tree in ((diff.only_new, "new", change.in_new), (diff.only_old, "old", change.in_old)):
+        if run is not None:
+            where = "the run below, at whose end" if len(run.trace) else "an initial state that differs:"
+            last = run.last if detail is Detail.ALL else _first_of(run.last.split("; "), _EFFECTS)
+            yield f"  Possible only in the {side} version: {where} {last}"
+            yield from _run_lines(run.trace, in_tree, detail, steps)
+            if steps == _STEPS or detail is Detail.ALL:
+                yield from _source_lines(run, side)
+            steps = _FURTHER_STEPS
 
-    # Properties that are violated by the same run share its diagram.
-    violations: dict[str, list[str]] = {}
+    violations = _new_violations(change)
+    for trace, names in violations if detail is Detail.ALL else violations[:1]:
+        yield f"  {join_with_and(names)} {agreeing(len(names), 'is', 'are')} violated in the new version:"
+        yield from _run_lines(trace, change.in_new, detail, steps)
+
+
+def _new_violations(change: VersionChange) -> list[tuple[Trace, list[str]]]:
+    """Return the counterexamples that the old version lacks, each with the properties that it violates."""
+    violations: dict[object, tuple[Trace, list[str]]] = {}
     for name, before, after in change.verdicts():
-        if after is not None and after.trace is not None and (before is None or before.outcome is Outcome.HOLDS):
-            violations.setdefault(_diagram(after.trace, change.in_new), []).append(name)
+        if after is None or not after.trace or after.outcome not in (Outcome.VIOLATED, Outcome.MODEL_ERROR):
+            continue
+        if before is None or before.outcome in (Outcome.HOLDS, Outcome.UNKNOWN):
+            trace = after.trace
+            _, names = violations.setdefault((trace.initial, *trace.names, trace.loop_start), (trace, []))
+            names.append(name)
+    return list(violations.values())
 
-    for diagram, names in violations.items():
-        yield f"\n  {join_with_and(names)} {'is' if len(names) == 1 else 'are'} violated in the new version:"
-        yield diagram
 
-
-def _diagram(trace: Trace, in_tree: EnterTree) -> str:
+def _run_lines(trace: Trace, in_tree: EnterTree, detail: Detail, steps: int) -> list[str]:
+    """Return the diagram of a run, or its last ``steps``. A run without steps has neither."""
+    if not trace.steps:
+        return []
     with in_tree():  # Drawing queries the model for its leaders.
-        return diagram_text(replace(trace, remark=""), WIDTH)
+        if detail is Detail.ALL:
+            return [diagram_text(replace(trace, remark=""), WIDTH), ""]
+        lines = [f"    {step.number:>3}  {format_step(trace.model, step)}" for step in trace]
+
+    if len(lines) > steps + 1:
+        lines[:-steps] = [f"    ...  {plural(len(lines) - steps, 'step')}, which --all shows"]
+    if trace.loop_start is not None and trace.loop_start < len(trace):
+        lines[-1] += f", and again from step {trace.loop_start + 1}"
+    return lines
+
+
+def _source_lines(run: DistinguishingRun, side: str) -> Iterator[str]:
+    lines = run.lines
+    if lines is None:
+        return
+    yield f"    The versions part {'in the last state' if lines.step is None else f'in step {lines.step}'}:"
+    old, new = (lines.own, lines.other) if side == "old" else (lines.other, lines.own)
+    yield from (f"      - {line}" for line in old)
+    yield from (f"      + {line}" for line in new)
 
 
 def _describe_verdict(verdict: Verdict | None) -> str:

@@ -103,9 +103,9 @@ class Interpreter:
 
     def enabled_steps(self, state: State) -> list[Step]:
         """Return the enabled steps, including those that fail or are cut off by a bound."""
-        return [step for step in self._live_steps(state) if self._is_enabled(state, step)]
+        return [step for step in self._live_steps(state) if self.is_enabled(state, step)]
 
-    def _is_enabled(self, state: State, step: Step) -> bool:
+    def is_enabled(self, state: State, step: Step) -> bool:
         if self._rules[step.rule].timing is Timing.TICK and self._has_urgent_step(state):
             return False
         return type(self.obstacle(state, step)) is not Disabled

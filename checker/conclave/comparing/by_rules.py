@@ -1,0 +1,183 @@
+"""Compares two versions without listing their states: by a proof, or by a run that tells them apart."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterator, Sequence
+from dataclasses import replace
+from itertools import chain, zip_longest
+from random import Random
+
+from conclave.audit.random_runs import RandomRunAudit
+from conclave.base.numerals import plural
+from conclave.comparing.aimed_runs import parting_runs, with_agreement
+from conclave.comparing.changed_lines import changed_lines
+from conclave.comparing.correspondence import differing_variables, renamed_rules
+from conclave.comparing.difference import BehaviorDifference, DistinguishingRun, EnterTree
+from conclave.comparing.equivalence import EquivalenceProver
+from conclave.comparing.lockstep import InterpretedVersion, Lockstep
+from conclave.comparing.miter import CompiledVersion, Miter
+from conclave.comparing.observations import StateObserver, ValueTable, temporal_titles
+from conclave.language.data.counters import ignoring_dead_counters
+from conclave.language.data.sizes import with_large_sizes
+from conclave.language.model import Model
+from conclave.native.compiled import compile_native
+from conclave.runs.random_states import random_initial_state
+from conclave.runs.trace import Trace
+from conclave.runs.trace_text import join_with_and
+from conclave.transitions.expr import Terms
+from conclave.transitions.system import TransitionSystem
+
+_MAX_AIMED_RUNS = 20
+_INITIAL_STATES = 100
+
+
+class RuleComparison:
+    """Each method adds to what is known, and may raise ``GaveUp``. A proof is about the sizes of the given models."""
+
+    def __init__(self, old: Model, new: Model, observed: Sequence[str], in_old: EnterTree, in_new: EnterTree) -> None:
+        self._in_old = in_old
+        self._in_new = in_new
+        terms = Terms()
+        with in_old():
+            self._old = CompiledVersion(old, terms)
+            shared = temporal_titles(old)
+        self.size = terms.size
+        """The number of expressions of the old version."""
+        self.horizon = self._old.system.horizon
+        with in_new():
+            self._new = CompiledVersion(new, terms)
+            shared &= temporal_titles(new)
+
+        table = ValueTable()
+        with in_old():
+            before = InterpretedVersion(StateObserver(_roomy(self._old), observed, table, shared), in_old, {})
+        with in_new():
+            observer = StateObserver(_roomy(self._new), observed, table, shared)
+            after = InterpretedVersion(observer, in_new, renamed_rules(old, new))
+        self._old_leads = Lockstep(before, after)
+        self._new_leads = Lockstep(after, before)
+
+        self._is_audited = False
+        self._do_rules_disagree = False
+        """Whether they do so in a reachable state, which need not be visible."""
+        self._variables = differing_variables(old, new)
+        self._prover = None if self._variables else EquivalenceProver(Miter(self._old, self._new))
+
+    @property
+    def difference(self) -> BehaviorDifference | None:
+        """The runs that have been found to tell the versions apart, if any."""
+        found = BehaviorDifference(self._old_leads.found, self._new_leads.found)
+        return None if found.is_none else found
+
+    @property
+    def has_model_error(self) -> bool:
+        """Whether a run has met one."""
+        return self._old_leads.has_model_error or self._new_leads.has_model_error
+
+    @property
+    def proof(self) -> str:
+        """How the versions are known to be the same; empty if they are not."""
+        if self._prover is None or not self._is_audited or self._prover.differing or self.difference is not None:
+            return ""
+        if not self._prover.miter.conditions:
+            return "rules and properties compile to the same expressions"
+        text = "by Z3, rules and properties agree in all states"
+        if self._prover.invariants:
+            text += f" that satisfy {plural(len(self._prover.invariants), 'proved invariant')}"
+        return text
+
+    @property
+    def obstacle(self) -> str:
+        """What keeps the versions from being proved the same."""
+        if self._prover is None:
+            return f"the rules cannot be compared, since these variables differ: {', '.join(self._variables)}"
+        differing = self._prover.differing
+        verb = "differ" if self._do_rules_disagree else "may differ"
+        return f"the versions {verb} in {join_with_and(differing)}" if differing else ""
+
+    def prove(self) -> None:
+        """Compare the rules in all states."""
+        prover = self._prover
+        if prover is None:
+            return
+
+        for version, entered in ((self._old, self._in_old), (self._new, self._in_new)):
+            with entered():
+                RandomRunAudit(version.system, ()).confirm((), 0)
+        self._is_audited = True
+        prover.refute()
+
+    def prove_invariants(self) -> None:
+        """Compare the rules in the states that satisfy invariants."""
+        prover = self._prover
+        if prover is None or not prover.open or prover.miter.mismatches or self._do_rules_disagree:
+            return
+
+        with self._in_new():
+            lemmas = [prover.miter.from_new(lemma.value) for lemma in self._new.lemmas()]
+        with self._in_old():
+            lemmas += [lemma.value for lemma in self._old.lemmas()]
+            prover.strengthen(lemmas)
+
+    def run_in_lockstep(self, steps: int) -> None:
+        """Let the versions lead in turn, for about so many steps."""
+        turns = zip_longest(self._new_leads.random_runs(), self._old_leads.random_runs(), fillvalue=0)
+        for length in chain.from_iterable(turns):
+            steps -= length
+            if steps <= 0 or self.difference is not None:
+                return
+
+    def aim(self, search: Callable[[TransitionSystem], Iterator[Trace]]) -> None:
+        """Go on in lockstep from the states in which ``search`` finds the rules to disagree."""
+        if self._prover is not None and self._prover.open and not self._do_rules_disagree:
+            system = with_agreement(self._prover.miter.system, list(chain(*self._prover.open.values())))
+            for trace in self._until_found(search(system)):
+                self._do_rules_disagree = trace.fault is None
+                self._go_on_from(trace)
+
+    def run_machine_code(self) -> None:
+        """Go on in lockstep from where the compiled versions take different steps."""
+        old = self._old_leads.leader
+        new = self._new_leads.leader
+        if old.rule_names != new.rule_names:
+            return
+
+        random = Random(0)
+        with self._in_old():
+            old_code = compile_native(replace(self._old.system, predicates=()))
+            states = dict.fromkeys(random_initial_state(old.model, random) for _ in range(_INITIAL_STATES))
+        with self._in_new():
+            new_code = compile_native(replace(self._new.system, predicates=()))
+            initial = [(state, new.nearest_initial(old.values(state))) for state in states]
+        for trace in self._until_found(parting_runs(old_code, new_code, initial)):
+            self._go_on_from(trace)
+
+    def _until_found(self, traces: Iterator[Trace]) -> Iterator[Trace]:
+        for _ in range(_MAX_AIMED_RUNS):
+            with self._in_old():
+                trace = None if self.difference else next(traces, None)
+            if trace is None:
+                return
+            yield trace
+
+    def _go_on_from(self, trace: Trace) -> None:
+        old = self._old_leads.leader
+        for lockstep in (self._new_leads, self._old_leads):
+            if self.difference is None:
+                lockstep.go_on_from(old.values(trace.initial), old.labels(trace))
+
+    def with_lines(self, difference: BehaviorDifference) -> BehaviorDifference:
+        """Add to each run the lines at which the versions part."""
+
+        def add(lockstep: Lockstep, run: DistinguishingRun | None) -> DistinguishingRun | None:
+            return run and replace(run, lines=changed_lines(lockstep, run.trace))
+
+        only_old = add(self._old_leads, difference.only_old)
+        return replace(difference, only_old=only_old, only_new=add(self._new_leads, difference.only_new))
+
+
+def _roomy(version: CompiledVersion) -> Model:
+    """Return the model with large open sizes, and with the normal form of its compiled states."""
+    model = version.system.model
+    forgotten = {variable.name for variable in model.counting if variable.ignores_dead}
+    return ignoring_dead_counters(with_large_sizes(model), forgotten)

@@ -1,0 +1,50 @@
+"""Which variables and rules of two versions correspond. Each version may have its own copies of enums and classes."""
+
+from collections.abc import Hashable
+from dataclasses import fields
+from enum import Enum
+from typing import Any
+
+from conclave.language.data.types import Type
+from conclave.language.model import Model, Rule
+
+
+def structure(value: Any) -> Hashable:
+    """Return a key that is equal for types whose values are encoded and shown alike."""
+    if isinstance(value, Type):
+        declared: Any = value
+        return type(value), *(structure(getattr(value, field.name)) for field in fields(declared) if field.compare)
+    if isinstance(value, tuple):
+        return tuple(map(structure, value))
+    if isinstance(value, type):
+        return tuple(member.name for member in value) if issubclass(value, Enum) else value.__name__
+    plain: Hashable = value
+    return plain
+
+
+def differing_variables(old: Model, new: Model) -> list[str]:
+    """Return the variables that only one version has, or that have another type. Networks count by position."""
+    names = dict.fromkeys([*old.variables, *new.variables])
+    differing = [name for name in names if structure(old.variables.get(name)) != structure(new.variables.get(name))]
+    if not differing and list(old.networks) != list(new.networks):
+        return list(dict.fromkeys([*old.networks, *new.networks]))
+    return differing
+
+
+def renamed_rules(old: Model, new: Model) -> dict[str, str]:
+    """Guess the old name of each rule that only ``new`` has. A wrong guess only makes the versions look different."""
+    old_names = {rule.name for rule in old.rules}
+    new_names = {rule.name for rule in new.rules}
+    removed = [rule.name for rule in old.rules if rule.name not in new_names]
+    added = [rule.name for rule in new.rules if rule.name not in old_names]
+    return dict(zip(added, removed, strict=True)) if len(added) == len(removed) else {}
+
+
+def scheduling(rule: Rule) -> Hashable:
+    """Return all that decides, apart from its guard, when a rule may or must be taken."""
+    choices = tuple(
+        (structure(p.type), p.is_random, tuple((p.type.split(value), chance) for value, chance in p.probabilities))
+        for p in rule.parameters
+    )
+    fairness = rule.fairness, rule.per, rule.actor, rule.is_delivery_optional
+    return rule.kind, rule.timing, rule.is_bounded, rule.action, rule.network, fairness, choices

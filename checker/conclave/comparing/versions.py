@@ -1,0 +1,235 @@
+"""Decides whether two versions of a model differ, with the cheapest method first.
+
+1. A few runs in lockstep, then a proof that the rules agree (``by_rules.py``).
+2. If the states are few, both state graphs (``difference.py``). Only they give shortest runs and costs.
+3. A proof with invariants, and runs that are aimed at the rules that differ.
+4. The verdicts of the default engine, and the state graphs after all if its explorer has found all states.
+"""
+
+from __future__ import annotations
+
+import time
+from collections.abc import Callable, Sequence
+from contextlib import suppress
+from dataclasses import replace
+from functools import partial
+
+from conclave.base.deadline import Deadline, GaveUp, interruptible
+from conclave.base.errors import ModelMistake, UsageError
+from conclave.base.numerals import plural
+from conclave.base.stack import call_on_large_stack
+from conclave.checking.run_engine import run_engine
+from conclave.checking.verdicts.simplification import simplify_traces
+from conclave.comparing.aimed_runs import bounded_disagreements, random_disagreements
+from conclave.comparing.by_rules import RuleComparison
+from conclave.comparing.difference import BehaviorDifference, EnterTree, VersionChange, behavior_difference
+from conclave.comparing.observations import check_observed
+from conclave.compiler.size_limits import too_many_initial
+from conclave.language.data.sizes import describe_sizes, open_sizes, resized, size_overrides
+from conclave.language.model import Model
+from conclave.runs.engine_names import AUTO
+from conclave.runs.limits import Limit, describe_bounds
+from conclave.runs.request import Request
+from conclave.runs.subject import subject_of
+from conclave.runs.verdict import Outcome, Run
+
+FEW_STATES = 1_000_000
+SMALL_SYSTEM = 20_000
+"""With fewer expressions, finding out whether the states are few takes about a second."""
+
+_FIRST_STEPS = 300
+_LATER_STEPS = 20_000
+
+# Without a time limit, each method has its own. With one, it has a share of the time that is left.
+_PROOF_SECONDS = 60.0
+_SEARCH_SECONDS = 10.0
+_SLOWDOWN = 4
+_VERDICT_SECONDS = 30.0
+_GLANCE_SECONDS = 5.0
+"""For the verdicts of each version if a run has told them apart."""
+
+
+def compare_versions(
+    title: str, old: Request, new: Request, visible: Sequence[str], in_old: EnterTree, in_new: EnterTree
+) -> VersionChange:
+    """Compare verdicts and ``visible`` behavior. Raises ``ModelMistake`` and ``UsageError``, like the explorer."""
+    for request in (old, new):
+        check_observed(request.model, visible)
+    return _Comparison(title, old, new, visible, in_old, in_new).decide()
+
+
+class _Comparison:
+    def __init__(
+        self, title: str, old: Request, new: Request, visible: Sequence[str], in_old: EnterTree, in_new: EnterTree
+    ) -> None:
+        self._old = old
+        self._new = new
+        self._visible = visible
+        self._in_old = in_old
+        self._in_new = in_new
+        self._deadline = old.deadline
+        self._change = partial(VersionChange, title, in_old=in_old, in_new=in_new)
+        self._rules: RuleComparison | None = None
+        self._sizes_suffice = not open_sizes(old.model) and not open_sizes(new.model)
+        self._searched = old.model
+        """The old model with the sizes that a search has needed."""
+
+    def decide(self) -> VersionChange:
+        if not all(subject_of(request.model).has_compiled_steps for request in (self._old, self._new)):
+            return self._by_states(self._explore(self._old, self._in_old), self._explore(self._new, self._in_new))
+
+        self._compile(self._old.model, self._new.model)
+        self._attempt(lambda rules: rules.run_in_lockstep(_FIRST_STEPS), _SEARCH_SECONDS)
+        self._attempt(RuleComparison.prove, _PROOF_SECONDS, share=1)
+        rules = self._rules
+        # The verdicts of a search also look beyond the horizon, which the proof does not.
+        if rules and self._proof and not (rules.horizon and rules.size < SMALL_SYSTEM):
+            return self._proved()
+        return self._if_states_are_few() or self._without_states()
+
+    # By states.
+
+    def _if_states_are_few(self) -> VersionChange | None:
+        results: list[Run] = []
+        for request, entered in ((self._old, self._in_old), (self._new, self._in_new)):
+            if too_many_initial(request.model):
+                return None
+            result = self._explore(replace(request, max_states=FEW_STATES), entered)
+            if not results:
+                self._searched = result.model
+            if not _is_complete(result) and not any(v.outcome is Outcome.MODEL_ERROR for v in result.verdicts):
+                return None
+            results.append(result)
+        return self._by_states(*results)
+
+    def _explore(self, request: Request, entered: EnterTree) -> Run:
+        return self._check(replace(request, options={"exhaustive": True, "bounds": True}), entered)
+
+    def _check(self, request: Request, entered: EnterTree) -> Run:
+        with entered():
+            result = simplify_traces(run_engine(request, AUTO))
+        self._deadline.is_interrupted |= result.interrupted and request.deadline.remaining != 0
+        return result
+
+    def _by_states(self, before: Run, after: Run) -> VersionChange:
+        limits = [limit for verdict in (*before.verdicts, *after.verdicts) for limit in verdict.limits]
+        if self._proof and _is_complete(before) and _is_complete(after):
+            return self._change(before, after, BehaviorDifference(), evidence=_limited(self._proof, limits))
+
+        # The comparison needs the sizes that the checks have found.
+        old = replace(self._old, model=before.model)
+        new = replace(self._new, model=after.model)
+        difference = behavior_difference(old, new, self._visible, in_old=self._in_old, in_new=self._in_new)
+        if self._rules is not None:
+            if difference.unknown:
+                reasons = [difference.unknown, "" if self._found else self._rules.obstacle]
+                difference = replace(self._found or difference, unknown="; ".join(filter(None, reasons)))
+            difference = self._rules.with_lines(difference)
+        states = max(result.figures.states if result.figures else 0 for result in (before, after))
+        return self._change(before, after, difference, evidence=_limited(f"by {plural(states, 'state')}", limits))
+
+    # By rules.
+
+    def _without_states(self) -> VersionChange:
+        self._resize(self._searched)
+        self._attempt(lambda rules: rules.aim(random_disagreements), _SEARCH_SECONDS / 2)
+        self._attempt(RuleComparison.prove_invariants, _PROOF_SECONDS, share=1 / 2)
+        self._attempt(RuleComparison.run_machine_code, _SEARCH_SECONDS)
+        self._attempt(lambda rules: rules.aim(bounded_disagreements), _SEARCH_SECONDS)
+        self._attempt(lambda rules: rules.run_in_lockstep(_LATER_STEPS), _SEARCH_SECONDS)
+        if self._proof:
+            return self._proved()
+
+        seconds = _VERDICT_SECONDS if self._found is None else _GLANCE_SECONDS
+        after = self._check(replace(self._new, deadline=self._limit(seconds, 1 / 2)), self._in_new)
+        names: list[str] = []
+        if self._found is not None:  # the time is short, and a verdict is worth most next to its counterpart
+            with self._in_old():
+                names = [v.property for v in after.verdicts if v.is_final and v.property in self._old.selection.names]
+        before = self._check(replace(self._old, properties=names, deadline=self._limit(seconds, 1)), self._in_old)
+        if self._rules is not None and self._found is not None:
+            return self._change(before, after, self._rules.with_lines(self._found), is_exhaustive=False)
+
+        if before.sizes:
+            self._resize(before.model)
+            self._sizes_suffice = True
+        change = self._change(before, after, BehaviorDifference(unknown=self._obstacle()), is_exhaustive=False)
+        if change.is_unknown and self._proof:
+            return self._proved()
+        if change.is_unknown and _is_complete(before) and _is_complete(after):
+            return self._by_states(self._explore(self._old, self._in_old), self._explore(self._new, self._in_new))
+        return change
+
+    @property
+    def _found(self) -> BehaviorDifference | None:
+        return None if self._rules is None else self._rules.difference
+
+    @property
+    def _proof(self) -> str:
+        """How the versions are known to be the same. A proof about sizes that may be too small does not count."""
+        if self._rules is None or self._rules.has_model_error or not self._sizes_suffice:
+            return ""
+        return self._rules.proof
+
+    def _proved(self) -> VersionChange:
+        assert self._rules is not None
+        before, after = (Run(request.model, request.name, {}, ()) for request in (self._old, self._new))
+        return self._change(before, after, BehaviorDifference(), evidence=_limited(self._proof, self._rules.horizon))
+
+    def _obstacle(self) -> str:
+        if self._deadline.is_interrupted:
+            return "interrupted"
+        remedy = "allow more time with --seconds, or choose smaller parameters"
+        if self._rules is None:
+            return f"neither the rules nor the states could be compared; {remedy}"
+        if self._rules.has_model_error:
+            return "a run has a model error: fix it first"
+        if self._rules.proof:
+            sizes = ", ".join(describe_sizes(self._searched))
+            return f"the rules agree with {sizes}, but a run may need more; declare these sizes in the model"
+        return f"{self._rules.obstacle}. No run was found that shows a difference; {remedy}"
+
+    def _resize(self, searched: Model) -> None:
+        """Compare the rules with the open sizes of a model that has been searched."""
+        if open_sizes(searched) and self._found is None:
+            self._searched = searched
+            self._rules = None
+            with suppress(ModelMistake):
+                with self._in_new():
+                    new = resized(self._new.model, size_overrides(searched))
+                self._compile(searched, new)
+            self._attempt(RuleComparison.prove, _PROOF_SECONDS)
+
+    def _compile(self, old: Model, new: Model) -> None:
+        compare = partial(RuleComparison, old, new, self._visible, self._in_old, self._in_new)
+        limit = self._processor_limit(_PROOF_SECONDS, 2 / 3)
+        # If a version is invalid, the explorer says so. It also checks some models that do not compile in this way.
+        with suppress(GaveUp, ModelMistake, UsageError), interruptible(self._deadline), interruptible(limit):
+            self._rules = call_on_large_stack(compare)
+
+    def _attempt(self, method: Callable[[RuleComparison], None], seconds: float, share: float = 1 / 3) -> None:
+        if self._rules is None or self._found is not None or self._proof:
+            return
+        with suppress(GaveUp), interruptible(self._deadline), interruptible(self._processor_limit(seconds, share)):
+            call_on_large_stack(partial(method, self._rules))
+
+    def _processor_limit(self, seconds: float, share: float) -> Deadline:
+        """Count processor time, so that a busy machine gets as far. The clock still stops a solver's own process."""
+        limit = self._limit(_SLOWDOWN * seconds, share)
+        if self._deadline.seconds is None:
+            end = time.process_time() + seconds
+            limit.is_needless = lambda: time.process_time() > end
+        return limit
+
+    def _limit(self, seconds: float, share: float) -> Deadline:
+        remaining = 0 if self._deadline.is_interrupted else self._deadline.remaining
+        return Deadline(seconds if remaining is None else share * remaining)
+
+
+def _is_complete(result: Run) -> bool:
+    return result.figures is not None and result.figures.complete
+
+
+def _limited(evidence: str, limits: Sequence[Limit]) -> str:
+    bounds = describe_bounds(dict.fromkeys(limits))
+    return f"{evidence}; up to the horizon: {bounds}" if bounds else evidence
