@@ -10,6 +10,7 @@ from conclave.checking.engine import engines
 from conclave.checking.verdicts.unknown import all_unknown, stop_with_remedy
 from conclave.language.data.sizes import open_sizes
 from conclave.language.diagnostics.warnings import sorted_warnings, warnings_of
+from conclave.language.model import Model
 from conclave.language.properties import NO_MODEL_ERROR
 from conclave.runs.covering import withdraw_uncovered
 from conclave.runs.engine_names import AUTO, EXPLORER
@@ -58,10 +59,14 @@ def _validate_options(request: Request, name: str) -> None:
         raise UsageError(f"--{option.replace('_', '-')} does not work with --engine {name}: {hint}")
 
 
+def limits_duplicates(model: Model) -> bool:
+    """Return whether a link may duplicate messages only while its given capacity has room."""
+    return any(links.duplicates and not links.is_open and not links.is_monotonic for links in model.networks.values())
+
+
 def _name_limit_of_duplicates(result: Run) -> Run:
     """A full link of a given capacity duplicates nothing, so the verdicts cover fewer faults than the budget says."""
-    networks = result.model.networks.values()
-    if not any(links.duplicates and not links.is_open and not links.is_monotonic for links in networks):
+    if not limits_duplicates(result.model):
         return result
 
     def limited(verdict: Verdict) -> Verdict:

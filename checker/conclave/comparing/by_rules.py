@@ -18,7 +18,7 @@ from conclave.comparing.lockstep import InterpretedVersion, Lockstep
 from conclave.comparing.miter import CompiledVersion, Miter
 from conclave.comparing.observations import StateObserver, ValueTable, temporal_titles
 from conclave.language.data.counters import ignoring_dead_counters
-from conclave.language.data.sizes import with_large_sizes
+from conclave.language.data.sizes import open_sizes, with_large_sizes
 from conclave.language.model import Model
 from conclave.native.compiled import compile_native
 from conclave.runs.random_states import random_initial_state
@@ -47,6 +47,8 @@ class RuleComparison:
         with in_new():
             self._new = CompiledVersion(new, terms)
             shared &= temporal_titles(new)
+
+        self.has_open_sizes = any(map(open_sizes, (old, new, self._old.system.model, self._new.system.model)))
 
         table = ValueTable()
         with in_old():

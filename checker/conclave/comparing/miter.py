@@ -56,7 +56,7 @@ class CompiledVersion:
         self.predicates[INITIAL, ""] = self.system.start or Predicate("", terms.true, (), terms.false)
 
         for prop, predicate in zip(selection.states, self.system.predicates, strict=True):
-            self.forms[f"the property {prop.name}"] = prop.scope, prop.is_witness, prop.is_about_steps
+            self.forms[f"the property {prop.name}"] = prop.scope, prop.is_witness, predicate.is_always_true
             self.predicates[f"the property {prop.name}", ""] = predicate
         for temporal, formula in selection.temporal:
             self._add_formula(f"the property {temporal.name}", formula)

@@ -18,7 +18,7 @@ from conclave.base.deadline import Deadline, GaveUp, interruptible
 from conclave.base.errors import ModelMistake, UsageError
 from conclave.base.numerals import plural
 from conclave.base.stack import call_on_large_stack
-from conclave.checking.run_engine import run_engine
+from conclave.checking.run_engine import limits_duplicates, run_engine
 from conclave.checking.verdicts.simplification import simplify_traces
 from conclave.comparing.aimed_runs import bounded_disagreements, random_disagreements
 from conclave.comparing.by_rules import RuleComparison
@@ -28,7 +28,7 @@ from conclave.compiler.size_limits import too_many_initial
 from conclave.language.data.sizes import describe_sizes, open_sizes, resized, size_overrides
 from conclave.language.model import Model
 from conclave.runs.engine_names import AUTO
-from conclave.runs.limits import Limit, describe_bounds
+from conclave.runs.limits import ROOM_FOR_DUPLICATES, Limit, describe_bounds
 from conclave.runs.request import Request
 from conclave.runs.subject import subject_of
 from conclave.runs.verdict import Outcome, Run
@@ -70,7 +70,7 @@ class _Comparison:
         self._deadline = old.deadline
         self._change = partial(VersionChange, title, in_old=in_old, in_new=in_new)
         self._rules: RuleComparison | None = None
-        self._sizes_suffice = not open_sizes(old.model) and not open_sizes(new.model)
+        self._sizes_suffice = False
         self._searched = old.model
         """The old model with the sizes that a search has needed."""
 
@@ -167,14 +167,18 @@ class _Comparison:
     @property
     def _proof(self) -> str:
         """How the versions are known to be the same. A proof about sizes that may be too small does not count."""
-        if self._rules is None or self._rules.has_model_error or not self._sizes_suffice:
+        rules = self._rules
+        if rules is None or rules.has_model_error or (rules.has_open_sizes and not self._sizes_suffice):
             return ""
-        return self._rules.proof
+        return rules.proof
 
     def _proved(self) -> VersionChange:
         assert self._rules is not None
         before, after = (Run(request.model, request.name, {}, ()) for request in (self._old, self._new))
-        return self._change(before, after, BehaviorDifference(), evidence=_limited(self._proof, self._rules.horizon))
+        limits = list(self._rules.horizon)
+        if limits_duplicates(self._old.model):
+            limits.append(ROOM_FOR_DUPLICATES)
+        return self._change(before, after, BehaviorDifference(), evidence=_limited(self._proof, limits))
 
     def _obstacle(self) -> str:
         if self._deadline.is_interrupted:
@@ -185,7 +189,7 @@ class _Comparison:
         if self._rules.has_model_error:
             return "a run has a model error: fix it first"
         if self._rules.proof:
-            sizes = ", ".join(describe_sizes(self._searched))
+            sizes = ", ".join(describe_sizes(self._searched) or describe_sizes(self._new.model))
             return f"the rules agree with {sizes}, but a run may need more; declare these sizes in the model"
         return f"{self._rules.obstacle}. No run was found that shows a difference; {remedy}"
 
@@ -231,5 +235,7 @@ def _is_complete(result: Run) -> bool:
 
 
 def _limited(evidence: str, limits: Sequence[Limit]) -> str:
+    if ROOM_FOR_DUPLICATES in limits:
+        evidence += f"; in {ROOM_FOR_DUPLICATES.text}"
     bounds = describe_bounds(dict.fromkeys(limits))
     return f"{evidence}; up to the horizon: {bounds}" if bounds else evidence

@@ -18,7 +18,7 @@ from conclave.runs.verdict import Outcome, Verdict
 WIDTH = 100
 _STEPS = 12
 _FURTHER_STEPS = 3
-"""A screen has so many of the last steps of the first run, and of each further run."""
+"""A screen has room for the former number of steps, but shows at least the latter of each run."""
 _EFFECTS = 3
 
 
@@ -112,7 +112,7 @@ def _change_lines(change: VersionChange, detail: Detail) -> Iterator[str]:
             yield from _run_lines(run.trace, in_tree, detail, steps)
             if steps == _STEPS or detail is Detail.ALL:
                 yield from _source_lines(run, side)
-            steps = _FURTHER_STEPS
+            steps = max(steps - len(run.trace), _FURTHER_STEPS)
 
     violations = _new_violations(change)
     for trace, names in violations if detail is Detail.ALL else violations[:1]:
