@@ -6,6 +6,8 @@ from collections.abc import Sequence
 from dataclasses import replace
 
 from conclave.base.deadline import Cause
+from conclave.language.properties import NO_MODEL_ERROR
+from conclave.programs.machine.pids import NO_REUSE
 from conclave.programs.machine.scheduler import is_users
 from conclave.programs.model import ProgramSystem
 from conclave.programs.world import World
@@ -20,6 +22,8 @@ _ROUND_TICKS = (1000, 500, 100, 50, 10)
 _MANY_TICKS = 50
 """A tick is tiny if the longest duration has so many."""
 _LEAST_GAIN = 5
+_KNOWS_EXITS = 4
+"""The first version of the machine that knows of locks, exits and pids."""
 
 
 def with_remarks(result: Run, worlds: Sequence[World]) -> Run:
@@ -40,6 +44,25 @@ def with_remarks(result: Run, worlds: Sequence[World]) -> Run:
         for verdict in result.verdicts
     )
     return replace(result, verdicts=tuple(verdicts), notes=(*result.notes, *notes))
+
+
+def corrections_since(machine_version: int, model: ProgramSystem) -> dict[str, str]:
+    if machine_version >= _KNOWS_EXITS:
+        return {}
+    ended = [local for local in model._tables.numbering.states if local.machine.exit_status is not None]
+
+    reasons = {}
+    if any(local.machine.exit_status for local in ended):
+        reasons[NO_MODEL_ERROR.name] = "an exit is no error"
+    if ended:
+        reasons |= dict.fromkeys(ABOUT_FOLLOWERS, "a process that has ended follows nobody")
+    if any(local.machine.last_leader == local.me for local in ended):
+        reasons |= dict.fromkeys(("uniqueness", "validity"), "a process that has ended does not lead")
+    if NO_REUSE in model._constants.world.assumptions:
+        reasons["uniqueness"] = "/proc shows the processes that run"
+    if model.__is_lock__():
+        reasons |= dict.fromkeys(ABOUT_FOLLOWERS, "nodes that wait for a lock need not know its holder")
+    return reasons
 
 
 def describe_tiny_tick(world: World) -> str:

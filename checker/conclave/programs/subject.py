@@ -38,7 +38,7 @@ from conclave.programs.live.binding import LiveBinder, LiveSystem, can_run_live,
 from conclave.programs.live.simulation import warmed_up
 from conclave.programs.model import ProgramSystem
 from conclave.programs.network_scope import shared_port_notes
-from conclave.programs.remarks import with_remarks
+from conclave.programs.remarks import corrections_since, with_remarks
 from conclave.programs.servers.parties import missing_servers
 from conclave.programs.timeline.entries import timeline_of
 from conclave.programs.timeline.why import explain_invariant, in_seconds
@@ -144,6 +144,9 @@ class ProgramSubject(ActorSubject):
 
     def explain_invariant(self, trace: Trace, prop: Property) -> str:
         return explain_invariant(trace, prop)
+
+    def corrections_since(self, machine_version: int) -> dict[str, str]:
+        return corrections_since(machine_version, self.model)
 
     def reworded(self, text: str, trace: Trace) -> str:
         return in_seconds(text, trace)

@@ -157,6 +157,10 @@ class Subject(ABC):
         """Return why a run violates an invariant; None if that is to be said in steps and variables."""
         return None
 
+    def corrections_since(self, machine_version: int) -> dict[str, str]:
+        """After a search, return the properties that an earlier machine may have found violated wrongly, and why."""
+        return {}
+
     def reworded(self, text: str, trace: Trace) -> str:
         """Return a sentence about the steps of a run in the terms in which the run is shown."""
         return text

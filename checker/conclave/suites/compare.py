@@ -12,6 +12,7 @@ from conclave.runs.contradictions import contradictions
 from conclave.runs.election_properties import normalize_property_name, unclaimed_properties
 from conclave.runs.subject import subject_class
 from conclave.runs.verdict import Bound, Outcome, Run, Verdict
+from conclave.suites.false_alarms import describe_false_alarms, recorded_false_alarms
 from conclave.suites.suite import SIZES, UNTIL, Configuration, suite_files
 
 A_REASON = "a reason"
@@ -105,6 +106,10 @@ def compare(configuration: Configuration, result: Run, selected: Sequence[str] =
     if result.figures is not None and result.figures.complete:
         differences.extend(_search_mismatches(configuration, result))
     differences.extend(_cost_mismatches(configuration, result))
+
+    alarms = recorded_false_alarms(configuration, result) if differences else {}
+    if alarms and all(difference.is_size or difference.subject in alarms for difference in differences):
+        return SuiteResult(configuration, result, (), note=describe_false_alarms(alarms))
 
     are_sizes = bool(differences) and all(difference.is_size for difference in differences)
     if are_sizes and _is_of_earlier_machine(configuration, result):

@@ -33,6 +33,7 @@ _ANSWERS: dict[str, Callable[..., Any]] = {
     "random.SystemRandom": lambda: random.Random(0),
 }
 _INDIFFERENT = {
+    "billiard.process": ("os.getcwd", "os.urandom"),  # for subprocesses
     "bson.objectid": ("os.getpid", "os.urandom", "random.SystemRandom"),  # draws again under another process id
     "dateutil.parser._parser": ("time.localtime",),  # for the century of years with two digits
     "logging": ("time.time", "time.time_ns"),  # its start, for the output only
@@ -63,6 +64,7 @@ class _InstalledFiles(FileSystem):
     def __init__(self, directories: list[str]) -> None:
         self.home = directories[0]
         self.mount = None
+        self.given = {}
         self.volume = Volume(RealFiles([*directories, *INSTALLED], []), None)
         self._power_on()
 

@@ -41,7 +41,7 @@ class _Rule(NamedTuple):
 
 _HARMLESS = """
 read=0 close=3 fstat=5 lseek=8 mmap=9 mprotect=10 munmap=11 brk=12 rt_sigaction=13 rt_sigprocmask=14 ioctl=16 pread64=17
-sched_yield=24 mremap=25 madvise=28 getpid=39 uname=63 fcntl=72 getcwd=79 gettimeofday=96 getrlimit=97 getrusage=98
+sched_yield=24 mremap=25 madvise=28 getpid=39 uname=63 getcwd=79 gettimeofday=96 getrlimit=97 getrusage=98
 sysinfo=99 times=100 getuid=102 getgid=104 geteuid=107 getegid=108 getppid=110 sigaltstack=131 prctl=157 arch_prctl=158
 gettid=186 time=201 futex=202 sched_getaffinity=204 getdents64=217 restart_syscall=219 clock_gettime=228
 clock_getres=229 exit_group=231 tgkill=234 mbind=237 get_mempolicy=239 prlimit64=302 getcpu=309 getrandom=318
@@ -50,6 +50,7 @@ membarrier=324
 _RULES = {
     **{int(call.partition("=")[2]): _Rule() for call in _HARMLESS.split()},
     **dict.fromkeys((1, 20), _Rule(tested=_RDI, limit=2, mask=0xFFFFFFFF)),  # write and writev, to the standard streams
+    72: _Rule(tested=_RSI, mask=0x400),  # fcntl, but not as os.dup calls it: the descriptor may be a virtual one
     2: _Rule(_RDI, _RSI, mask=_CHANGES),  # open
     257: _Rule(_RSI, _RDX, mask=_CHANGES),  # openat
     **dict.fromkeys((4, 6, 21, 89), _Rule(_RDI)),  # stat, lstat, access, readlink
@@ -61,6 +62,7 @@ _DEEDS = {
     **dict.fromkeys((56, 57, 58, 59, 435), "starts a real thread or process"),
     **dict.fromkeys((7, 23, 35, 230, 232, 270, 271), "waits in real time"),
     **dict.fromkeys((1, 20), "writes to a real file or socket"),
+    72: "uses a real file by its descriptor",
 }
 _SYSTEM_PATHS = """
 /lib/ /lib64/ /usr/lib/ /usr/lib64/ /usr/local/lib/ /usr/share/zoneinfo /etc/ld.so. /etc/localtime /dev/urandom

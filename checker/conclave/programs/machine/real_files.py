@@ -5,12 +5,16 @@ from __future__ import annotations
 import os
 import posixpath
 import stat
+import sys
 from collections.abc import Iterable, Mapping
+from pathlib import Path
 from zoneinfo import TZPATH
 
 from conclave.language.diagnostics.source_positions import LIBRARY_DIRS
 
-INSTALLED = (*LIBRARY_DIRS, *filter(os.path.isdir, dict.fromkeys([*TZPATH, "/usr/share/zoneinfo"])))
+_TARGETS = [path for path in sys.path if os.path.isabs(path) and any(Path(path).glob("*.dist-info"))]
+"""Packages may be installed anywhere, as by ``pip install --target``."""
+INSTALLED = (*LIBRARY_DIRS, *_TARGETS, *filter(os.path.isdir, dict.fromkeys([*TZPATH, "/usr/share/zoneinfo"])))
 """The real directories that every process sees: the libraries and the time zones."""
 NULL = "/dev/null"
 USUAL = ("/dev", "/run/lock", "/tmp", "/var/lib", "/var/lock", "/var/log", "/var/run", "/var/tmp")

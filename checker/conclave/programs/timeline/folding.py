@@ -57,10 +57,12 @@ def _by_lines(entries: Sequence[Entry], kinds: Sequence[Hashable]) -> list[Hasha
     """If the same lines of code run with many different payloads, these tell nothing, and the lines are the kind."""
     places = [(entry.process, entry.peers, entry.direction, entry.position, entry.standing) for entry in entries]
     payloads = Counter(place for place, _ in set(zip(places, kinds, strict=True)))
-    return [
-        (place, frozenset(entry.lines)) if payloads[place] > _FEW_PAYLOADS else kind
-        for entry, place, kind in zip(entries, places, kinds, strict=True)
-    ]
+    lines: dict[Hashable, frozenset[Hashable]] = {}
+    merged = []
+    for entry, place, kind in zip(entries, places, kinds, strict=True):
+        lines[place] = frozenset(entry.lines) or lines.get(place, frozenset())  # a long run is traced only in parts
+        merged.append((place, lines[place]) if payloads[place] > _FEW_PAYLOADS else kind)
+    return merged
 
 
 def _resumes(previous: Entry, entry: Entry) -> bool:

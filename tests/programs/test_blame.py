@@ -1,0 +1,159 @@
+"""A program is not blamed for what Conclave does, and a report shows what the program has done."""
+
+import pickle
+import sys
+import zoneinfo
+from datetime import datetime
+from itertools import product
+from random import Random
+from types import ModuleType, SimpleNamespace
+
+import pytest
+
+from conclave.actors.import_draws import is_stdlib
+from conclave.actors.sandbox import StepAborted
+from conclave.base.errors import ModelMistake, Position
+from conclave.programs.formatting import format_bytes
+from conclave.programs.loading import kernel, library, versions
+from conclave.programs.machine import scheduler
+from conclave.programs.remarks import describe_tiny_tick
+from conclave.programs.timeline.folding import fold
+from conclave.runs.timeline import Entry
+from tests.programs.one_process import Cases, functions
+from tests.programs.test_imports import Jobs
+
+
+def cases_of(directory, bodies):
+    return Cases(directory, "import os, sys, threading, time\n" + functions(bodies))
+
+
+def test_a_thread_may_find_a_lock_held_only_after_a_preemption(tmp_path):
+    probes = [(kind, "not lock.acquire(False) or bool(lock.release())") for kind in ("Lock", "RLock", "Condition")]
+    bodies = [
+        f"""
+        lock = threading.{kind}()
+        def hold():
+            with lock: pass
+        threading.Thread(target=hold).start()
+        return {probe}
+        """
+        for kind, probe in [*probes, ("Lock", "lock.locked()")]
+    ]
+    cases = cases_of(tmp_path, bodies)
+    for number in range(1, len(bodies) + 1):
+        assert cases.outcomes(number) == {"False"}
+        assert cases.outcomes(number, preemptions=1) == {"False", "True"}
+
+
+def test_the_state_of_a_proxy_is_read_without_asking_it(tmp_path):
+    names = ("__dict__", "__class__", "__module__", "__doc__", "__name__")
+    bodies = [
+        f"""
+        class Base: pass
+        class Proxy({base}):
+            {name} = property(lambda self: 1 / 0)
+        proxy = Proxy()
+        proxy.count = 0
+        while proxy.count < 3:
+            proxy.count += 1
+            time.sleep(1)
+        return proxy.count
+        """
+        for name, base in product(names, ("", "Base", "dict"))
+    ]
+    cases = cases_of(tmp_path, bodies)
+    assert [cases.outcomes(k + 1) for k in range(len(bodies))] == [{"3"}] * len(bodies)
+
+
+def test_messages_name_the_whole_exception_the_tiny_tick_and_the_exit(tmp_path):
+    bodies = ["time.sleep(0.003); time.sleep(2)", "time.sleep(2)", r"raise OSError('\nfirst\n  second')", "sys.exit(2)"]
+    cases = cases_of(tmp_path, bodies)
+    cases.outcomes(1)
+    assert "only 0.001 s, because of a duration of 0.003 s (cases.py:3)" in describe_tiny_tick(cases.world)
+    cases.outcomes(2)
+    assert describe_tiny_tick(cases.world) == ""
+    assert cases.outcomes(3) == {"OSError: first second"}
+    cases.outcomes(4)
+    assert cases.world.notes == {"a process exits with status 2 at cases.py:9"}
+
+
+@pytest.fixture(scope="module")
+def jobs(tmp_path_factory):
+    return Jobs(tmp_path_factory.mktemp("blame"))
+
+
+def test_time_zones_are_those_of_the_system(jobs):
+    keys = [key for key in ("UTC", "Europe/Berlin", "Asia/Kolkata") if zoneinfo._tzpath.find_tzfile(key)]
+    if not keys:
+        pytest.skip("the system has no time zones")
+    top = "import sys, zoneinfo; from datetime import datetime; sys.modules['tzdata'] = None"
+    for key in keys:
+        source = f"{top}; result = str(datetime(2024, 7, 1, tzinfo=zoneinfo.ZoneInfo({key!r})))"
+        assert jobs.run(source) == str(datetime(2024, 7, 1, tzinfo=zoneinfo.ZoneInfo(key)))
+
+
+@pytest.mark.parametrize(
+    "call", ["os.listdir('/proc')", "open(f'/proc/{os.getpid()}/cmdline')", "os.kill(os.getpid(), 15)"]
+)
+def test_what_is_not_known_of_processes_is_refused(jobs, call):
+    with pytest.raises(ModelMistake, match="not virtual"):
+        jobs.run(f"import os; {call}")
+
+
+def test_a_finalizer_of_a_discarded_process_prints_nothing(jobs, monkeypatch):
+    reports = []
+    monkeypatch.setattr(sys, "unraisablehook", lambda details: scheduler._report_unraisable(details, reports.append))
+    held = jobs.run("class Lock:\n def __del__(self): raise OSError\nresult = [Lock()]")
+    held.clear()
+    assert not reports
+
+
+@pytest.mark.skipif(kernel.guard() is None, reason="compiled packages need the kernel's guard")
+def test_a_withheld_package_is_named_and_a_descriptor_is_refused(tmp_path, monkeypatch):
+    (home := tmp_path / "site-packages").mkdir()
+    (home / "plugins.py").write_text("try: import pydantic_core\nexcept ImportError: pass")
+    monkeypatch.syspath_prepend(home)
+    jobs = Jobs(tmp_path)
+    jobs.run("import plugins")
+    [note] = jobs.behavior.world.notes
+    assert "withheld it from plugins" in note and 'harmless = ("pydantic_core",)' in note
+
+    for call in ("numpy.arange(3).tofile('a')", "numpy.fromfile(open('a', 'wb+'))"):
+        with pytest.raises(ModelMistake, match="the compiled package numpy"):
+            jobs.run(f"import numpy; {call}")
+
+
+def test_each_adjusted_library_has_known_versions():
+    assert {name.partition(".")[0] for name in library.ADJUSTMENTS if not is_stdlib(name)} == {*versions.KNOWN}
+
+
+@pytest.mark.parametrize(("version", "is_known"), [("2.9.0", False), ("2.10.0", True), ("3.0.0rc1", False)])
+def test_an_adjustment_checks_the_version(tmp_path, version, is_known):
+    (record := tmp_path / f"kazoo-{version}.dist-info").mkdir()
+    (record / "METADATA").write_text(f"Name: kazoo\nVersion: {version}\n")
+    module = ModuleType("kazoo.retry")
+    notes = versions.adjust("kazoo.retry", module, lambda module: None, [str(tmp_path)])
+    assert (version in "".join(notes)) != is_known
+
+    with scheduler.using(scheduler.Machine(None, None)), pytest.raises(StepAborted, match=f"fit kazoo {version}"):
+        versions.adjust("kazoo.retry", module, library.ADJUSTMENTS["kazoo.retry"], [str(tmp_path)])
+
+
+@pytest.mark.parametrize("protocol", range(2, 6))
+def test_a_pickle_is_shown_by_its_value(protocol):
+    for value in (("JOIN", 0), {"term": 3, "votes": [1, None]}, 2.5):
+        data = pickle.dumps(value, protocol)
+        assert format_bytes(data) == format_bytes(len(data).to_bytes(4) + data) == repr(value)
+        assert format_bytes(data * 2) == f"{value!r}; {value!r}"
+    assert format_bytes(pickle.dumps(SimpleNamespace(term=1), protocol)) == "SimpleNamespace(term=1)"
+    assert format_bytes(b"\x80\x04\xff.") == repr(b"\x80\x04\xff.")
+
+
+@pytest.mark.parametrize("lines", [1, 2, 3])
+def test_a_loop_is_folded_whatever_it_sends(lines):
+    random = Random(lines)
+    entries = [Entry(k, [k], 0, f"sends {''.join(random.choices('ghijklm', k=5))}") for k in range(60)]
+    for k, entry in enumerate(entries):
+        entry.position = Position("node.py", k % lines, 1)
+    fold(entries, 2, ())
+    assert lines < sum(not entry.is_folded for entry in entries) <= 2 * lines + 1

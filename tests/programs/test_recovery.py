@@ -1,0 +1,175 @@
+"""Recovery of locks, the time without a leader, and the end of a process."""
+
+import subprocess
+import sys
+import textwrap
+from random import Random
+
+import pytest
+
+from conclave import check
+from conclave.base.errors import ModelMistake
+from conclave.command.main import main as conclave
+from conclave.programs.remarks import LOCK_NOTE
+from tests.programs.test_programs import write_program
+from tests.random_cases import large, middle
+
+TOP = "import atexit, fcntl, os, signal, socket, sys, threading"
+LOCK = "file = os.open('/var/lock/a', os.O_CREAT); fcntl.flock(file, fcntl.LOCK_EX)"
+SHARED = "shared = '/var/lock'"
+
+
+def run(directory, main, members, *properties, engine="explorer", **parameters):
+    path = write_program(directory, main, TOP, members)
+    options = {"runs": 30, "steps": 200} if engine == "simulate" else {}
+    return check(str(path), properties=properties, engine=engine, options=options, **{"n": 2} | parameters)
+
+
+def outcomes(result):
+    assert result.verdict("no model error").outcome.value != "model error", result.verdicts[0].reason
+    return [verdict.outcome.value for verdict in result.verdicts[1:]]
+
+
+TURNS = f"while True:\n {LOCK}; self.leader = self.me; time.sleep(1); self.leader = None; os.close(file)"
+KEPT = f"{LOCK}; self.leader = self.me"
+STALE = "try: os.mkdir('/var/lock/a'); self.leader = self.me\nexcept OSError: pass"
+LATE_FOLLOWER = (
+    "self.leader = self.me or None\nif self.me == 0: time.sleep(9); self.leader = 1; time.sleep(1); self.leader = None"
+)
+
+
+@pytest.mark.parametrize(
+    ("main", "members", "expected", "is_lock"),
+    [
+        (TURNS, SHARED, "holds", True),
+        large(KEPT, SHARED, "holds", True),
+        middle(STALE, SHARED, "violated", True),
+        middle(KEPT, f"{SHARED}; announces = True", "violated", False),
+        large(LATE_FOLLOWER, "", "violated", False),
+    ],
+)
+def test_a_lock_recovers_if_some_node_leads_again(tmp_path, main, members, expected, is_lock):
+    result = run(tmp_path, main, members, "recovery", crashes=int(is_lock))
+    assert outcomes(result) == [expected]
+    assert (LOCK_NOTE in result.notes) == is_lock
+
+
+@pytest.mark.parametrize("engine", ["simulate", middle("explorer")])
+@pytest.mark.parametrize("seed", [0, *map(large, range(1, 4))])
+def test_leader_within_is_the_longest_gap_of_a_schedule(tmp_path, seed, engine):
+    random = Random(seed)
+    phases = [(random.randint(1, 6) / 2, random.randint(1, 3)) for _ in range(3)]
+    main = f"for gap, term in {phases}:\n self.until = None; time.sleep(gap); self.until = True; time.sleep(term)"
+    members = "until = None; leader = property(lambda self: 0 if self.until else None)"
+    if seed % 2:  # a lease, which ends between two steps
+        turn = "self.until = time.monotonic() + term; time.sleep(term + gap)"
+        main = f"while True:\n for gap, term in {phases}: {turn}"
+        members = "leader = property(lambda self: 0 if time.monotonic() < self.until else None)"
+
+    longest = max(gap for gap, _ in phases)
+    for limit in (longest, longest - 0.1):
+        (directory := tmp_path / str(limit)).mkdir()
+        result = run(directory, main, f"{members}; leader_within = {limit}", "leader_within", engine=engine, n=1)
+        assert outcomes(result) == ["violated" if limit < longest else "holds" if engine == "explorer" else "unknown"]
+
+
+@pytest.mark.parametrize("engine", ["simulate", large("explorer")])
+def test_time_passes_without_a_leader_although_nothing_waits(tmp_path, engine):
+    result = run(tmp_path, STALE, f"{SHARED}; leader_within = 5", "leader_within", engine=engine, crashes=1)
+    assert outcomes(result) == ["violated"]
+
+
+ASKING = """
+link = socket.socket(type=socket.SOCK_DGRAM); link.bind(("", 9000))
+while self.me and self.leader is None:
+    time.sleep(2); link.sendto(b"lead", ("node0", 9000))
+link.recv(9); link.close(); self.leader = 0
+"""
+
+
+@pytest.mark.parametrize(
+    "fault", [middle("losses"), *map(large, ["pauses", "partitions", "drift", "late_starts", "delays"])]
+)
+def test_the_time_without_a_leader_counts_from_the_last_fault(tmp_path, fault):
+    result = run(tmp_path, ASKING, "leader_within = Param(2)", "leader_within", room=2, **{fault: 1})
+    assert outcomes(result) == ["holds"]
+
+
+@pytest.mark.parametrize("limit", ["'10 s'", "-1", "True"])
+def test_leader_within_is_a_number_of_seconds(tmp_path, limit):
+    with pytest.raises(ModelMistake, match="give a number of seconds"):
+        run(tmp_path, "pass", f"leader_within = {limit}")
+
+
+EXITS = [
+    "sys.exit(1)",
+    "sys.exit()",
+    "sys.exit('busy')",
+    "os._exit(3)",
+    "raise SystemExit(258)",
+    "os.kill(os.getpid(), 9)",
+]
+
+
+@pytest.mark.parametrize("ending", [EXITS[0], *map(large, EXITS[1:])])
+def test_a_process_ends_with_the_status_of_linux_and_does_not_lead(tmp_path, ending):
+    result = run(tmp_path, f"{KEPT}; time.sleep(1); {ending}", SHARED, "uniqueness", "agreement")
+    assert outcomes(result) == ["holds", "holds"]
+
+    real = subprocess.run([sys.executable, "-c", f"{TOP}; {ending}"], capture_output=True, check=False).returncode
+    statuses = {local.machine.exit_status for local in result.model._tables.numbering.states}
+    assert statuses == {None, real if real >= 0 else 128 - real}
+
+
+@pytest.mark.parametrize(
+    ("main", "expected"),
+    [
+        middle("self.leader = self.me; sys.exit()", ["violated", "holds", "holds"]),
+        large("self.leader = 1; sys.exit()", ["holds", "holds", "holds"]),
+        large("self.leader = 1 - self.me; sys.exit()", ["holds", "violated", "violated"]),
+        large("self.leader = 1\nif self.me: sys.exit()", ["holds", "violated", "holds"]),
+        large("if self.me: sys.exit(1)\nself.leader = 0", ["holds", "holds", "holds"]),
+        large("self.leader = 0; time.sleep(1)\nif self.me: self.leader = None; sys.exit()", ["holds"] * 3),
+    ],
+)
+def test_an_election_whose_processes_exit_is_judged(tmp_path, main, expected):
+    assert outcomes(run(tmp_path, main, "", "uniqueness", "agreement", "termination")) == expected
+
+
+@pytest.mark.parametrize("probe", [middle("os.kill(pid, 0)"), large("os.stat(f'/proc/{pid}/')")])
+def test_a_pid_file_is_stale_exactly_if_its_process_has_ended(tmp_path, probe):
+    main = f"""
+    while self.leader is None:
+        {LOCK}
+        try:
+            pid = int(os.readlink('/var/lock/pid')); {probe}
+        except OSError:
+            os.symlink(str(os.getpid()), '/var/lock/new{{}}'.format(self.me))
+            os.rename('/var/lock/new{{}}'.format(self.me), '/var/lock/pid')
+            self.leader = self.me
+        os.close(file); time.sleep(1)
+    """
+    assert outcomes(run(tmp_path, main, SHARED, "uniqueness", "recovery", crashes=1)) == ["holds", "holds"]
+
+
+@pytest.mark.parametrize(
+    ("main", "expect"),
+    [
+        middle(KEPT, 'agreement = "violated"'),
+        large(f"{KEPT}; time.sleep(1); sys.exit(1)", 'no_model_error = "model error", agreement = "unknown"'),
+    ],
+)
+def test_a_recorded_false_alarm_passes_only_from_an_earlier_machine(tmp_path, capsys, main, expect):
+    write_program(tmp_path, main, TOP, f"{SHARED}; claims = ('agreement',)")
+    suite = tmp_path / "suite.toml"
+    for machine in (3, 4):
+        text = f"""
+        model = "node.py"
+        [[configuration]]
+        parameters = {{ n = 2 }}
+        machine = {machine}
+        expect = {{ {expect} }}
+        """
+        suite.write_text(textwrap.dedent(text))
+        assert conclave(["check", str(suite)]) == (machine == 4)
+        assert ("recorded a false alarm" in capsys.readouterr().out) == (machine == 3)
