@@ -123,6 +123,18 @@ def test_a_withheld_package_is_named_and_a_descriptor_is_refused(tmp_path, monke
             jobs.run(f"import numpy; {call}")
 
 
+def test_a_library_may_hold_proxies_that_pose_as_collections(tmp_path, monkeypatch):
+    (home := tmp_path / "site-packages").mkdir()
+    (home / "proxies.py").write_text(
+        "class Proxy:\n __slots__ = ('kind', 'uses')\n __class__ = property(lambda self: self.kind)\n"
+        " def __init__(self, kind): self.kind, self.uses = kind, 0\nALL = [*map(Proxy, (dict, set, list, type))]"
+    )
+    monkeypatch.syspath_prepend(home)
+    jobs = Jobs(tmp_path)
+    source = "from proxies import ALL\nfor one in ALL: one.uses += 1\nresult = [one.uses for one in ALL]"
+    assert jobs.run(source) == jobs.run(source) == [1] * 4
+
+
 def test_each_adjusted_library_has_known_versions():
     assert {name.partition(".")[0] for name in library.ADJUSTMENTS if not is_stdlib(name)} == {*versions.KNOWN}
 

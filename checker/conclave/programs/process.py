@@ -7,10 +7,11 @@ from collections.abc import Callable, Hashable, Iterable, Iterator, Sequence
 from contextlib import contextmanager, suppress
 from random import Random
 from traceback import walk_tb
-from types import CoroutineType, FrameType, ModuleType
+from types import BuiltinFunctionType, CoroutineType, FrameType, FunctionType, MethodType, ModuleType
 from typing import Any, NamedTuple, NoReturn
 
 from conclave.actors.actor import election_view
+from conclave.actors.formatting import has_type
 from conclave.actors.process import (
     MAX_EFFECTS,
     ActorEvent,
@@ -588,7 +589,7 @@ class ProgramProcess(VirtualProcess):
             codes += filter(inspect.iscode, code.co_consts)
             for name in code.co_names:
                 value = own.__globals__.get(name)
-                if self.is_own(value) or (isinstance(value, type | ModuleType) and self._is_own_namespace(value)):
+                if self.is_own(value) or (has_type(value, type | ModuleType) and self._is_own_namespace(value)):
                     problem = f"{function.__name__} looks at all processes, but each of them has its own {name}"
                     remedy = f"use {name} in a property of the class, and read that"
                     raise ModelMistake(problem, remedy, Position(code.co_filename, code.co_firstlineno, 1))
@@ -662,7 +663,7 @@ def script_mistakes(cls: type, script: Any) -> Iterator[ModelMistake]:
 
 
 def _is_instance(value: Any) -> bool:
-    return not inspect.isroutine(value) and not isinstance(value, type)
+    return not has_type(value, (type, FunctionType, MethodType, BuiltinFunctionType, staticmethod))
 
 
 async def _and_go_on(main: Callable[[], Any], asyncio: Any) -> None:

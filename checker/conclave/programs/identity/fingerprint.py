@@ -22,6 +22,7 @@ from types import CodeType, FrameType, FunctionType, MethodType, ModuleType
 from typing import Any
 
 from conclave.actors import rewriting
+from conclave.actors.formatting import has_type
 from conclave.actors.frames import UnreadableState, place_of, variables_of
 from conclave.actors.rewriting import HIDDEN
 from conclave.actors.snapshot import CONTENTS, DESCRIPTORS, HEAP_TYPE, WRAPPERS, dict_reader, layout, pickled_state
@@ -298,7 +299,7 @@ class Fingerprint:
         """Walk from the roots, and from the changes of shared collections."""
         for collection, removed, entries in changes:
             kept = [entry for entry in entries if not self._is_ignored(entry[0])]
-            self._deferred.append((-id(collection), isinstance(collection, set), [*((key,) for key in removed), *kept]))
+            self._deferred.append((-id(collection), has_type(collection, set), [*((key,) for key in removed), *kept]))
 
         self._walk([*roots])
         while self._deferred:

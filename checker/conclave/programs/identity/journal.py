@@ -17,6 +17,7 @@ from operator import attrgetter, is_
 from types import CellType, GeneratorType
 from typing import Any, NamedTuple
 
+from conclave.actors.formatting import has_type
 from conclave.actors.frames import UnreadableState
 from conclave.actors.snapshot import layout
 from conclave.programs.identity.fingerprint import PLAIN, is_host_class, is_resource, reader_of
@@ -48,13 +49,13 @@ class _Chunk:
         views = list[Any]()
 
         for collection in collections:
-            if isinstance(collection, type):
+            if has_type(collection, type):
                 dicts += gc.get_referents(vars(collection))  # the dict behind the proxy
-            elif isinstance(collection, OrderedDict):  # its order is not that of the dict beneath
+            elif has_type(collection, OrderedDict):  # its order is not that of the dict beneath
                 views += OrderedDict.keys(collection), OrderedDict.values(collection)
-            elif isinstance(collection, dict):
+            elif has_type(collection, dict):
                 dicts.append(collection)
-            elif isinstance(collection, (set, *_SEQUENCES)):
+            elif has_type(collection, (set, *_SEQUENCES)):
                 views.append(collection)
             else:
                 self._others.append(collection)
@@ -159,13 +160,13 @@ class Journal:
         present = self._read(collection)
         if _is_same(first, present) and _is_same(first.values(), present.values()):
             return Change(collection, [], [])
-        if isinstance(collection, _SEQUENCES):
+        if has_type(collection, _SEQUENCES):
             if _is_same(first[0], present[0]):
                 return Change(collection, [], [])
             return Change(collection, [], [(0, present[0])])
 
         kept = [key for key in first if key in present]
-        if isinstance(collection, dict) and kept != list(present)[: len(kept)]:  # the order has changed
+        if has_type(collection, dict) and kept != list(present)[: len(kept)]:  # the order has changed
             return Change(collection, list(first), list(present.items()))
         entries = [(key, value) for key, value in present.items() if key not in first or first[key] is not value]
         return Change(collection, [key for key in first if key not in present], entries)
@@ -187,14 +188,14 @@ class Journal:
             self._write(collection, kept | dict(entries))
 
     def _read(self, collection: Any) -> dict[Any, Any]:
-        if isinstance(collection, type):
+        if has_type(collection, type):
             return {name: member for name, member in vars(collection).items() if name != "__slotnames__"}
-        if isinstance(collection, dict):
-            base: Any = OrderedDict if isinstance(collection, OrderedDict) else dict
+        if has_type(collection, dict):
+            base: Any = OrderedDict if has_type(collection, OrderedDict) else dict
             return dict(base.items(collection))
-        if isinstance(collection, set):
+        if has_type(collection, set):
             return dict.fromkeys(collection)
-        if isinstance(collection, _SEQUENCES):
+        if has_type(collection, _SEQUENCES):
             return {0: tuple(collection)}
         if type(collection) is CellType:
             return dict(enumerate(gc.get_referents(collection)))
@@ -206,7 +207,7 @@ class Journal:
         return slots
 
     def _write(self, collection: Any, contents: dict[Any, Any]) -> None:
-        kind: Any = next((k for k in (OrderedDict, dict, set, *_SEQUENCES) if isinstance(collection, k)), None)
+        kind: Any = next((k for k in (OrderedDict, dict, set, *_SEQUENCES) if has_type(collection, k)), None)
         if kind is not None:
             # The methods of the base class are called, since a subclass may override them.
             kind.clear(collection)
@@ -226,7 +227,7 @@ class Journal:
 
 def _set(owner: Any, key: Any, value: tuple[Any, ...]) -> None:
     """Set an attribute of a class, a slot or the content of a cell; delete it if there is no value."""
-    if isinstance(owner, type):
+    if has_type(owner, type):
         if value:
             type.__setattr__(owner, key, *value)
         else:

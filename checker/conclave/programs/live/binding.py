@@ -157,7 +157,11 @@ class LiveSystem(ProgramSystem):
     def _ticks_to_next_alarm(self) -> int | None:
         """Return how long nothing expires in a process that is not paused; None if nothing ever does."""
         left = [self._left(i, ALARM) for i in self.Member if not self.is_paused(i)]
-        return min(filter(None, left), default=None)
+        return min(filter(None, left), default=None) or self._ticks_to_violation()
+
+    def _ticks_to_violation(self) -> int | None:
+        """Even if no process waits for anything, ``leader_within`` may run out."""
+        return self._constants.allowed_ticks + 1 if self._is_counting() else None
 
     def _does_time_matter(self) -> bool:
         has_alarm = any(self._view(i, TIMERS + ALARM) == TIMED for i in self.Member)
