@@ -53,7 +53,7 @@ from conclave.language.formulas.formula import (
     until,
     weak_until,
 )
-from conclave.language.lemmas import ever, lemma, measure
+from conclave.language.lemmas import counted, ever, lemma, measure
 from conclave.language.model import Model
 from conclave.language.network import ANY, FIFO, Network, Order
 from conclave.language.params import UNLIMITED, Param
@@ -144,6 +144,7 @@ __all__ = [
     "check",
     "check_faults",
     "conformance",
+    "counted",
     "eventually",
     "eventually_always",
     "ever",

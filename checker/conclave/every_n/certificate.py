@@ -48,6 +48,9 @@ TERMINATION_TITLE = "; Conclave certificate, form 4: why runs end, for every num
 TRANSLATION = "(set-info :source |Conclave, translation 4|)"
 """Version of the translation; it changes whenever the formulas do. Without it, only the lemmas are read."""
 
+DETAILED = "(set-info :notes |with message histories and quorums|)"
+"""Marks a proof about the detailed translation."""
+
 PROPERTY = "property"
 """The name of a state property inside its certificate."""
 
@@ -279,7 +282,8 @@ def _build_script(
         assumed = () if condition.name in unaided else map(symbol, premises)
         formulas = (formula.sexpr() for formula in (*axioms, *condition.formulas))
         obligations.append(Obligation(condition.name, (*assumed, *formulas)))
-    return ProofScript(["(set-logic ALL)", TRANSLATION, *declarations, *definitions], obligations)
+    marks = [TRANSLATION] if rules.vocabulary.detail is None else [TRANSLATION, DETAILED]
+    return ProofScript(["(set-logic ALL)", *marks, *declarations, *definitions], obligations)
 
 
 def _all_conditions(

@@ -1,30 +1,32 @@
 """Proves the state properties of one model for every number of nodes."""
 
-from collections.abc import Callable, Iterable, Iterator, Sequence
+from collections.abc import Callable, Iterable, Iterator
 from functools import cached_property, partial
 from typing import Any
 
 import z3
 
 from conclave.base.errors import ModelMistake, Position
-from conclave.every_n.certificate import certificate_text, verify, with_limits
+from conclave.every_n.certificate import DETAILED, certificate_text, verify, with_limits
 from conclave.every_n.coverage import Coverage
-from conclave.every_n.invariants.goals import history_lemma, translate_goal, translate_lemmas, translate_predicate
+from conclave.every_n.guessing.search import LemmaSearch
+from conclave.every_n.invariants.goals import translate_predicate
 from conclave.every_n.invariants.lemma_text import describe_lemma
 from conclave.every_n.invariants.lemmas import CandidateLemmas, Lemma
 from conclave.every_n.invariants.predicates import PredicateSet, predicate_sets
-from conclave.every_n.invariants.proof import Proof, ProofGap, infer_invariant, prove_by_voting, prove_first
+from conclave.every_n.invariants.proof import Proof, ProofGap, infer_invariant, prove_first
 from conclave.every_n.invariants.samples import sample_instances
 from conclave.every_n.invariants.structures import SampledStates
+from conclave.every_n.invariants.wording import Wording
+from conclave.every_n.theory import Theory
 from conclave.every_n.translation.declarations import vocabulary_of
-from conclave.every_n.translation.evidence import PredicateFormula
+from conclave.every_n.translation.detailed import translate_in_detail
 from conclave.every_n.translation.formulas import subterms
 from conclave.every_n.translation.majorities import majority_body
-from conclave.every_n.translation.transitions import is_built_in, translate_or_refuse, translate_rules, with_histories
+from conclave.every_n.translation.transitions import is_built_in, translate_or_refuse, translate_rules
 from conclave.every_n.validation.formula_code import has_havoc_values
-from conclave.every_n.validation.validator import Validator
 from conclave.language.diagnostics.source_positions import position_of
-from conclave.language.lemmas import lemmas_for
+from conclave.language.lemmas import lemmas_for, needs_tally
 from conclave.language.model import Model
 from conclave.language.properties import Scope
 from conclave.runs.limits import Limit
@@ -58,48 +60,83 @@ class InvariantProver:
         invariants = (prop.name for prop in state_properties(model) if prop.scope is Scope.ALWAYS)
         targets = ("", *invariants)  # lemmas may also be checked as properties
         relevant = {name for target in targets for name in lemmas_for(model, target)}
-        names = [name for name in model.lemma_names if name in relevant]
+        self._names = [name for name in model.lemma_names if name in relevant]
+        plain_names = [name for name in self._names if not needs_tally(model, name)]
 
         for counts_messages in (False, True):  # counting is slower, and most lemmas do not need it
-            rules = translate_rules(model, counts_messages)
-            stated = {name: translate_lemmas(rules.vocabulary, getattr(type(model), name)) for name in names}
-            if not any(has_havoc_values(lemma.formula) for lemmas in stated.values() for lemma in lemmas):
+            self._plain = Theory(model, translate_rules(model, counts_messages), plain_names)
+            if self._plain.is_exact:
                 break
+        self._rules = self._plain.rules
+        self._needs_detail = plain_names != self._names or not self._plain.is_exact
+        self._theories: dict[Lemma, Theory] = {}  # by the goal
 
-        self._stated = stated
-        self._rules = with_histories(rules)
-        vocabulary = rules.vocabulary
-        self._history_lemmas = [history_lemma(vocabulary, history) for history in vocabulary.histories.values()]
+    @cached_property
+    def _detailed(self) -> Theory:
+        return Theory(self._model, translate_in_detail(self._model, self._plain.bare), self._names)
+
+    def _theory_of(self, proof: Proof) -> Theory:
+        return self._theories.get(next(iter(proof)), self._plain)
 
     def prove(self, function: Callable[[Any], bool]) -> Proof | ProofGap:
-        """Return a proof, or the step at which it fails. Lemmas are inferred if all stated ones are trivial."""
-        goal = self._goal(function)
-        if stated := self._stated_lemmas(function):
+        """Return a proof, or the step at which it fails. Lemmas are guessed if the stated ones do not suffice."""
+        goal = self._plain.goal(function)
+        stated = self._plain.stated_lemmas(function)
+        obstacle = self._obstacle_to_guessing(function, goal)
+        if obstacle and not stated:
+            raise obstacle
+        has_set_values = any(kind.element for leaf in self._rules.leaves.values() for kind in (*leaf.keys, leaf.value))
+        if obstacle or has_set_values:
             return prove_first(self._rules, [goal, *stated])
 
+        from_rules = partial(self._prove_from_rules, function)
+        from_types = partial(self._prove_from_types, goal)
+        as_stated = partial(prove_first, self._rules, [goal, *stated])
+        vocabulary = self._rules.vocabulary
+        attempts: list[Callable[[], Proof | ProofGap | None]]
+        if self._needs_detail:
+            attempts = [from_rules, as_stated]
+        elif stated:
+            attempts = [as_stated, from_rules]
+        elif vocabulary.unbounded or vocabulary.has_majorities:
+            attempts = [from_rules, from_types]
+        else:
+            attempts = [from_types, from_rules]
+
+        gaps = []
+        for attempt in attempts:
+            result = attempt()
+            if isinstance(result, dict):
+                return result
+            if result is not None:
+                gaps.append(result)
+        return next((gap for gap in gaps if gap.rules is not self._rules), gaps[0])
+
+    def _obstacle_to_guessing(self, function: Callable[[Any], bool], goal: Lemma) -> LemmasNeeded | None:
         if any(leaf.is_length for leaf in self._rules.leaves.values()):
             problem = f"{type(self._model).__name__} has queues: no lemmas are guessed for that"
-            raise LemmasNeeded(problem, f"say why {function.__name__} holds, in methods marked with @lemma")
+            return LemmasNeeded(problem, f"say why {function.__name__} holds, in methods marked with @lemma")
         if any(majority_body(term) is None for term in subterms(goal.formula, is_deep=False) if z3.is_quantifier(term)):
             problem = f"{function.__name__} demands that something exists: no lemmas are guessed for that"
-            raise LemmasNeeded(problem, "say why it does, in methods marked with @lemma", position_of(function))
-        if any(kind.element for leaf in self._rules.leaves.values() for kind in (*leaf.keys, leaf.value)):
-            return prove_first(self._rules, [goal])  # no lemmas are guessed about sets in records or messages
+            return LemmasNeeded(problem, "say why it does, in methods marked with @lemma", position_of(function))
+        return None
 
-        if proof := prove_by_voting(self._rules, goal, MIN_NODES_WITH_MAJORITIES):
-            return proof
+    def _prove_from_rules(self, function: Callable[[Any], bool]) -> Proof | ProofGap | None:
+        """Search among the stated lemmas and those that the rules suggest."""
+        theory = self._detailed
+        goal = theory.goal(function)
+        self._theories[goal] = theory
+        if not theory.samples or not theory.simulation.satisfies(theory.samples, goal.closed):
+            return None
+        return LemmaSearch(theory.rules, [goal, *theory.stated_lemmas(function)], theory.samples).run()
+
+    def _prove_from_types(self, goal: Lemma) -> Proof | ProofGap:
+        """Search among all short clauses over a few nodes, which suits rings and identifiers."""
         for candidates in self._candidate_sources(goal):
             result = infer_invariant(self._rules, goal, candidates, max(MIN_NODES, self._max_node_variables))
             if not isinstance(result, ProofGap):
                 break
         return result
-
-    def _stated_lemmas(self, function: Callable[[Any], bool]) -> list[Lemma]:
-        names = lemmas_for(self._model, function.__name__.replace("_", " "))
-        lemmas = [lemma for name in names if name in self._stated for lemma in self._stated[name]]
-        if not lemmas:
-            return []
-        return [*lemmas, *self._history_lemmas]
 
     def inexact_position(self, gap: ProofGap) -> Position | None:
         """Return a place in the failing step that depends on a count whose exact value the formulas lack."""
@@ -112,41 +149,34 @@ class InvariantProver:
     def validate(self, function: Callable[[Any], bool], proof: Proof) -> str:
         """Run translation validation, and describe the checks that passed. Raises ``NotValidated``."""
         goal, *lemmas = proof
-        summary = self._validate(function, goal, lemmas)
-        self._validator.sampled.check_lemmas(lemmas)
+        theory = self._theory_of(proof)
+        summary = theory.validate(function, goal, lemmas)
+        theory.test_lemmas(lemmas)
         return summary
-
-    def _validate(self, function: Callable[[Any], bool], goal: Lemma, lemmas: Sequence[Lemma]) -> str:
-        predicate = PredicateFormula(goal.closed, function, branches=goal.branches)
-        summary = self._validator.check([predicate], [goal, *lemmas])
-        self._validator.sampled.check_property(function, goal)
-        return summary
-
-    @cached_property
-    def _validator(self) -> Validator:
-        return Validator(self._model, self._rules)
 
     def describe_lemmas(self, proof: Proof) -> list[str]:
         """Describe the lemmas of a proof, shortest first."""
         _, *lemmas = proof
         lemmas.sort(key=lambda lemma: len(lemma.literals))
-        return list(dict.fromkeys(lemma.description or describe_lemma(lemma, self._rules.leaves) for lemma in lemmas))
+        theory = self._theory_of(proof)
+        describe: Callable[[Lemma], str] = Wording(theory.rules).sentence
+        if theory is self._plain:
+            describe = partial(describe_lemma, leaves=self._rules.leaves)
+        return list(dict.fromkeys(lemma.description or describe(lemma) for lemma in lemmas))
 
     def certificate(self, proof: Proof, origin: CertificateSubject) -> str:
-        return certificate_text(self._rules, proof, origin)
+        return certificate_text(self._theory_of(proof).rules, proof, origin)
 
     def check(self, text: str, function: Callable[[Any], bool], limits: Limits) -> CertificateCheck:
         """Check that a certificate proves the property, and validate its formulas against the model."""
-        goal = self._goal(function)
-        check = verify(text, self._rules, goal=goal, limits=limits, validate=partial(self._validate, function, goal))
+        theory = self._detailed if DETAILED in text else self._plain
+        goal = theory.goal(function)
+        check = verify(text, theory.rules, goal=goal, limits=limits, validate=partial(theory.validate, function, goal))
         return with_limits(check, partial(self.limits, function), limits)
 
     def limits(self, function: Callable[[Any], bool]) -> tuple[Limit, ...]:
         """Return what a proof of the property leaves out."""
-        return Coverage(self._model, self._rules, self._stated_lemmas(function)).limits()
-
-    def _goal(self, function: Callable[[Any], bool]) -> Lemma:
-        return translate_goal(self._rules.vocabulary, function)
+        return Coverage(self._model, self._rules, self._plain.stated_lemmas(function)).limits()
 
     @cached_property
     def _predicate_sets(self) -> list[PredicateSet]:

@@ -27,6 +27,7 @@ _ALIVE_BY_WORD = {"up": True, "live": True, "crashed": False, "down": False, "de
 
 _REMEDIES = {
     "ever": "ever(...) is about earlier states, which a state does not store: use --engine every-n",
+    "counted": "counted(...) is about earlier steps, which a state does not store: use --engine every-n",
     "getattr": "write the attribute: self.name",
     "setattr": "write the assignment: self.name = ...",
     "hasattr": "every variable that is declared exists; for a union of classes, use isinstance",

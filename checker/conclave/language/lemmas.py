@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import difflib
-from collections.abc import Callable, Collection, Iterable, Iterator, Sequence
+from collections.abc import Callable, Collection, Iterable, Iterator, Sequence, Set
 from typing import Any, TypeVar, overload
 
 from conclave.base.errors import ModelMistake
@@ -52,8 +52,15 @@ def lemmas_for(model: Model, property_name: str, kind: str = LEMMA) -> list[str]
 
 
 def needs_history(model: Model, lemma_name: str) -> bool:
-    """Return whether a lemma uses ``ever``, judging by the names in it and in the methods that it calls."""
-    return ever.__name__ in reachable_names(type(model), (lemma_name,))
+    """Return whether a lemma uses a history, judging by the names in it and in the methods that it calls."""
+    return ever.__name__ in reachable_names(type(model), (lemma_name,)) or needs_tally(model, lemma_name)
+
+
+def needs_tally(model: Model, lemma_name: str) -> bool:
+    """Return whether a lemma uses the function ``counted``, and not merely a variable of this name."""
+    if counted.__name__ not in reachable_names(type(model), (lemma_name,)):
+        return False
+    return not hasattr(type(model), counted.__name__) or counted.__name__ in getattr(type(model), lemma_name).__globals__
 
 
 def has_dedicated_lemma(model: Model, property_name: str) -> bool:
@@ -105,5 +112,17 @@ def ever(*values: Any) -> Iterable[Any]:
     With several variables, each value is a record of what they held simultaneously, as in ``vote.term`` and
     ``vote.voted_for`` for ``vote in ever(self.term[i], self.voted_for[i])``. Only proofs for every number of nodes keep
     this history.
+
+    ``ever(self.net.between(i, j))`` is the set of the messages that were ever in transit from ``i`` to ``j``. It lacks
+    those that were sent while ``j`` was down or unreachable.
     """
     raise ModelMistake("ever(...) is about earlier states, which a state does not store", "use --engine every-n")
+
+
+def counted(number: int) -> Set[int]:
+    """The nodes for which a number was raised by 1 since it was last set: ``counted(self.count[i])``.
+
+    A step counts the sender of its message, or else its second node. Setting the number to 1 counts ``i`` itself. Only
+    proofs for every number of nodes keep this set.
+    """
+    raise ModelMistake("counted(...) is about earlier steps, which a state does not store", "use --engine every-n")

@@ -15,7 +15,7 @@ from conclave.every_n.invariants.lemmas import Lemma
 from conclave.every_n.invariants.patterns import expand_small_quantifiers, split_equalities, with_patterns
 from conclave.every_n.translation.evidence import PredicateFormula
 from conclave.every_n.translation.formulas import has_quantifier, is_unsat, open_quantifier
-from conclave.every_n.translation.history import History
+from conclave.every_n.translation.history import History, LinkHistory
 from conclave.every_n.translation.majorities import majority_body
 from conclave.every_n.translation.signature import ScalarKind, Term, as_term, is_term
 from conclave.every_n.translation.symbolic_values import REMEDY, SELF
@@ -56,7 +56,13 @@ def _is_trivial(vocabulary: Vocabulary, lemma: Lemma) -> bool:
 
 
 def history_lemma(vocabulary: Vocabulary, history: History) -> Lemma:
-    """Return the lemma that a node's current value is recorded in its history variable."""
+    """Return the lemma that the current value of a node or a link is recorded in its history variable."""
+    if isinstance(history, LinkHistory):
+        kinds = history.leaf.keys
+        keys = [vocabulary.variable(f"part {k} of {history.leaf.name}", kind) for k, kind in enumerate(kinds)]
+        formula = z3.Implies(history.is_in_transit(vocabulary, keys), history.leaf(*keys))
+        return Lemma([*zip(keys, kinds, strict=True)], formula, description="What is in transit was sent.")
+
     node = vocabulary.node_kind
     variable = vocabulary.variable(f"holder of {history.leaf.name}", node)
     formula = history.holds_now(vocabulary, variable)

@@ -102,6 +102,14 @@ class LemmaSelector:
             return self._first_core(formulas, [*short, *long])
         return self._first_core(formulas, [*long, *short])
 
+    def refute_quickly(self, formulas: Sequence[Term], lemmas: Sequence[Lemma], effort: int = 1) -> LemmaCore:
+        """Like ``refute``, with two short attempts, for lemmas that are already selected."""
+        attempts = [
+            _Attempt(lemmas, use_mbqi=False, rlimit=effort * EASY_RLIMIT, is_lazy=True),
+            _Attempt(lemmas, use_mbqi=True, rlimit=effort * EASY_RLIMIT),
+        ]
+        return self._first_core(formulas, attempts)
+
     def refute_lazily(self, formulas: Sequence[Term], lemmas: Sequence[Lemma]) -> LemmaCore:
         """Like ``refute``, for formulas that name a further node for each node, which Z3 would follow too far."""
         lazy = [_Attempt(lemmas, False, SHORT_RLIMIT, seed, is_lazy=True) for seed in SEEDS[:2]]

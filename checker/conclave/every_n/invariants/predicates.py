@@ -9,7 +9,6 @@ import z3
 from conclave.every_n.translation.majorities import for_majority
 from conclave.every_n.translation.records import parts_of
 from conclave.every_n.translation.signature import (
-    COPIES,
     FALSE,
     NIL,
     TRUE,
@@ -21,8 +20,6 @@ from conclave.every_n.translation.signature import (
 )
 from conclave.every_n.translation.transitions import TranslatedRules
 from conclave.every_n.translation.vocabulary import Vocabulary
-from conclave.every_n.translation.writes import mentions
-from conclave.language.data.domains import Integer
 
 MAX_PREDICATES = 63
 """Maximum size of a predicate set. Its truth values must fit into a 64-bit word."""
@@ -107,47 +104,6 @@ def _history_predicates(rules: TranslatedRules, x: Term, y: Term) -> Iterator[Pr
             held = [x, *(term for term, _ in terms)]
             variables = [(x, node), (y, node), (z, node), *terms]
             yield PredicateSet(variables, [history.leaf(*held, y), history.leaf(*held, z), y == z])
-
-
-def voting_clauses(rules: TranslatedRules) -> Iterator[PredicateSet]:
-    """Yield guesses at the usual argument for votes in terms of type ``int``: premises, followed by a conclusion.
-
-    A node votes once per term, a message or a set of voters witnesses a vote, and a role needs a majority.
-    """
-    vocabulary = rules.vocabulary
-    node = vocabulary.node_kind
-    leaves = rules.leaves.values()
-    kind = vocabulary.declared.get(id(Integer))
-    histories = [history for history in rules.histories if history.leaf.keys == (node, kind, node)]
-    if kind is None or not vocabulary.has_majorities:
-        return
-
-    x, y, z, w = (vocabulary.variable(name, node) for name in "xyzw")
-    t = vocabulary.variable("t", kind)
-
-    sets = [leaf for leaf in leaves if leaf.is_set and leaf.keys == (node, node)]
-    own = [leaf for leaf in leaves if leaf.keys == (node,) and not leaf.value.optional]
-    roles = [atom for leaf in own for atom in _value_atoms(vocabulary, leaf.value, leaf(x), [x])]
-    clauses = [[role, for_majority(w, voters(x, w))] for role in roles for voters in sets]
-
-    for history in histories:
-        term, vote = history.tracked
-        voted = history.leaf
-        # A node votes once per term, and in no future term; its current vote is the one in its history.
-        clauses += [[voted(x, t, y), voted(x, t, z), y == z], [voted(x, t, y), term(x) >= t]]
-        clauses += [[voted(x, t, y), term(x) == t, vote(x) == y], [term(x) == t, vote(x) == y, voted(x, t, y)]]
-
-        # A node that is counted as a voter, or has sent a message, has voted.
-        for premises in ([], *([role] for role in roles)):
-            clauses += [[*premises, voters(x, y), term(x) == t, voted(y, t, x)] for voters in sets]
-        for net in (leaf for leaf in leaves if leaf.is_network and leaf.value is not COPIES):
-            if all(key.low is None or key.bare in (node, kind) for key in net.keys):
-                keys = _message_keys(vocabulary, net, {node: [x, y], kind: [t]})
-                clauses += [[net(*message), voted(x, t, y)] for message in keys]
-
-    typed = ((x, node), (y, node), (z, node), (t, kind))
-    for atoms in clauses:
-        yield PredicateSet([pair for pair in typed if mentions(z3.And(atoms), pair[0])], atoms)
 
 
 def _key_values(kind: ScalarKind, values: Mapping[ScalarKind, Sequence[Term]]) -> list[Term]:

@@ -11,8 +11,7 @@ from itertools import islice, product
 
 from conclave.base.shared_work import shared_map
 from conclave.every_n.invariants.lemma_selection import LemmaSelector
-from conclave.every_n.invariants.lemmas import MAX_CTIS, CandidateLemmas, Lemma, clause
-from conclave.every_n.invariants.predicates import voting_clauses
+from conclave.every_n.invariants.lemmas import MAX_CTIS, CandidateLemmas, Lemma
 from conclave.every_n.invariants.small_instance import SmallInstance
 from conclave.every_n.translation.signature import Term
 from conclave.every_n.translation.transitions import GuardedTransition, TranslatedRules
@@ -67,30 +66,6 @@ def infer_invariant(rules: TranslatedRules, goal: Lemma, candidates: CandidateLe
                 break
     assert result is not None
     return result
-
-
-def prove_by_voting(rules: TranslatedRules, goal: Lemma, nodes: int) -> Proof | None:
-    """Try the largest subset of ``voting_clauses`` that is inductive with ``nodes`` nodes. This needs no samples."""
-    guesses = [(guess, guess.predicates[-1]) for guess in voting_clauses(rules)]
-    lemmas = [clause(guess, [(atom, atom is conclusion) for atom in guess.predicates]) for guess, conclusion in guesses]
-    if not lemmas:
-        return None
-
-    instance = SmallInstance(rules, max(nodes, rules.vocabulary.min_nodes))
-    lemmas = [goal, *(lemma for lemma in lemmas if instance.counterexample(rules.initially, lemma, []) is None)]
-
-    # Dropping one lemma may leave another without support, so this repeats until none is dropped.
-    size_before = 0
-    while len(lemmas) != size_before:
-        size_before = len(lemmas)
-        for lemma in reversed(lemmas.copy()):
-            if any(instance.counterexample(step, lemma, lemmas) is not None for step in rules.steps):
-                if lemma is goal:
-                    return None
-                lemmas.remove(lemma)
-
-    result = prove_first(rules, _used_lemmas(rules, lemmas, instance))
-    return None if isinstance(result, ProofGap) else result
 
 
 def _used_lemmas(rules: TranslatedRules, lemmas: Sequence[Lemma], instance: SmallInstance) -> list[Lemma]:

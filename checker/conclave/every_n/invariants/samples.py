@@ -137,13 +137,13 @@ class StateSample:
 
         random = Random(0)
         variables = system.model.initial_values.values()
-        drawn = (tuple(_random_start(values, random) for values in variables) for _ in range(MAX_INITIAL_STATES))
+        drawn = (tuple(random_start(values, random) for values in variables) for _ in range(MAX_INITIAL_STATES))
         states = [*filter(system.model.may_start, drawn)]
         states = states or [*islice(system.model.initial_states(), MAX_INITIAL_STATES)]
         return self.batches.rows(map(system.encode, states))
 
 
-def _random_start(values: InitialValues, random: Random) -> Plain:
+def random_start(values: InitialValues, random: Random) -> Plain:
     if values.kind is InitialKind.PERMUTATIONS:
         assert isinstance(values.type, types.MapType)
         return tuple(random.sample(list(values.type.element_type.values()), len(values.type.keys)))

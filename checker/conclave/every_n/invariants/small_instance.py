@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from itertools import product
 from math import prod
 from typing import Any
@@ -14,7 +14,13 @@ from conclave.every_n.invariants.lemma_text import describe_state
 from conclave.every_n.invariants.lemmas import Lemma
 from conclave.every_n.invariants.structures import CounterexampleToInduction
 from conclave.every_n.translation.formulas import open_quantifier, outermost_quantifiers, range_of, subterms
-from conclave.every_n.translation.majorities import MAJORITY, finite_majorities, finite_majority_facts
+from conclave.every_n.translation.majorities import (
+    MAJORITY,
+    electorate_in,
+    finite_majorities,
+    finite_majority_facts,
+    majority_body,
+)
 from conclave.every_n.translation.signature import FALSE, NIL, TRUE, ScalarKind, Term, member_terms
 from conclave.every_n.translation.transitions import GuardedTransition, TranslatedRules
 from conclave.language.party import OneParty
@@ -50,12 +56,20 @@ def describe_example(rules: TranslatedRules, formulas: Sequence[Term], assumed: 
 class SmallInstance:
     """An instance with a fixed number of nodes, in which quantifiers are expanded into cases."""
 
-    def __init__(self, rules: TranslatedRules, nodes: int) -> None:
+    def __init__(
+        self,
+        rules: TranslatedRules,
+        nodes: int,
+        numbers: int = COUNTER_VALUES,
+        windows: Mapping[ScalarKind, range] | None = None,
+    ) -> None:
+        """Unbounded numbers stay below ``numbers``. Quantifiers over the types in ``windows`` have these cases only."""
         self.rules = rules
-        sizes = rules.vocabulary.sizes(nodes, COUNTER_VALUES)
+        sizes = rules.vocabulary.sizes(nodes, numbers)
         self._nodes = nodes
         self._sizes = [(name, z3.IntVal(size)) for name, size in sizes.items()]
         self._ranges = {kind: range_of(kind, sizes) for kind in rules.vocabulary.declared.values()}
+        self._ranges |= windows or {}
         self._numbers = sorted({number for numbers in self._ranges.values() for number in numbers})
 
         self._flags: dict[object, Term] = {}
@@ -220,6 +234,9 @@ class SmallInstance:
             inner = [(part, self._expand(part)) for part in outermost_quantifiers(formula)]
             return z3.substitute(formula, *inner) if inner else formula
 
+        if electorate_in(formula, self.rules.vocabulary.electorates) is not None:
+            return self._counted_majority(formula)
+
         distinct: dict[int, Term] = {}
         for assignment in product(*self._domains(formula)):
             case = z3.simplify(z3.substitute_vars(formula.body(), *reversed(assignment)))
@@ -231,6 +248,16 @@ class SmallInstance:
                 distinct[case.get_id()] = case
         cases = [self._expand(case) for case in distinct.values()]
         return z3.And(cases) if formula.is_forall() else z3.Or(cases)
+
+    def _counted_majority(self, formula: Term) -> Term:
+        """State that the nodes for a majority's condition outnumber those against it."""
+        electorate = electorate_in(formula, self.rules.vocabulary.electorates)
+        nodes = [*map(z3.IntVal, range(self._nodes))]
+        votes = [self._expand(z3.substitute_vars(majority_body(formula), node)) for node in nodes]
+        if electorate is None:
+            return z3.AtLeast(*votes, self._nodes // 2 + 1)
+        voters = [self._ground(electorate.contains(node)) for node in nodes]
+        return z3.Sum([z3.If(voter, z3.If(vote, 1, -1), 0) for voter, vote in zip(voters, votes, strict=True)]) > 0
 
     def _domains(self, quantifier: Term) -> Iterator[list[Term]]:
         for k in range(quantifier.num_vars()):

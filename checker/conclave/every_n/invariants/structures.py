@@ -87,8 +87,8 @@ class FiniteStructure(ABC):
 
         if z3.is_int_value(formula):
             return np.int64(formula.as_long())
-        if kind in _OPERATIONS:
-            return _OPERATIONS[kind](*parts)
+        if kind in OPERATIONS:
+            return OPERATIONS[kind](*parts)
         if kind == z3.Z3_OP_DT_CONSTRUCTOR:
             return np.int64(enum_index(formula))
         return np.int64(self.constant(formula))
@@ -107,7 +107,7 @@ def enum_index(member: Term) -> int:
     return next(k for k in range(sort.num_constructors()) if sort.constructor(k).eq(member.decl()))
 
 
-_OPERATIONS: dict[int, Any] = {
+OPERATIONS: dict[int, Any] = {
     z3.Z3_OP_TRUE: lambda: np.True_,
     z3.Z3_OP_FALSE: lambda: np.False_,
     z3.Z3_OP_AND: lambda *parts: reduce(np.logical_and, parts),

@@ -16,8 +16,8 @@ from conclave.base.errors import ModelMistake
 from conclave.every_n.translation import objects, symbolic_values, variables
 from conclave.every_n.translation.evidence import TermWitness
 from conclave.every_n.translation.formulas import HAVOC_PREFIX
-from conclave.every_n.translation.history import history_of
-from conclave.every_n.translation.operators import equal, is_boolean, is_sequence, number, select, term
+from conclave.every_n.translation.history import history_of, link_history
+from conclave.every_n.translation.operators import as_element, equal, is_boolean, is_sequence, number, select, term
 from conclave.every_n.translation.records import RecordKind, SetLiteral, as_tuple, parts_of, substitute
 from conclave.every_n.translation.reductions import length
 from conclave.every_n.translation.sets import as_collection
@@ -35,13 +35,14 @@ from conclave.every_n.translation.signature import (
 )
 from conclave.every_n.translation.symbolic_state import Bound, TranslatorState
 from conclave.every_n.translation.symbolic_values import Closure, Method, Place, SymbolicCollection, Untranslatable
+from conclave.every_n.translation.tallies import CountedBy
 from conclave.every_n.translation.vocabulary import StateVariable
 from conclave.every_n.translation.writes import LoopVariable, Write, value_after
 from conclave.frontend import core
 from conclave.frontend.library import is_tabulated
 from conclave.language.data import domains
 from conclave.language.data.data_types import is_record_class
-from conclave.language.lemmas import ever
+from conclave.language.lemmas import counted, ever
 from conclave.language.model import Model
 from conclave.language.partitions import side_of
 from conclave.language.timers import count_down, runs
@@ -92,6 +93,8 @@ def call(ctx: RuleTranslator, node: core.Call) -> Any:
     callee = ctx.evaluate(node.callee)
     if callee is ever and not node.keywords:
         return _ever(ctx, [ctx.evaluate(arg) for arg in node.arguments])
+    if callee is counted and not node.keywords:
+        return _counted(ctx, [ctx.evaluate(arg) for arg in node.arguments])
 
     is_inlined = isinstance(callee, FunctionType | Closure) or (isinstance(callee, Method) and callee.place is None)
     with ctx.forbid_changes(callee.place if isinstance(callee, Method) else None):
@@ -105,6 +108,8 @@ def call(ctx: RuleTranslator, node: core.Call) -> Any:
 def apply_callee(ctx: RuleTranslator, callee: Any, arguments: Sequence[Any], named: Mapping[str, Any]) -> Any:
     if isinstance(callee, Method) and callee.place is not None:
         return _call_variable_method(ctx, callee.place, callee.name, arguments, named)
+    if isinstance(callee, Method) and callee.function is None:
+        return _call_checked(_copies_of, ctx, callee.receiver, *arguments, **named)
     if isinstance(callee, Method):
         return apply_callee(ctx, callee.function, [callee.receiver, *arguments], named)
 
@@ -160,9 +165,14 @@ def _record(kind: RecordKind, fields: Mapping[str, Any]) -> Any:
 def _ever(ctx: RuleTranslator, args: Sequence[Any]) -> SymbolicCollection:
     """Translate ``ever(...)``: the values that one or several variables of a node have held at the same time."""
     vocabulary = ctx.vocabulary
+    test = getattr(args[0], "contains", None) if len(args) == 1 else None
+    if ctx.is_read_only and isinstance(test, symbolic_values.OnLink):
+        return _ever_in_transit(ctx, test.link)
+
     is_one_node = all(_is_node_variable(ctx, arg) and arg.keys[0].eq(args[0].keys[0]) for arg in args)
     if not ctx.is_read_only or not args or not is_one_node:
-        raise Untranslatable(remedy="in a lemma, write ever(self.term[i], self.vote[i]): whole variables of one node")
+        remedy = "in a lemma, write ever(self.term[i], self.vote[i]): whole variables of one node"
+        raise Untranslatable(remedy=f"{remedy}; or ever(self.net.between(i, j))")
     if len({arg.leaf.variable for arg in args}) < len(args):
         raise Untranslatable("which names a variable twice")
 
@@ -174,6 +184,39 @@ def _ever(ctx: RuleTranslator, args: Sequence[Any]) -> SymbolicCollection:
     return SymbolicCollection(
         kind, lambda value: z3.And(kind.contains(value), history.leaf(node, *parts_of(kind, value))), is_set=True
     )
+
+
+def _ever_in_transit(ctx: RuleTranslator, link: Place) -> SymbolicCollection:
+    history = link_history(link.leaf)
+    sent = ctx.vocabulary.histories.setdefault(history.leaf.name, history).leaf
+    kind = link.kind
+    return SymbolicCollection(
+        kind, lambda value: z3.And(kind.contains(value), sent(*link.keys, *parts_of(kind, value))), is_set=True
+    )
+
+
+def _counted(ctx: RuleTranslator, args: Sequence[Any]) -> SymbolicCollection:
+    """Translate ``counted(self.count[i])``: the ghost set of a tally."""
+    tallies = ctx.vocabulary.tallies
+    if len(args) != 1 or not isinstance(args[0], Place) or not args[0].is_scalar or args[0].leaf.name not in tallies:
+        remedy = (
+            "in a lemma for an invariant, write counted(self.count[i]), of a number that rules reset and raise by 1"
+        )
+        raise Untranslatable(remedy=remedy)
+    members = CountedBy(tallies[args[0].leaf.name], *args[0].keys)
+    return SymbolicCollection(ctx.vocabulary.node_kind, members, is_set=True)
+
+
+def _copies_of(ctx: RuleTranslator, link: SymbolicCollection, message: Any, /) -> Term:
+    """Translate ``between(i, j).count(message)``, which is exact if the translation counts copies."""
+    assert link.weight is not None
+    fits, parts = as_element(ctx, link.kind, message)
+    value = link.kind.value(parts)
+    if link.copies is None:
+        copies = ctx.witness(ctx.havoc(z3.IntSort()), TermWitness(link.weight(value)))
+    else:
+        copies = link.copies(value)
+    return z3.If(z3.And(fits, link.kind.contains(value)), copies, 0)
 
 
 def _is_node_variable(ctx: RuleTranslator, place: Any) -> bool:
@@ -379,6 +422,8 @@ def _len(ctx: RuleTranslator, collection: core.Expression) -> Any:
     items = as_collection(ctx, items)
     if not isinstance(items, SymbolicCollection):
         raise Untranslatable
+    if isinstance(items.contains, CountedBy):
+        return items.contains.tally.size(items.contains.owner)
     return length(ctx, items)
 
 

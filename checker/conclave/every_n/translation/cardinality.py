@@ -5,7 +5,7 @@ Numbers of messages in transit are exact if the translation counts copies (``COP
 
 from collections.abc import Callable, Iterator, Sequence
 from dataclasses import dataclass
-from itertools import product
+from itertools import permutations, product
 from math import prod
 from typing import Any
 
@@ -13,7 +13,8 @@ import z3
 
 from conclave.every_n.translation.evidence import TermWitness
 from conclave.every_n.translation.formulas import conjuncts, is_unsat, subterms
-from conclave.every_n.translation.majorities import for_majority
+from conclave.every_n.translation.majorities import VOTER, for_majority
+from conclave.every_n.translation.quorums import consequences, electorate_of, is_fixed, majority_within
 from conclave.every_n.translation.records import AnyKind
 from conclave.every_n.translation.signature import COPIES, Leaf, N, Term, as_bool, is_term, member_terms
 from conclave.every_n.translation.symbolic_state import TranslatorState
@@ -28,12 +29,19 @@ MAX_ENUMERATED_MESSAGES = 16
 
 @dataclass(frozen=True, eq=False)
 class Cardinality:
-    """The exact tests on a cardinality, as a function of the loop variables ``parameters``."""
+    """The exact tests on a cardinality, as a function of the loop variables ``parameters``.
+
+    ``has_voter``: whether ``VOTER`` is counted, if the translation is detailed and only nodes are counted.
+    """
 
     parameters: Sequence[Term]
     is_any: Term
     is_several: Term | None = None
     is_majority: Term | None = None
+    has_voter: Term | None = None
+
+    def members(self, node: Term) -> Term:
+        return z3.substitute(self.has_voter, (VOTER, node))
 
 
 def fresh_cardinality(ctx: TranslatorState, elements: Sequence[Term], condition: Term, may_repeat: bool) -> Term:
@@ -51,7 +59,12 @@ def fresh_cardinality(ctx: TranslatorState, elements: Sequence[Term], condition:
     is_any = z3.Exists(list(elements), condition)
     is_several = None if may_repeat else z3.Exists([*elements, *second_elements], are_two)
     is_majority = for_majority(elements[0], condition) if are_nodes else None
-    vocabulary.counts[number.decl().name()] = Cardinality(number.children(), is_any, is_several, is_majority)
+    has_voter = None
+    if vocabulary.detail is not None and len(elements) == 1 and not may_repeat and z3.is_int(elements[0]):
+        is_from_zero = as_bool(z3.And(node.low == 0, node.high == N)) is True
+        if is_from_zero and is_unsat(RLIMIT, condition, z3.Not(node.contains(elements[0]))):
+            has_voter = z3.substitute(condition, (elements[0], VOTER))
+    vocabulary.counts[number.decl().name()] = Cardinality(number.children(), is_any, is_several, is_majority, has_voter)
     return number
 
 
@@ -65,7 +78,7 @@ def cardinality_of(ctx: TranslatorState, value: object) -> Cardinality | None:
         return None
 
     pairs = list(zip(recorded.parameters, term.children(), strict=True))
-    tests = (recorded.is_any, recorded.is_several, recorded.is_majority)
+    tests = (recorded.is_any, recorded.is_several, recorded.is_majority, recorded.has_voter)
     return Cardinality(term.children(), *(None if test is None else z3.substitute(test, *pairs) for test in tests))
 
 
@@ -88,8 +101,29 @@ def translate_comparison(ctx: TranslatorState, comparison: Term) -> Term:
         for form, exact in ((test, meaning), (z3.Not(test), z3.Not(meaning))):
             if is_unsat(RLIMIT, number >= 0, N > 0, comparison != form):
                 ctx.vocabulary.has_majorities |= meaning is tests.is_majority
-                return exact
-    return ctx.witness(ctx.havoc(z3.BoolSort()), TermWitness(comparison))
+                return _with_quorums(ctx, comparison, exact) if meaning is tests.is_several else exact
+    return _with_quorums(ctx, comparison, ctx.witness(ctx.havoc(z3.BoolSort()), TermWitness(comparison)))
+
+
+def _with_quorums(ctx: TranslatorState, comparison: Term, truth: Term) -> Term:
+    """Add to the ``truth`` of a comparison what either outcome implies for the nodes that are counted."""
+    vocabulary = ctx.vocabulary
+    counts = [pair for pair in _cardinalities_in(ctx, comparison) if pair[1].has_voter is not None]
+    for outcome in (True, False):
+        condition = comparison if outcome else z3.Not(comparison)
+        facts = [fact for size, count in counts for fact in consequences(vocabulary, condition, size, count.members)]
+        for (size, votes), (total, voters) in permutations(counts, 2):
+            if not is_fixed(vocabulary, voters.members) or not is_unsat(RLIMIT, condition, 2 * size <= total):
+                continue
+            are_voters = is_unsat(RLIMIT, votes.has_voter, z3.Not(voters.has_voter))
+            if are_voters and is_unsat(RLIMIT, z3.Not(condition), 2 * size > total):
+                node = ctx.fresh("voter", vocabulary.node_kind)
+                exact = for_majority(node, votes.members(node), electorate_of(vocabulary, voters.members))
+                return exact if outcome else z3.Not(exact)
+            facts.append(majority_within(vocabulary, votes.members, voters.members))
+        if facts:
+            truth = z3.And(truth, *facts) if outcome else z3.Or(truth, z3.Not(z3.And(facts)))
+    return truth
 
 
 def _cardinalities_in(ctx: TranslatorState, term: Term) -> Iterator[tuple[Term, Cardinality]]:

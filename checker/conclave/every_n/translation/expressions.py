@@ -87,6 +87,8 @@ def _value_attribute(ctx: RuleTranslator, base: Any, name: str) -> Any:
 
     if isinstance(base, ModuleType | type) and hasattr(base, name) and not isinstance(getattr(base, name), Domain):
         return from_python(getattr(base, name))
+    if name == "count" and isinstance(getattr(base, "contains", None), symbolic_values.OnLink):
+        return Method(name=name, receiver=base)
     if isinstance(base, tuple | symbolic_values.SymbolicCollection | Image):
         raise Untranslatable(remedy="build the collection with a comprehension, and combine sets with |, & and -")
     raise Untranslatable

@@ -1,14 +1,14 @@
-"""History (ghost) variables: relations that record which values a node's variables have ever held.
+"""History (ghost) variables: relations that record which values a node's variables, or links, have ever held.
 
 Every step updates them from the variables that they track, so they add no assumption.
 """
 
 from collections.abc import Mapping, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 
 import z3
 
-from conclave.every_n.translation.signature import BOOL, FALSE, NIL, TRUE, Leaf, Term, as_term
+from conclave.every_n.translation.signature import BOOL, COPIES, FALSE, NIL, TRUE, Leaf, Term, as_term
 from conclave.every_n.translation.vocabulary import Vocabulary
 from conclave.every_n.translation.writes import LoopVariable, Write, value_after
 
@@ -48,6 +48,28 @@ class History:
         """Return the write that empties the relation, with which the initial step begins."""
         keys = [vocabulary.variable(f"key!{next(vocabulary.fresh_ids)}", kind) for kind in self.leaf.keys]
         return Write(TRUE, tuple(keys), FALSE, tuple(LoopVariable(key, TRUE) for key in keys))
+
+
+class LinkHistory(History):
+    """The messages that were ever in transit on each link of the network in ``tracked``."""
+
+    def writes(self, vocabulary: Vocabulary, updates: Writes, is_first: bool) -> tuple[Write, ...]:
+        writes = updates.get(self.tracked[0].name, ())
+        if is_first or not writes:
+            return ()
+        everywhere = self.empty_write(vocabulary)
+        return (replace(everywhere, condition=self.is_in_transit(vocabulary, everywhere.keys, writes), value=TRUE),)
+
+    def is_in_transit(self, vocabulary: Vocabulary, keys: Sequence[Term], writes: Sequence[Write] = ()) -> Term:
+        (network,) = self.tracked
+        if network.name in vocabulary.constants:
+            return FALSE
+        copies = value_after(network, writes, tuple(keys))
+        return copies > 0 if network.value is COPIES else copies
+
+
+def link_history(network: Leaf) -> LinkHistory:
+    return LinkHistory(Leaf(f"{network.title} ever", network.keys, BOOL, message=network.message), [network])
 
 
 def _value_at(vocabulary: Vocabulary, leaf: Leaf, node: Term, writes: Sequence[Write] = ()) -> Term:

@@ -88,6 +88,17 @@ class SymbolicCollection:
     is_whole: bool = False
 
 
+@dataclass(frozen=True, eq=False)
+class OnLink:
+    """The membership test of all messages on ``link``. A collection that is derived from them has another one."""
+
+    link: Place
+    test: Callable[[Any], Term]
+
+    def __call__(self, message: Any) -> Term:
+        return self.test(message)
+
+
 def all_of(kind: AnyKind) -> SymbolicCollection:
     is_range = isinstance(kind, ScalarKind) and kind.low is not None and kind.optional is None
     return SymbolicCollection(kind, kind.contains, is_in_order=is_range, is_whole=True)

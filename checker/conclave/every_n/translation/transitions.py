@@ -37,7 +37,7 @@ from conclave.every_n.translation.symbolic_state import Bound
 from conclave.every_n.translation.symbolic_values import REMEDY, SELF, ForEach, Untranslatable
 from conclave.every_n.translation.term_views import view_of
 from conclave.every_n.translation.translator import RuleTranslator
-from conclave.every_n.translation.vocabulary import StateVariable, Vocabulary
+from conclave.every_n.translation.vocabulary import Detail, StateVariable, Vocabulary
 from conclave.every_n.translation.writes import LoopVariable, Write, mentions, value_after
 from conclave.language.classes.bound_rules import RuleParameter
 from conclave.language.classes.marks import mark_of
@@ -89,6 +89,20 @@ class GuardedTransition:
         if key not in self._preconditions:
             self._preconditions[key] = formula, self._precondition(formula)  # without the formula, Z3 reuses its id
         return self._preconditions[key][1]
+
+    @cached_property
+    def mentioned(self) -> Term:
+        """A formula whose only purpose is to contain all terms that the rule evaluates."""
+        parts = [condition for condition, _ in self.requirements]
+        for writes in self.writes.values():
+            for write in writes:
+                effect = z3.Function("writes", *(term.sort() for term in (write.value, *write.keys)), z3.BoolSort())
+                parts += [
+                    write.condition,
+                    effect(write.value, *write.keys),
+                    *(loop.in_range for loop in write.loop_vars),
+                ]
+        return z3.And(TRUE, *parts)
 
     @cached_property
     def cases(self) -> list[Term]:
@@ -158,7 +172,7 @@ class TranslatedRules:
     def axioms(self) -> list[Term]:
         """The facts, and the axioms of majorities if a rule or property uses them."""
         if self.vocabulary.has_majorities:
-            return [*self.facts, *majorities.axioms()]
+            return [*self.facts, *majorities.axioms(), *(voters.axiom for voters in self.vocabulary.electorates)]
         return list(self.facts)
 
     @cached_property
@@ -169,14 +183,15 @@ class TranslatedRules:
         return [leaf for leaf in constant if _is_permutation(self.vocabulary, leaf)]
 
 
-def translate_rules(model: Model, counts_messages: bool = False) -> TranslatedRules:
+def translate_rules(model: Model, counts_messages: bool = False, detail: Detail | None = None) -> TranslatedRules:
     """Translate the rules of a model. Raises ``ModelMistake`` if one cannot be translated.
 
     Variables that have one initial value and never change are replaced by that value. They are found as a greatest
     fixpoint: all are assumed constant, and the rules are translated again without those that some step may change. For
-    ``counts_messages``, see ``Vocabulary``.
+    ``counts_messages`` and ``detail``, see ``Vocabulary``.
     """
     vocabulary = vocabulary_of(model, counts_messages)
+    vocabulary.detail = detail
     vocabulary.min_nodes = _min_nodes(model)
     _check_fault_budgets(vocabulary, model)
 

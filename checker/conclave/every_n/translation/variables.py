@@ -12,7 +12,7 @@ from conclave.every_n.translation.records import RecordKind, SetLiteral, field_s
 from conclave.every_n.translation.sets import as_collection, record_element_kind
 from conclave.every_n.translation.signature import COPIES, FALSE, TRUE, KindMismatch, ScalarKind, Term, as_term, convert
 from conclave.every_n.translation.symbolic_state import TranslatorState
-from conclave.every_n.translation.symbolic_values import Place, SymbolicCollection, Untranslatable
+from conclave.every_n.translation.symbolic_values import OnLink, Place, SymbolicCollection, Untranslatable
 from conclave.every_n.translation.writes import Keys, LoopVariable, Write, value_after
 from conclave.language import coordination
 
@@ -98,7 +98,7 @@ def contents(ctx: TranslatorState, place: Place) -> SymbolicCollection:
 
     return SymbolicCollection(
         place.kind,
-        is_member,
+        OnLink(place, is_member),
         may_repeat=True,
         copies=copies if leaf.value is COPIES else None,
         weight=lambda value: exact_copies(leaf, writes, keys(value)),

@@ -1,7 +1,7 @@
 """The vocabulary of a model: its state variables and types, with n symbolic."""
 
 import inspect
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, field
 from itertools import count, permutations
 from typing import Any
@@ -10,6 +10,7 @@ import z3
 
 from conclave.base.errors import ModelMistake, Position
 from conclave.every_n.translation.evidence import Witness
+from conclave.every_n.translation.majorities import Electorate
 from conclave.every_n.translation.records import AnyKind
 from conclave.every_n.translation.signature import INT_LIMIT, NIL, Leaf, N, ScalarKind, Term, is_term
 from conclave.every_n.translation.term_views import subviews
@@ -33,6 +34,14 @@ class StateVariable:
         return z3.Or([z3.And(a.contains(source), b.contains(target)) for a, b in permutations(self.ends, 2)])
 
 
+@dataclass(frozen=True, eq=False)
+class Detail:
+    """What the detailed translation knows in advance: the functions that no step writes, and ``intervals_in``."""
+
+    fixed: frozenset[str]
+    intervals: Sequence[Any]
+
+
 @dataclass(eq=False)
 class Vocabulary:
     """The variables and parameters of a model, and the facts collected while its rules are translated.
@@ -45,6 +54,7 @@ class Vocabulary:
     ``ordered``: the types whose values the rules compare by size.
     ``unbounded``: ``int`` and the types of counters. Their bounds are symbolic, like n.
     ``counts``, ``totals``: see ``Cardinality`` and ``MessageTotal``.
+    ``detail``: None, except in the detailed translation. Only that has ``tallies`` and ``electorates``.
     ``persistent_networks``: the networks that keep a message after delivering it.
     ``counts_messages``: whether the formulas track the number of copies of each message.
     ``has_ring``: whether a rule computes modulo n.
@@ -67,6 +77,9 @@ class Vocabulary:
     counts: dict[str, Any] = field(default_factory=dict)
     totals: dict[str, Any] = field(default_factory=dict)
     histories: dict[str, Any] = field(default_factory=dict)
+    tallies: dict[str, Any] = field(default_factory=dict)
+    electorates: list[Electorate] = field(default_factory=list)
+    detail: Detail | None = None
     witnesses: dict[str, Witness] = field(default_factory=dict)
     capacities: dict[str, Term] = field(default_factory=dict)
     persistent_networks: set[str] = field(default_factory=set)

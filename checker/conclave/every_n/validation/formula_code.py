@@ -15,7 +15,7 @@ import z3
 
 from conclave.every_n.invariants.structures import NONE, enum_index
 from conclave.every_n.translation.formulas import DETERMINED_PREFIX, is_havoc
-from conclave.every_n.translation.majorities import majority_body
+from conclave.every_n.translation.majorities import electorate_in, majority_body
 from conclave.every_n.translation.signature import NIL, Leaf, N, Term
 from conclave.every_n.translation.term_views import TermView, name_of, subviews
 from conclave.every_n.translation.vocabulary import Vocabulary
@@ -151,7 +151,11 @@ class FormulaCompiler:
         if body is not None:  # the majority's own variable is bound outside and unused
             node = f"x{next(self._numbers)}"
             test = self._condition(body, [*bound, *term.num_vars() * [""], node], [node], lines, indent)[0]
-            return f"(2 * sum(bool({test}) for {node} in range(n)) > n)"
+            voters = "n"
+            if electorate := electorate_in(term, self.vocabulary.electorates):
+                may_vote = self._condition(electorate.body, [node], [node], lines, indent)[0]
+                voters = f"sum(bool({may_vote}) for {node} in range(n))"
+            return f"(2 * sum(bool({test}) for {node} in range(n)) > {voters})"
 
         names = [f"x{next(self._numbers)}" for _ in range(term.num_vars())]
         parts = list(_conjuncts(term.body(), not term.is_forall()))

@@ -12,7 +12,7 @@ import z3
 from conclave.every_n.invariants.structures import enum_index
 from conclave.every_n.translation.evidence import ChoiceWitness, Meaning, SumWitness, TermWitness
 from conclave.every_n.translation.formulas import is_havoc
-from conclave.every_n.translation.majorities import majority_body
+from conclave.every_n.translation.majorities import electorate_in, majority_body
 from conclave.every_n.translation.signature import ScalarKind, Term
 from conclave.every_n.translation.term_views import name_of, view_of
 from conclave.every_n.translation.vocabulary import Vocabulary
@@ -29,7 +29,7 @@ class NodeForm(Enum):
     COPIES = auto()  # the number of copies of a message: the ``Leaf`` of the network
     EXISTS = auto()  # the bound variables as ``Symbol`` objects, as for the next four
     FOR_ALL = auto()
-    MAJORITY = auto()
+    MAJORITY = auto()  # arguments: the condition and, unless all nodes vote, that of the electorate
     SUMMED = auto()  # arguments: the condition and the weight
     CHOSEN = auto()
     HAVOC = auto()  # the names of the parameters of its witness, and a list that holds the witness
@@ -114,7 +114,9 @@ class FormulaGraph:
         if predicate is not None:  # the majority's own variable is bound outside and unused
             node = Symbol(f"node {len(bound)}", z3.IntSort(), None, ())
             body = self.node(predicate, (*bound, *term.num_vars() * [node], node))
-            return _binder_node(NodeForm.MAJORITY, [node], [body])
+            electorate = electorate_in(term, self._vocabulary.electorates)
+            voters = [] if electorate is None else [self.node(electorate.body, (node,))]
+            return _binder_node(NodeForm.MAJORITY, [node], [body, *voters])
 
         outer = [name.text for name in bound]
         texts = [(term.var_name(k), term.var_sort(k)) for k in range(term.num_vars())]

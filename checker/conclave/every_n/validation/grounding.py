@@ -190,8 +190,13 @@ class Grounding:
         body = node.arguments[0]
         if node.form is NodeForm.MAJORITY:
             nodes = self._values.instance.size.nodes
-            votes = (terms.number(self._value(body, {**bound, names[0].text: terms.int(k)})) for k in range(nodes))
-            return terms.lt(terms.int(nodes // 2), reduce(terms.add, votes))
+            each = [{**bound, names[0].text: terms.int(k)} for k in range(nodes)]
+            votes, *voters = (
+                reduce(terms.add, (terms.number(self._value(part, one)) for one in each)) for part in node.arguments
+            )
+            if voters:
+                return terms.lt(voters[0], terms.add(votes, votes))
+            return terms.lt(terms.int(nodes // 2), votes)
 
         cases = dict(self._cases(names, body, node.form is not NodeForm.FOR_ALL, bound))
         if node.form in (NodeForm.EXISTS, NodeForm.FOR_ALL):

@@ -14,7 +14,7 @@ import z3
 from conclave.every_n.invariants.samples import random_value
 from conclave.every_n.invariants.structures import COLLECTIONS, NONE, element_type, entries_of, map_entries, numbers_of
 from conclave.every_n.translation.formulas import with_sizes
-from conclave.every_n.translation.history import History
+from conclave.every_n.translation.history import History, LinkHistory
 from conclave.every_n.translation.records import constants_of
 from conclave.every_n.translation.signature import COPIES, Leaf, ScalarKind, Term
 from conclave.every_n.translation.term_views import name_of
@@ -139,6 +139,9 @@ class ConcreteInstance:
 
     def _current_entries(self, history: History, state: State) -> Iterator[Key]:
         tables = [self.table(leaf, state) for leaf in history.tracked]
+        if isinstance(history, LinkHistory):
+            yield from tables[0]
+            return
         flags = [self.table(leaf, state) for leaf in history.presence_flags]
         typ = self.model.variables[history.tracked[0].variable]
         for key in (numbers_of(typ.domain, node) for node in typ.keys):  # type: ignore[attr-defined]

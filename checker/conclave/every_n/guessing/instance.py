@@ -1,0 +1,149 @@
+"""A small instance whose counterexamples to induction are samples, before and after the step."""
+
+from collections.abc import Sequence
+from itertools import product
+from typing import Any
+
+import z3
+
+from conclave.every_n.guessing.relations import relations_of
+from conclave.every_n.guessing.simulation import NUMBERS, Sample
+from conclave.every_n.invariants.lemmas import Lemma
+from conclave.every_n.invariants.small_instance import SmallInstance
+from conclave.every_n.invariants.structures import NONE, enum_index
+from conclave.every_n.translation.formulas import open_quantifier, range_of
+from conclave.every_n.translation.majorities import majority_body
+from conclave.every_n.translation.records import constants_of
+from conclave.every_n.translation.signature import COPIES, NIL, Leaf, ScalarKind, Term
+from conclave.every_n.translation.transitions import GuardedTransition, TranslatedRules
+from conclave.every_n.validation.coded_steps import key_names
+from conclave.every_n.validation.instances import Key, Table
+
+WINDOW = range(-1, 4)
+"""The values that unbounded numbers have before a step. Tallies are exempt."""
+
+RLIMIT = 10_000_000
+"""Z3's resource limit for finding a counterexample."""
+
+
+class TooHard(Exception):
+    """The search for lemmas has reached a limit."""
+
+
+class SamplingInstance(SmallInstance):
+    """Expands one variable at a time, which leaves most of the work to Z3, and counts majorities directly."""
+
+    def __init__(self, rules: TranslatedRules, nodes: int) -> None:
+        vocabulary = rules.vocabulary
+        sizes = vocabulary.sizes(nodes, NUMBERS)
+        windows = {
+            kind: range(max(range_of(kind, sizes).start, WINDOW.start), WINDOW.stop) for kind in vocabulary.unbounded
+        }
+        super().__init__(rules, nodes, NUMBERS, windows)
+        self._constants = {str(name): size for name, size in sizes.items()}
+        self._solver.set("smt.arith.solver", 2, "smt.relevancy", 0)  # faster if the arithmetic is this simple
+        self._solver.add(NIL == NONE)
+
+        self._decoded: dict[int, tuple[Term, int]] = {NIL.ast.value: (NIL, NONE)}
+        self._places: dict[Leaf, dict[Key, Term]] = {leaf: {} for leaf in rules.leaves.values()}
+        for relation in relations_of(rules):
+            for values in product(*(self.values(kind.sort, kind) for _, kind in relation.slots)):
+                self._add_place(relation.leaf, relation.keys_at(values))
+        for leaf, places in self._places.items():
+            if not places:
+                for keys in product(*(self.values(kind.sort, kind) for kind in leaf.keys)):
+                    self._add_place(leaf, keys)
+                if leaf.name not in vocabulary.tallies:
+                    self._solver.add(*(self._in_window(place, leaf.value) for place in places.values()))
+        for tally in vocabulary.tallies.values():
+            for owner in range(nodes):
+                size = z3.Sum([z3.If(tally.members(owner, node), 1, 0) for node in range(nodes)])
+                self._solver.add(tally.size(owner) == size)
+
+    def _add_place(self, leaf: Leaf, keys: Sequence[Term]) -> None:
+        self._places[leaf][tuple(self._number(key.ast) for key in keys)] = leaf(*keys)
+
+    def _in_window(self, term: Term, kind: ScalarKind) -> Term:
+        """Spell out the values of a number, so that Z3 need not derive equalities between keys by arithmetic."""
+        if kind.bare not in self._ranges:
+            return z3.BoolVal(True)
+        return z3.Or([term == value for value in self.values(kind.sort, kind)])
+
+    def _violation(self, step: GuardedTransition, lemma: Lemma, assumed: Sequence[Lemma]) -> list[Term]:
+        kinds = self.rules.vocabulary.kinds
+        arguments = (part for argument in step.arguments for part in constants_of(argument))
+        return [
+            *super()._violation(step, lemma, assumed),
+            self._flag((step, WINDOW), (self._in_window(part, kinds[str(part)]) for part in arguments)),
+            self._flag((lemma, WINDOW), (self._in_window(*pair) for pair in lemma.variables)),
+        ]
+
+    def _expand(self, formula: Term) -> Term:
+        if not z3.is_quantifier(formula):
+            return super()._expand(formula)
+
+        if majority_body(formula) is not None:
+            return self._counted_majority(formula)
+
+        names, body = open_quantifier(formula)
+        body = self._expand(body)
+        join = z3.And if formula.is_forall() else z3.Or
+        for name, values in zip(names, self._domains(formula), strict=True):
+            body = z3.simplify(join([z3.substitute(body, (name, value)) for value in values]))
+        return body
+
+    def violates(self, step: GuardedTransition, lemma: Lemma, assumed: Sequence[Lemma]) -> bool:
+        """Return whether there is a counterexample to induction, which ``state`` can then read. Raises ``TooHard``."""
+        result = self._check(self._violation(step, lemma, assumed), assumed, RLIMIT)
+        if result == z3.unknown:
+            raise TooHard
+        return bool(result == z3.sat)
+
+    def preferred_core(
+        self, step: GuardedTransition, lemma: Lemma, needed: Sequence[Lemma], others: Sequence[Lemma]
+    ) -> Sequence[Lemma]:
+        """Return lemmas that rule out a violation: any of ``needed``, and as few and as early ``others`` as possible."""
+        kept = [*needed, *others]
+        core = self.core(step, lemma, kept)
+        if core is None:
+            raise TooHard
+        for other in reversed(others):
+            rest = [one for one in kept if one is not other]
+            smaller = self.core(step, lemma, rest) if other in core else core
+            if smaller is not None:
+                core = smaller
+                kept = rest
+        return core
+
+    def state(self, after: GuardedTransition | None = None) -> Sample:
+        """Return the state of the last counterexample, or the state after its step."""
+        model = self._solver.model()
+        tables: list[Table] = []
+        for leaf, places in self._places.items():
+            if after is not None and leaf.name in after.writes:
+                names = key_names(leaf)
+                new = self._ground(after.after(leaf(*names)))
+                places = {
+                    key: z3.substitute(new, *zip(names, at.children(), strict=True)) for key, at in places.items()
+                }
+            values = {key: self._evaluate(model, place) for key, place in places.items()}
+            if leaf.value.sort == z3.BoolSort():
+                tables.append(frozenset(key for key, value in values.items() if value))
+            else:
+                tables.append({key: value for key, value in values.items() if value or leaf.value is not COPIES})
+        return Sample(self._constants, tables)
+
+    def _evaluate(self, model: Any, term: Term) -> int:
+        result = (z3.Ast * 1)()  # a state has thousands of entries, and Z3's Python objects are slow
+        z3.Z3_model_eval(model.ctx.ref(), model.model, term.ast, True, result)
+        return self._number(result[0])
+
+    def _number(self, value: Any) -> int:
+        if value.value not in self._decoded:
+            term = z3.z3._to_expr_ref(value, NIL.ctx)
+            if z3.is_bool(term):
+                number = int(z3.is_true(term))
+            else:
+                number = z3.simplify(self._ground(term)).as_long() if z3.is_int(term) else enum_index(term)
+            self._decoded[value.value] = term, number  # without the term, Z3 reuses its address
+        return self._decoded[value.value][1]

@@ -1,0 +1,204 @@
+"""Evaluates atoms in many states at once, for each value of the variables that satisfies the premises of a scope."""
+
+from collections.abc import Sequence
+from functools import cache, lru_cache, reduce
+from itertools import chain, product
+from typing import Any
+
+import numpy as np
+import z3
+
+from conclave.every_n.guessing.scopes import Premise, Scope
+from conclave.every_n.guessing.simulation import Sample
+from conclave.every_n.invariants.structures import NONE, OPERATIONS, Values, enum_index
+from conclave.every_n.translation.majorities import electorate_in, majority_body
+from conclave.every_n.translation.signature import NIL, Leaf, Term
+from conclave.every_n.translation.term_views import TermView, name_of, view_of
+from conclave.every_n.translation.transitions import TranslatedRules
+from conclave.every_n.validation.instances import Table
+
+MAX_ROWS = 40_000
+"""If a scope has more rows, this many are chosen at random."""
+
+_KEY_BITS = 40
+_MULTIPLIER = 37
+
+
+def _code(states: Values, keys: Sequence[Values]) -> Values:
+    """Hash the keys of entries, in the order of the states. A collision can only mislead a guess."""
+    code = np.zeros(1, np.int64)
+    for key in keys:
+        code = code * _MULTIPLIER + np.maximum(key, -_MULTIPLIER // 2)
+    return (states << _KEY_BITS) + code
+
+
+class _Entries:
+    """The entries of one function in all states. All others are 0."""
+
+    def __init__(self, leaf: Leaf, tables: Sequence[Table]) -> None:
+        self.states = np.repeat(np.arange(len(tables)), [len(table) for table in tables])
+        keys = np.fromiter(chain.from_iterable(chain.from_iterable(tables)), np.int64)
+        self.keys = keys.reshape(len(self.states), len(leaf.keys)).T
+        codes = _code(self.states, list(self.keys))
+        order = np.argsort(codes)
+        self._codes = np.append(codes[order], np.iinfo(np.int64).max)
+        self._values = None
+        if isinstance(tables[0], dict):
+            values = np.fromiter(chain.from_iterable(table.values() for table in tables), np.int64)
+            self._values = np.append(values[order], 0)
+
+    def at(self, states: Values, keys: Sequence[Values]) -> Values:
+        codes = _code(states, keys)
+        places = self._codes.searchsorted(codes)
+        is_present = self._codes[places] == codes
+        return is_present if self._values is None else self._values[places] * is_present
+
+
+class States:
+    """Samples in columns. They may have different numbers of nodes."""
+
+    def __init__(self, rules: TranslatedRules, samples: Sequence[Sample]) -> None:
+        self.rules = rules
+        self.count = len(samples)
+        self.constants = {name: np.array([s.constants[name] for s in samples]) for name in samples[0].constants}
+        self.entries = {
+            name: _Entries(leaf, [sample.tables[k] for sample in samples])
+            for k, (name, leaf) in enumerate(rules.leaves.items())
+        }
+        self.numbers = np.unique(np.concatenate([[0], *(entries.keys.ravel() for entries in self.entries.values())]))
+        self.rows = cache(self._distinct_rows)
+
+    def occurs(self, scope: Scope) -> bool:
+        return len(self._bind(scope).states) > 0
+
+    def _bind(self, scope: Scope) -> "_Rows":
+        rows = _Rows(self)
+        for premise in scope.premises:
+            rows.join(premise)
+        for variable, kind in scope.free:
+            rows.extend(variable, kind.low, kind.high)
+        return rows
+
+    def _distinct_rows(self, scope: Scope) -> set[bytes]:
+        """Return the truth values of the atoms of a scope, one bit each, for all states and values of its variables."""
+        rows = self._bind(scope)
+        if not len(rows.states):
+            return set()
+
+        truths = np.zeros((len(scope.atoms) + 1, len(rows.states)), np.bool_)
+        for k, atom in enumerate(scope.atoms):
+            truths[k] = rows.value(view_of(atom))
+        packed = np.packbits(np.ascontiguousarray(truths.T), axis=1)
+        return set(packed.view(f"V{packed.shape[1]}").ravel().tolist())
+
+
+class _Rows:
+    """A table whose rows have a state and a value of each variable."""
+
+    def __init__(self, samples: States) -> None:
+        self._samples = samples
+        self.states: Values = np.arange(samples.count)
+        self._variables: dict[str, Values] = {}
+        self._cache: dict[tuple[TermView, tuple[int, ...]], Values] = {}
+
+    def join(self, premise: Premise) -> None:
+        """Combine each row with each entry of its state that matches the premise."""
+        entries = self._samples.entries[premise.leaf.name]
+        columns = list(zip(map(view_of, premise.keys), entries.keys, strict=True))
+        names = {name_of(variable) for variable, _ in premise.variables}
+        matches = np.ones(len(entries.states), np.bool_)
+        for key, column in columns:
+            if key.name not in names and _constant(key) is not None:
+                matches &= column == _constant(key)
+
+        (chosen,) = matches.nonzero()
+        states = entries.states[chosen]
+        places = self._spread(states.searchsorted(self.states), states.searchsorted(self.states, "right"))
+        agrees = np.ones(len(places), np.bool_)
+        for key, column in columns:
+            if key.name in names:
+                values = column[chosen[places]]
+                agrees &= self._variables.setdefault(key.name, values) == values
+        if premise.leaf.keys[0].is_party:
+            for variable, kind in premise.variables[:2]:
+                agrees &= self.value(view_of(kind.contains(variable)))
+        self._select(agrees)
+
+    def extend(self, variable: Term, low: Term, high: Term) -> None:
+        limits = [np.broadcast_to(self.value(view_of(limit)), self.states.shape) for limit in (low, high)]
+        values = self._spread(*limits)
+        self._variables[name_of(variable)] = values
+
+    def _spread(self, starts: Values, ends: Values) -> Values:
+        """Repeat each row for each number from its start to its end, and return these numbers."""
+        counts = np.maximum(ends - starts, 0)
+        totals = counts.cumsum()
+        total = int(counts.sum())
+        if total > MAX_ROWS:
+            picks = np.sort(np.random.default_rng(0).integers(total, size=MAX_ROWS))
+        else:
+            picks = np.arange(total)
+        rows = totals.searchsorted(picks, "right")
+        self._select(rows)
+        return ends[rows] - (totals[rows] - picks)
+
+    def _select(self, rows: Values) -> None:
+        self.states = self.states[rows]
+        self._variables = {name: values[rows] for name, values in self._variables.items()}
+        self._cache.clear()
+
+    def value(self, view: TermView, bound: tuple[int, ...] = ()) -> Values:
+        """Evaluate a term. ``bound`` has the values of the bound variables, innermost first."""
+        key = view, bound if bound and _has_bound_variable(view) else ()
+        if key not in self._cache:
+            self._cache[key] = self._compute(*key)
+        return self._cache[key]
+
+    def _compute(self, view: TermView, bound: tuple[int, ...]) -> Values:
+        samples = self._samples
+        if view.operator is None:
+            return self._quantified(view, bound) if view.parts else bound[z3.get_var_index(view.term)]
+        parts = [self.value(part, bound) for part in view.parts]
+        if view.name in samples.entries:
+            return samples.entries[view.name].at(self.states, parts)
+        if parts:
+            return OPERATIONS[view.operator](*parts)
+        if view.name in self._variables:
+            return self._variables[view.name]
+        if view.name in samples.constants:
+            return samples.constants[view.name][self.states]
+        return _constant(view)
+
+    def _quantified(self, view: TermView, bound: tuple[int, ...]) -> Values:
+        """Evaluate a majority, or an existential quantifier over fields of a message."""
+        body = majority_body(view.term)
+        if body is None:
+            cases = product(self._samples.numbers, repeat=view.term.num_vars())
+            return reduce(np.logical_or, (self.value(view.parts[0], (*case, *bound)) for case in cases))
+
+        electorate = electorate_in(view.term, self._samples.rules.vocabulary.electorates)
+        nodes = self._samples.constants["n"][self.states]
+        lead: Values = 0
+        for node in range(nodes.max()):
+            may_vote = node < nodes
+            if electorate is not None:
+                may_vote &= self.value(view_of(electorate.body), (node,)) != 0
+            lead = lead + may_vote * (2 * self.value(view_of(body), (node, 0, *bound)) - 1)
+        return lead > 0
+
+
+@lru_cache(maxsize=4096)
+def _has_bound_variable(view: TermView) -> bool:
+    return view.operator is None or any(map(_has_bound_variable, view.parts))
+
+
+@lru_cache(maxsize=4096)
+def _constant(view: TermView) -> Any:
+    """Return the number that stands for a constant term, or None for any other term."""
+    if view.operator == z3.Z3_OP_ANUM:
+        return view.term.as_long()
+    if view.operator == z3.Z3_OP_DT_CONSTRUCTOR:
+        return enum_index(view.term)
+    if not view.parts and view.operator in (z3.Z3_OP_TRUE, z3.Z3_OP_AND, z3.Z3_OP_FALSE, z3.Z3_OP_OR):
+        return view.operator in (z3.Z3_OP_TRUE, z3.Z3_OP_AND)
+    return NONE if view.term.eq(NIL) else None

@@ -1,0 +1,132 @@
+"""The beginnings of guessed lemmas, such as "for each Grant(t) that x has sent to y".
+
+| a lemma about | says, for example |
+| --- | --- |
+| one or two nodes | the guard of a role is still true |
+| a message that was sent | its fields are at most the variables that they were copied from; its condition still holds |
+| two messages that were sent | a node sends one for each term, to one receiver |
+| an element of a set | it comes from a message (provenance) |
+| a message in transit, alone or with another one or a node | a token is in one place |
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from dataclasses import dataclass
+from functools import cached_property
+from itertools import chain, combinations_with_replacement, count, permutations
+
+from conclave.every_n.guessing.atoms import Atoms, Reach
+from conclave.every_n.guessing.relations import Relation, Typed
+from conclave.every_n.translation.signature import COPIES, Leaf, ScalarKind, Term
+from conclave.every_n.translation.vocabulary import Vocabulary
+
+
+@dataclass(frozen=True, eq=False)
+class Premise:
+    """A relation, with a variable in each slot."""
+
+    relation: Relation
+    variables: Sequence[Typed]
+
+    @property
+    def leaf(self) -> Leaf:
+        return self.relation.leaf
+
+    @cached_property
+    def keys(self) -> Sequence[Term]:
+        return self.relation.keys_at([variable for variable, _ in self.variables])
+
+    @cached_property
+    def atom(self) -> Term:
+        return self.relation(*(variable for variable, _ in self.variables))
+
+
+@dataclass(frozen=True, eq=False)
+class Scope:
+    """Premises, and ``free`` variables that they do not bind. Lemmas with a lower ``cost`` are tried first."""
+
+    premises: Sequence[Premise]
+    free: Sequence[Typed]
+    reach: Reach
+    cost: int
+    maker: Atoms
+
+    @property
+    def width(self) -> int:
+        return len(self.premises) + len(self.free)
+
+    @cached_property
+    def variables(self) -> list[Typed]:
+        pairs = chain(*(premise.variables for premise in self.premises), self.free)
+        return list({variable.get_id(): (variable, kind) for variable, kind in pairs}.values())
+
+    @cached_property
+    def atoms(self) -> list[Term]:
+        atoms = self.maker.over(self.variables, self.reach)
+        if len(self.premises) == 1 and self.premises[0].leaf.value is COPIES:
+            atoms.append(self.premises[0].leaf(*self.premises[0].keys) > 1)
+        return atoms
+
+
+class _Names:
+    """Makes the variables of one scope. A name is a letter, followed by what tells the types apart."""
+
+    def __init__(self, vocabulary: Vocabulary, atoms: Atoms) -> None:
+        self._vocabulary = vocabulary
+        self._atoms = atoms
+        self._nodes = chain("xyzabc", (f"x{k}" for k in count(2)))
+        self._numbers = chain("tusr", (f"t{k}" for k in count(2)))
+
+    def variable(self, kind: ScalarKind) -> Typed:
+        letter = next(self._nodes if self._atoms.is_node(kind) else self._numbers)
+        names = (f"{letter} {k}" for k in count())
+        name = next(name for name in names if self._vocabulary.kinds.get(name, kind) is kind)
+        return self._vocabulary.variable(name, kind), kind
+
+    def premise(self, relation: Relation, ends: Sequence[ScalarKind], shared: Sequence[Typed] = ()) -> Premise:
+        kinds = [*ends, *(kind for _, kind in relation.slots[len(ends) :])]
+        return Premise(relation, [*shared, *map(self.variable, kinds[len(shared) :])])
+
+
+Source = tuple[Relation, Sequence[ScalarKind]]
+"""A relation and, if its network links several types, the types of sender and receiver."""
+
+
+def sources_of(vocabulary: Vocabulary, relations: Sequence[Relation]) -> Iterator[Source]:
+    for relation in relations:
+        network = vocabulary.histories[relation.leaf.name].tracked[0] if _is_sent(relation) else relation.leaf
+        ends = vocabulary.variable_of(network).ends if relation.is_message else ()
+        yield from ((relation, pair) for pair in [*permutations(ends, 2)] or [()])
+
+
+def _is_sent(relation: Relation) -> bool:
+    return relation.is_history and relation.is_message
+
+
+def scope_of(vocabulary: Vocabulary, atoms: Atoms, source: Source) -> Scope:
+    """Return the scope of the lemmas about one message or element."""
+    reach = Reach.QUORUMS if _is_sent(source[0]) else Reach.MESSAGES
+    return Scope([_Names(vocabulary, atoms).premise(*source)], (), reach, 0, atoms)
+
+
+def wider_scopes(vocabulary: Vocabulary, atoms: Atoms, sources: Sequence[Source]) -> Iterator[Scope]:
+    """Yield the scopes about nodes, about a source and a further node, and about two sources."""
+    node = vocabulary.node_kind
+    yield Scope((), [_Names(vocabulary, atoms).variable(node)], Reach.QUORUMS, -1, atoms)
+    for other in (node, *(vocabulary.declared[id(party)] for party in vocabulary.cls.declared_parties.values())):
+        names = _Names(vocabulary, atoms)
+        yield Scope((), [names.variable(node), names.variable(other)], Reach.MESSAGES, 0, atoms)
+
+    for source in sources:
+        names = _Names(vocabulary, atoms)
+        yield Scope([names.premise(*source)], [names.variable(node)], Reach.SETS, 1, atoms)
+
+    for first, second in combinations_with_replacement(sources, 2):
+        if first[0].is_history == second[0].is_history:
+            names = _Names(vocabulary, atoms)
+            yield Scope([names.premise(*first), names.premise(*second)], (), Reach.FIELDS, 1, atoms)
+        if first[0].is_history and second[0].is_history and first[1][:1] == second[1][:1]:
+            names = _Names(vocabulary, atoms)
+            one = names.premise(*first)
+            yield Scope([one, names.premise(*second, one.variables[:1])], (), Reach.FIELDS, 0, atoms)

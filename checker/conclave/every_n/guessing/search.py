@@ -1,0 +1,146 @@
+"""Searches for a proof among the candidates, as Houdini does (Flanagan and Leino, FME 2001), but lazily.
+
+A candidate is assumed once it excludes a counterexample to induction, and has to be proved once a proof uses it. If no
+candidate excludes a counterexample, all those are dropped that are false after its step.
+"""
+
+from collections.abc import Sequence
+from functools import cache, partial
+
+from conclave.every_n.guessing.candidates import Candidates
+from conclave.every_n.guessing.instance import SamplingInstance, TooHard
+from conclave.every_n.guessing.simulation import Sample, Simulation
+from conclave.every_n.invariants.lemma_selection import LemmaSelector
+from conclave.every_n.invariants.lemmas import Lemma
+from conclave.every_n.invariants.proof import Proof, ProofGap
+from conclave.every_n.translation.transitions import GuardedTransition, TranslatedRules
+
+RUNS = {1: 10, 2: 50, 3: 60, 4: 20, 5: 20}
+"""Number of sampled runs, by the number of nodes."""
+
+NODES = 3
+"""The size of the instance in which lemmas are chosen. If they do not suffice for every n, others follow.
+
+Majorities need one more node, since a single vote besides a node's own is a majority of three.
+"""
+
+MAX_COUNTEREXAMPLES = 300
+MAX_FAILURES = 25
+"""The search gives up after this many counterexamples to induction, or after this many lemmas without a proof."""
+
+
+def sample_runs(simulation: Simulation, min_nodes: int) -> list[Sample]:
+    extra = max(0, min_nodes - NODES)
+    return [state for nodes, runs in RUNS.items() for state in simulation.states(nodes + extra, runs)]
+
+
+class LemmaSearch:
+    """The search for one proof. ``given`` has the goal, and then the stated lemmas."""
+
+    def __init__(self, rules: TranslatedRules, given: Sequence[Lemma], samples: Sequence[Sample]) -> None:
+        self._rules = rules
+        self._given = given
+        self._candidates = Candidates(rules, given[0].formula, samples)
+        self._selector = LemmaSelector(rules)
+        self._instance = cache(partial(SamplingInstance, rules))
+        self._nodes = max(NODES + rules.vocabulary.has_majorities, rules.vocabulary.min_nodes)
+        self._assumed = list(given)
+        self._premises: dict[tuple[Lemma, GuardedTransition], Sequence[Lemma]] = {}
+        self._certain: set[tuple[Lemma, GuardedTransition]] = set()
+        self._counterexamples = 0
+
+    def run(self) -> Proof | ProofGap | None:
+        """Return a proof, or the step at which the goal or a stated lemma fails, or None at a limit."""
+        steps = (self._rules.initially, *self._rules.steps)
+        gap = None
+        try:
+            for _ in range(MAX_FAILURES):
+                failure = self._first_failure(steps)
+                if failure is None:
+                    return {lemma: {step: self._premises[lemma, step] for step in steps} for lemma in self._needed()}
+                lemma, step = failure
+                if gap is None and lemma in self._given:
+                    gap = ProofGap(step, lemma, self._rules, tuple(self._assumed))
+                if lemma is self._given[0]:
+                    break
+                self._drop([lemma])
+        except TooHard:
+            pass
+        return gap
+
+    def _needed(self) -> list[Lemma]:
+        """Return the goal, and the lemmas that its proof uses so far."""
+        needed = [self._given[0]]
+        for lemma in needed:  # the list grows during the loop
+            for step in self._rules.steps:
+                needed += [other for other in self._premises.get((lemma, step), ()) if other not in needed]
+        return needed
+
+    def _first_failure(self, steps: Sequence[GuardedTransition]) -> tuple[Lemma, GuardedTransition] | None:
+        """Discharge the obligations, all in the small instance first. Return one that fails."""
+        while True:
+            obligations = [(lemma, step) for lemma in self._needed() for step in steps]
+            if pending := next((pair for pair in obligations if pair not in self._premises), None):
+                premises = self._with_few_nodes(*pending, self._nodes)
+            elif pending := next((pair for pair in obligations if pair not in self._certain), None):
+                premises = self._for_every_n(*pending)
+                self._certain.add(pending)
+            else:
+                return None
+            if premises is None:
+                return pending
+            self._premises[pending] = premises
+
+    def _with_few_nodes(self, lemma: Lemma, step: GuardedTransition, nodes: int) -> Sequence[Lemma] | None:
+        """Return lemmas under which the step preserves the lemma in an instance, or None if there are none."""
+        if step.is_first:
+            return ()
+        if not step.changes(lemma.formula):
+            return [lemma]
+
+        instance = self._instance(nodes)
+        needed = self._needed()
+        if (core := instance.core(step, lemma, needed)) is not None:
+            return core
+        while instance.violates(step, lemma, self._assumed):
+            self._counterexamples += 1
+            if self._counterexamples > MAX_COUNTEREXAMPLES:
+                raise TooHard
+            lemmas = self._candidates.excluding(instance.state())
+            if not lemmas:
+                if lemma not in self._given:
+                    self._drop(self._candidates.admit([instance.state(after=step)]))
+                return None
+            self._assumed += lemmas
+
+        others = [other for other in self._assumed if other not in needed]
+        others.sort(key=lambda other: self._candidates.rank.get(other, ()))
+        return instance.preferred_core(step, lemma, needed, others)
+
+    def _for_every_n(self, lemma: Lemma, step: GuardedTransition) -> Sequence[Lemma] | None:
+        if not step.is_first and not step.changes(lemma.formula):
+            return [lemma]
+        violation = [step.guard, *lemma.violation_after(step)]
+        if step.is_first:
+            return self._selector.refute_quickly(violation, ())
+
+        premises = list(self._premises[lemma, step])
+        core = self._selector.refute_quickly(violation, premises)
+        for nodes in (*range(self._nodes - 1, self._rules.vocabulary.min_nodes - 1, -1), self._nodes + 1):
+            if core is not None:
+                return core
+            more = self._with_few_nodes(lemma, step, nodes)
+            if more is None:
+                return None
+            if not {*more} <= {*premises}:
+                premises = list(dict.fromkeys([*premises, *more]))
+                core = self._selector.refute_quickly(violation, premises)
+        if core is None:
+            core = self._selector.refute_quickly(violation, [*dict.fromkeys([*premises, *self._needed()])], effort=10)
+        return core
+
+    def _drop(self, lemmas: Sequence[Lemma]) -> None:
+        dropped = set(lemmas)
+        self._assumed = [lemma for lemma in self._assumed if lemma not in dropped]
+        self._premises = {pair: used for pair, used in self._premises.items() if dropped.isdisjoint([pair[0], *used])}
+        self._certain &= self._premises.keys()
