@@ -60,7 +60,9 @@ def needs_tally(model: Model, lemma_name: str) -> bool:
     """Return whether a lemma uses the function ``counted``, and not merely a variable of this name."""
     if counted.__name__ not in reachable_names(type(model), (lemma_name,)):
         return False
-    return not hasattr(type(model), counted.__name__) or counted.__name__ in getattr(type(model), lemma_name).__globals__
+    return (
+        not hasattr(type(model), counted.__name__) or counted.__name__ in getattr(type(model), lemma_name).__globals__
+    )
 
 
 def has_dedicated_lemma(model: Model, property_name: str) -> bool:

@@ -115,7 +115,7 @@ def _matrix(scope: Scope, rows: set[bytes]) -> Values:
 
 
 def _support(is_true: Values) -> float:
-    """Return the least share of rows in which one literal alone is true. If it is small, the clause may hold by luck."""
+    """Return the least share of rows in which one literal alone is true. A small one suggests luck."""
     if not is_true.shape[1]:
         return 1
     return float(is_true[is_true.sum(axis=1) == 1].sum(axis=0).min() / len(is_true))

@@ -102,7 +102,7 @@ class SamplingInstance(SmallInstance):
     def preferred_core(
         self, step: GuardedTransition, lemma: Lemma, needed: Sequence[Lemma], others: Sequence[Lemma]
     ) -> Sequence[Lemma]:
-        """Return lemmas that rule out a violation: any of ``needed``, and as few and as early ``others`` as possible."""
+        """Return lemmas that rule out a violation: any of ``needed``, and few and early ``others``."""
         kept = [*needed, *others]
         core = self.core(step, lemma, kept)
         if core is None:

@@ -16,7 +16,7 @@ Typed = tuple[Term, ScalarKind]
 
 @dataclass(frozen=True, eq=False)
 class Relation:
-    """The entries of ``leaf`` at ``keys``. Finite keys, such as the kind of a message, are fixed; numbers are ``slots``.
+    """The entries of ``leaf`` at ``keys``. Finite keys, such as kinds of messages, are fixed; numbers are ``slots``.
 
     ``is_history``: an entry never goes away.
     """
