@@ -13,8 +13,8 @@ class Worker(Program):
     def main(self):
         from pg8000.native import Connection
 
-        database = Connection("postgres")
+        self.database = Connection("postgres")  # kept: the garbage collector would close it, and end the lock
         function = "pg_try_advisory_xact_lock" if self.wrong else "pg_try_advisory_lock"
-        while not database.run(f"SELECT {function}(hashtext(:name))", name="leader")[0][0]:
+        while not self.database.run(f"SELECT {function}(hashtext(:name))", name="leader")[0][0]:
             time.sleep(1)
         self.leader = self.me

@@ -30,6 +30,8 @@ jobs:
   all:
     runs-on: ubuntu-latest
     timeout-minutes: 240
+    env:
+      FULL: ${{ github.event_name == 'schedule' || github.event_name == 'workflow_dispatch' || github.ref_type == 'tag' }}
     steps:
       - uses: actions/checkout@v4
         with:
@@ -43,8 +45,18 @@ jobs:
       - name: Install the programs that tests compare with
         run: sudo apt-get update && sudo apt-get install -y etcd-server redis-server spin
       - name: Default and middle tests
-        if: github.event_name == 'pull_request' || (github.event_name == 'push' && github.ref_type == 'branch')
+        if: env.FULL != 'true'
         run: .ci/run
+      - name: Install ZooKeeper and Kubernetes
+        if: env.FULL == 'true'
+        run: |
+          sudo apt-get install -y zookeeper
+          "$CONDA/bin/conda" create --quiet --yes --prefix "$RUNNER_TEMP/kubernetes" \
+            --override-channels --channel conda-forge kubernetes-server=1.34
+          sudo ln -s "$RUNNER_TEMP/kubernetes/bin/kube-apiserver" /usr/local/bin/
+          # Without these, their tests would be skipped unnoticed.
+          test -e /usr/share/java/zookeeper.jar
+          kube-apiserver --version
       - name: Full tests
-        if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch' || github.ref_type == 'tag'
+        if: env.FULL == 'true'
         run: .ci/run --full

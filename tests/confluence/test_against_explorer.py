@@ -47,7 +47,9 @@ def compare_protocol(seed: int, is_symmetric: bool = False, is_ring: bool = Fals
     for verdict in reduced.verdicts:
         real = truth.verdict(verdict.property)
         if Outcome.UNKNOWN not in (verdict.outcome, real.outcome):
-            assert (verdict.outcome, verdict.vacuous is None) == (real.outcome, real.vacuous is None), place
+            # A reduction may skip the states with a leader, so it cannot tell that there is none.
+            assert verdict.outcome is real.outcome, place
+            assert (verdict.vacuous is None) == (real.vacuous is None or real.is_leaderless), place
             assert verdict.horizon or not real.horizon, place
             shown[f"{'runs' if verdict.property.startswith('claim') else 'states'} {real.outcome.value}"] += 1
     if truth.figures is not None and truth.figures.complete and reduced.figures.complete:

@@ -16,7 +16,7 @@ class Driven:
     def __init__(self, cls):
         self.cls = cls
         self.disk = {}
-        self.world = SimpleNamespace(assumptions=set())
+        self.world = SimpleNamespace(assumptions=set(), features=set())
         self.restart()
 
     def restart(self):
@@ -46,6 +46,27 @@ class Driven:
         self.server.on_elapsed(milliseconds)
         while 0 in self.server.deadlines():
             self.server.on_deadline()
+
+
+def every_outcome(cls, scenario):
+    """Return what a function of a new ``Driven`` gives with each sequence of the server's choices."""
+    outcomes = set()
+    beginnings = [[]]
+    for given in beginnings:  # the list grows during the loop
+        made = []
+
+        def choose(options, at_random, given=given, made=made):
+            if len(made) < len(given):
+                made.append(given[len(made)])
+            else:
+                beginnings.extend([*made, other] for other in range(1, len(options)))
+                made.append(0)
+            return made[-1]
+
+        driven = Driven(cls)
+        driven.choose = choose
+        outcomes.add(scenario(driven))
+    return outcomes
 
 
 def free_port():

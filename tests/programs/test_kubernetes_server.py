@@ -6,16 +6,18 @@ import json
 import shutil
 import ssl
 import subprocess
-from contextlib import ExitStack, closing
+from contextlib import ExitStack, closing, suppress
 from copy import deepcopy
+from itertools import product
 from random import Random
 from types import SimpleNamespace
+from urllib.parse import urlencode
 
 import pytest
 
 from conclave import KubernetesServer
 from conclave.errors import ModelMistake
-from tests.programs.driven import PATIENCE, Driven, free_port, running
+from tests.programs.driven import PATIENCE, Driven, every_outcome, free_port, running
 
 LEASES = "/apis/coordination.k8s.io/v1/namespaces/default/leases"
 MAPS = "/api/v1/namespaces/default/configmaps"
@@ -261,7 +263,10 @@ def test_of_two_updates_of_one_version_the_second_fails_even_after_a_restart():
     ("request_", "words"),
     [
         (("GET", "/api/v1/namespaces/default/pods/a"), "GET /api/v1/namespaces/default/pods/a"),
-        (("GET", f"{LEASES}?watch=true"), "GET"),
+        (("GET", f"{LEASES}?watch=true"), "the option watch"),
+        (("GET", f"{LEASES}?resourceVersion=0"), "the option resourceVersion"),
+        (("GET", f"{LEASES}?labelSelector=a>1"), "the labelSelector"),
+        (("DELETE", LEASES), "DELETE"),
         (("PUT", f"{LEASES}/a?dryRun=All", {}), "the option dryRun"),
         (("POST", MAPS, {"metadata": {"name": "a", "finalizers": ["x"]}}), "the field ConfigMap.metadata.finalizers"),
         (("PATCH", f"{LEASES}/a", {}, "application/apply-patch+yaml"), "PATCH with"),
@@ -271,3 +276,77 @@ def test_of_two_updates_of_one_version_the_second_fails_even_after_a_restart():
 def test_what_is_not_modeled_is_refused(request_, words):
     with pytest.raises(ModelMistake, match=f"KubernetesServer does not support {words}"):
         exchange(our_connection(Driven(KubernetesServer)), *request_)
+
+
+def names_in(connection, path):
+    status, listed = exchange(connection, "GET", path)
+    assert status == 200, listed
+    return listed["kind"], tuple((item["metadata"]["name"], *item) for item in listed["items"])
+
+
+def test_a_list_comes_in_every_order():
+    def listed(driven):
+        for name in "abc":
+            exchange(our_connection(driven), "POST", MAPS, {"metadata": {"name": name}})
+        return names_in(our_connection(driven), MAPS)
+
+    assert len(every_outcome(KubernetesServer, listed)) == 6
+
+
+@pytest.mark.full
+@pytest.mark.parametrize("collection", [LEASES, MAPS])
+def test_a_list_selects_what_kubernetes_does(real, collection):
+    random = Random(0)
+    terms = ["a", "!a", "a=x", "a==y", "b!=x", "b=", "a in (x, y)", "b notin (y)", " b = x"]
+    fields = ["", "", "metadata.name=listed1", "metadata.name!=listed2,metadata.namespace==default"]
+    with closing(real.connect()) as theirs:
+        ours = our_connection(Driven(KubernetesServer))
+        for k in range(9):
+            labels = {key: random.choice(["x", "y", ""]) for key in "ab" if random.random() < 0.7} | {"listed": ""}
+            body = {"metadata": {"name": f"listed{k}", "labels": labels}}
+            path = collection.replace("default", random.choice(["default", "kube-public"]))
+            assert exchange(ours, "POST", path, body)[0] == exchange(theirs, "POST", path, body)[0] == 201
+
+        for _ in range(100):
+            selector = ",".join(["listed", *random.sample(terms, random.randrange(3))])
+            query = urlencode({"labelSelector": selector, "fieldSelector": random.choice(fields), "limit": 500})
+            path = f"{random.choice([collection, collection.replace('/namespaces/default', '')])}?{query}"
+            assert names_in(ours, path) == names_in(theirs, path), path
+
+
+def is_part(part, whole):
+    if isinstance(part, dict):
+        return all(name in whole and is_part(value, whole[name]) for name, value in part.items())
+    if isinstance(part, list):
+        return all(any(is_part(item, other) for other in whole) for item in part)
+    return part == whole
+
+
+@pytest.mark.full
+def test_discovery_is_a_part_of_that_of_kubernetes(real):
+    with closing(real.connect()) as theirs:
+        ours = our_connection(Driven(KubernetesServer))
+        for path in ("/api", "/api/v1/", "/apis", "/apis/coordination.k8s.io", "/apis/coordination.k8s.io/v1"):
+            assert is_part(exchange(ours, "GET", path)[1], exchange(theirs, "GET", path)[1]), path
+        assert exchange(ours, "GET", "/version/")[1].keys() <= exchange(theirs, "GET", "/version/")[1].keys()
+
+
+@pytest.mark.full
+def test_an_unusual_request_is_refused_or_fails_only_as_in_kubernetes(real):
+    medias = [JSON, MERGE, "Application/JSON", f"{JSON}; charset=utf-8", "text/plain", "*/*", None]
+    requests = product([LEASES, MAPS], ["GET", "POST", "PUT", "PATCH", "DELETE"], medias, range(4))
+    differences = []
+    with closing(real.connect()) as theirs:
+        for number, (collection, method, media, kind) in enumerate(requests):
+            ours = our_connection(Driven(KubernetesServer))
+            name = {"name": f"unusual{number}"}
+            for connection in (ours, theirs) if method != "POST" else ():
+                exchange(connection, "POST", collection, {"metadata": name})
+            extras = {"creationTimestamp": None, "generation": 1, "managedFields": []}
+            body = [None, {}, {"metadata": name | extras, "status": {}}, {"metadata": name, "apiVersion": "v1"}][kind]
+            request = method, collection if method == "POST" else f"{collection}/{name['name']}", body, media
+            with suppress(ModelMistake):
+                statuses = [exchange(connection, *request)[0] for connection in (ours, theirs)]
+                if (statuses[0] < 300) != (statuses[1] < 300):
+                    differences.append(f"{request}: {statuses}")
+    assert not differences, "\n".join(differences)

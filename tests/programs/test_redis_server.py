@@ -52,6 +52,7 @@ ZSCORE key value|ZREM key value|RENAME key other|SELECT db|PUBLISH news value"""
 class Driven(RedisServer):
     def __init__(self):
         self.output = defaultdict(bytes)
+        self._runtime = SimpleNamespace(choose=lambda options, _: 0, world=SimpleNamespace(assumptions=set()))
         self.on_start()
 
     def write(self, connection, data):
@@ -212,15 +213,23 @@ def test_a_waiting_command_times_out_and_a_closed_connection_leaves_nothing():
 
 
 @pytest.mark.parametrize(
-    "line", ["TIME", "SET a b PXAT 5", "EXPIREAT a 5", "SPOP a", "XADD a * b c", "EVAL redis.pcall('time') 0"]
+    "line",
+    [
+        "EVAL return(math.random()) 0",
+        "SET a b PXAT 5",
+        "EXPIREAT a 5",
+        "SPOP a",
+        "XADD a * b c",
+        "EVAL redis.pcall('wait') 0",
+    ],
 )
 def test_what_needs_a_calendar_or_chance_is_refused(line):
     with pytest.raises(ModelMistake, match="RedisServer does not support"):
         Driven().ask(line)
 
 
-@pytest.mark.parametrize("script", ["return(os.time())", "return(io.type(1))", "return(math.random())"])
-def test_a_script_has_no_clock_files_or_chance(script):
+@pytest.mark.parametrize("script", ["return(os.time())", "return(io.type(1))", "return(undefined)"])
+def test_a_script_has_no_clock_files_or_unknown_names(script):
     assert Driven().ask(f"EVAL {script} 0").startswith(b"-ERR")
 
 

@@ -1,5 +1,6 @@
 """``ZooKeeperServer`` against a real ZooKeeper, on generated sequences of requests that kazoo encodes and decodes."""
 
+import math
 import shutil
 import socket
 import struct
@@ -13,7 +14,7 @@ import pytest
 
 from conclave import ZooKeeperServer
 from conclave.errors import ModelMistake
-from tests.programs.driven import PATIENCE, Driven, free_port, running
+from tests.programs.driven import PATIENCE, Driven, every_outcome, free_port, running
 
 wire = pytest.importorskip("kazoo.protocol.serialization")
 security = pytest.importorskip("kazoo.security")
@@ -347,3 +348,43 @@ def test_what_is_not_modeled_is_refused(request_, words):
 def test_another_protocol_is_refused(data):
     with pytest.raises(ModelMistake, match="ZooKeeperServer does not support"):
         Driven(ZooKeeperServer).ask(data)
+
+
+@pytest.mark.parametrize("size", range(1, 7))
+def test_each_child_may_come_first(size):
+    def listed(driven):
+        client = connected(driven)
+        for path in ("/a", *(f"/a/{k}" for k in range(size))):
+            client.ask(wire.Create(path, b"", OPEN, 0))
+        children = tuple(client.ask(wire.GetChildren("/a", False))[2])
+        assert bool(driven.world.assumptions) == (size > 4)
+        return children
+
+    orders = every_outcome(ZooKeeperServer, listed)
+    assert len({order[0] for order in orders}) == size
+    assert size > 4 or len(orders) == math.factorial(size)
+
+
+def test_a_session_ends_up_to_a_tick_late_and_deletes_its_nodes_in_any_order():
+    def ended(driven):
+        holder = connected(driven, 4000)
+        watcher = connected(driven)
+        for path in ("/a", "/b"):
+            holder.ask(wire.Create(path, b"", OPEN, 1))
+            watcher.ask(wire.Exists(path, True))
+        for seconds in range(1, 10):
+            driven.elapse(1000)
+            if events := watcher.ask(wire.PingInstance)[0]:
+                return seconds, events[0][2]
+        return None
+
+    assert every_outcome(ZooKeeperServer, ended) == {(4, "/a"), (4, "/b"), (6, "/a"), (6, "/b")}
+
+
+def test_a_server_that_starts_again_may_turn_a_connection_away():
+    def answered(driven):
+        driven.server.on_restart()
+        frame = wire.Connect(0, 0, LONG, 0, bytes(16), False).serialize()
+        return tuple(bool(driven.ask(struct.pack("!i", len(frame)) + frame, (0, k))) for k in range(2))
+
+    assert every_outcome(ZooKeeperServer, answered) == {(True, True), (False, True)}

@@ -221,15 +221,19 @@ def assert_holds(model: type[Model | Actor] | Model | str | PathLike[str], *prop
             assert_holds(MyElection, "uniqueness", n=3)
 
     The message includes a sequence diagram of each counterexample. A named property that does not apply to these
-    parameters also fails, since the test would be vacuous. Further arguments are those of ``check``.
+    parameters also fails, since the test would be vacuous, and so does the uniqueness of programs of which none ever
+    leads. Further arguments are those of ``check``.
     """
     __tracebackhide__ = True  # pytest shows the test that failed, not this function
     from conclave.reports.assertion import failure_text
+    from conclave.runs.subject import subject_of
 
     result = check(model, properties=properties, **asked)
     skipped = []
     if properties:
         skipped = [f"{name} is not checked: {reason}" for name, reason in result.left_out.items()]
+    if subject_of(result.model).machine_version is not None:
+        skipped += [f"{v.property} holds, but vacuously: {v.vacuous}" for v in result.verdicts if v.is_leaderless]
     if skipped or not result.holds:
         raise AssertionError("\n\n".join([failure_text(result), *skipped]))
 

@@ -54,7 +54,8 @@ class Parties(Domain[int]):
     def check_name(self, name: str) -> None:
         """Raise ``ModelMistake`` unless ``name`` is lower case for a single party and capitalized for a group."""
         is_single = isinstance(self, OneParty)
-        if name[:1].isupper() == is_single:
+        is_group_of_actors = self.actor is not None and not is_single  # no rule names it as a type
+        if name[:1].isupper() == is_single and not is_group_of_actors:
             suggestion = name.lower() if is_single else name.capitalize()
             problem = f"{name} is {'one party' if is_single else 'a type'}, but its name says otherwise"
             remedy = f"names of types alone start with a capital letter: {suggestion} = Party(...)"

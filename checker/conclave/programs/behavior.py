@@ -99,7 +99,7 @@ class ProgramBehavior(Behavior):
             return ProgramProcess(self.config, me, self.modules)
         if cls is SharedDirectory:
             return DirectoryProcess(self.config, me)
-        if hasattr(cls, "__keeps_time__"):
+        if self.config.is_timed_server(me):
             return TimedServerProcess(self.config, me)
         if issubclass(cls, Server):
             return ServerProcess(self.config, me)

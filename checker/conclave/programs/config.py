@@ -57,4 +57,13 @@ class ProgramConfig(ActorConfig):
     def has_absolute_time(self, me: int) -> bool:
         """Return whether a process counts time from the beginning, and not from its last step."""
         cls = self.classes[me]
-        return self.world.is_absolute and (issubclass(cls, Program) or hasattr(cls, "__keeps_time__"))
+        return self.world.is_absolute and (issubclass(cls, Program) or self.is_timed_server(me))
+
+    def is_timed_server(self, me: int) -> bool:
+        cls = self.classes[me]
+        return hasattr(cls, "__keeps_time__") or clock_feature(cls) in self.world.features
+
+
+def clock_feature(server: type) -> str:
+    """Return the feature of the world with which the servers of a class have a wall clock."""
+    return f"the clock of {server.__qualname__}"

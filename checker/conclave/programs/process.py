@@ -27,6 +27,7 @@ from conclave.actors.sandbox import Retuned, StepAborted, without_collector
 from conclave.actors.snapshot import Snapshot
 from conclave.base.errors import ModelMistake, Position
 from conclave.language.diagnostics.source_positions import class_position
+from conclave.programs.collector import may_collect
 from conclave.programs.config import ProgramConfig
 from conclave.programs.identity.fingerprint import Fingerprint, live_variables
 from conclave.programs.identity.journal import Change
@@ -287,6 +288,8 @@ class ProgramProcess(VirtualProcess):
                 self.modules.resume()
                 self._handle(event.kind, event.sender, getattr(event.payload, "value", None))
                 machine.run()
+                if self._looks_for_garbage():
+                    may_collect(machine)
         machine.is_early = False
         self.world.notes.update(self.modules.notes, self.modules.compiled.notes())
 
@@ -310,6 +313,13 @@ class ProgramProcess(VirtualProcess):
         self._set_alarm([0] if self._ending and not self._ending.is_complete else waits)
         # The sort is stable: each link keeps its order, and the order between links makes no difference.
         self.sent.sort(key=lambda item: item[0])
+
+    def _looks_for_garbage(self) -> bool:
+        """That is costly. A move that is repeated has a choice left if there was any, and live runs take samples."""
+        if self.draws or len(self.chosen) >= MAX_EFFECTS:
+            return False
+        is_sampled = bool(self._move.event.seed) and not self.sent
+        return self.schedules is not None or len(self.chosen) < len(self._move.choices) or is_sampled
 
     def _advance_clock(self, event: ActorEvent) -> None:
         machine = self.machine
@@ -524,7 +534,7 @@ class ProgramProcess(VirtualProcess):
             machine.is_quiet = True
 
             walk = Fingerprint(self.modules.journal.shared, self.modules.journal.readers, machine, ignored)
-            kernel = machine.descriptors, network.state()
+            kernel = machine.descriptors, network.state(), machine.garbage
             lasting = self.files.state(), sorted(self._rounds.items()), self.has_started
             settings = machine.exit_handlers, machine.default_timeout, sorted(machine.traits.items())
             roots = self.actor, self.globals, machine.threads, kernel, lasting, *settings, *(self._ending or ())

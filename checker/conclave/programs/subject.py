@@ -40,11 +40,12 @@ from conclave.programs.model import ProgramSystem
 from conclave.programs.network_scope import shared_port_notes
 from conclave.programs.remarks import corrections_since, with_remarks
 from conclave.programs.servers.parties import missing_servers
+from conclave.programs.swallowed import remedy_for
 from conclave.programs.timeline.entries import timeline_of
 from conclave.programs.timeline.why import explain_invariant, in_seconds
 from conclave.programs.world import World
 from conclave.runs.engine_names import AUTO, EXPLORER, POR, SIMULATE
-from conclave.runs.subject import EngineCall
+from conclave.runs.subject import Advice, EngineCall
 
 if TYPE_CHECKING:
     from conclave.language.properties import Property
@@ -60,7 +61,7 @@ _SPECULATIVE_MOVES = 1000
 class ProgramSubject(ActorSubject):
     """Unmodified programs, each an actor on a virtual machine."""
 
-    machine_version = 3  # raise it in each release that changes the states of programs
+    machine_version = 4  # raise it in each release that changes the states of programs
     hidden_variables = frozenset({"stopwatch", "party_stopwatch", "preempting", *BOOKKEEPING, *leaderless.COUNTERS})
     system = ProgramSystem
 
@@ -122,6 +123,19 @@ class ProgramSubject(ActorSubject):
             except Retuned:
                 with interruptible(request.deadline):
                     model = rebind(model)
+
+    def leaderless_cause(self) -> str:
+        world = self.model._constants.world
+        ports = ", ".join(map(str, world.unanswered_ports()))
+        return "; ".join(filter(None, (ports and f"nobody listens on port {ports}", world.swallowed.describe())))
+
+    def leaderless_advice(self) -> Advice | None:
+        advice = super().leaderless_advice()
+        if advice is None or not (cause := self.leaderless_cause()):
+            return advice
+        if self.model._constants.world.unanswered_ports():
+            return Advice("correct the port, or add a Party that listens on it", advice.position)
+        return Advice(remedy_for(cause), advice.position)
 
     def idle_faults(self) -> dict[str, str]:
         return unnoticed_faults(self.model._constants.world, self.model.n)

@@ -14,6 +14,7 @@ from conclave.actors.rewriting import HIDDEN
 from conclave.actors.sandbox import Retuned, user_position
 from conclave.base.errors import Position
 from conclave.programs.compared import ComparedDurations
+from conclave.programs.swallowed import SwallowedErrors
 
 _HORIZON = range(12, 121)
 """Limits of the default ``last_tick``, as far as it follows from the waits."""
@@ -39,6 +40,7 @@ class World:
         self.durations: set[int] = set()
         """The lengths of all waits so far."""
         self.compared = ComparedDurations()
+        self.swallowed = SwallowedErrors()
         self._extended_tick = 0
         self.fresh_values: int = values["fresh_values"]
         self.memory = 0
@@ -198,6 +200,9 @@ class World:
         """Return each process that ever binds a port, with the host that it names."""
         self._looked_up.add((protocol, port))
         return sorted(self._binders[protocol, port])
+
+    def unanswered_ports(self) -> list[int]:
+        return sorted({port for protocol, port in self._looked_up if self.is_unanswered(protocol, port)})
 
     def is_unanswered(self, protocol: str, port: int) -> bool:
         """Return whether a program has looked for a port that no process ever binds."""

@@ -145,6 +145,10 @@ class Subject(ABC):
     def leaderless_advice(self) -> Advice | None:
         """Return what to look at if no node ever leads; None if no leader is expected."""
 
+    def leaderless_cause(self) -> str:
+        """Return a clause about what may have kept all nodes from leading, if the search has seen anything."""
+        return ""
+
     @abstractmethod
     def describe_growing_link(self, network: str, source: str, target: str, usual: str) -> tuple[str, str]:
         """Return the name of a link on which messages pile up, and the remedy, given the ``usual`` one for rules."""

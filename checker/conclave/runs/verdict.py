@@ -102,6 +102,8 @@ class Verdict:
     """Whether the property is vacuous because its goal is true in every initial state."""
     failed_proof: FailedProof | None = None
     """Where a proof for every number of nodes fails, if a small instance shows it."""
+    is_leaderless: bool = False
+    """Whether the property is vacuous because no node ever leads."""
 
     def __post_init__(self) -> None:
         cause = None

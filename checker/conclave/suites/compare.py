@@ -15,6 +15,7 @@ from conclave.runs.verdict import Bound, Outcome, Run, Verdict
 from conclave.suites.false_alarms import describe_false_alarms, recorded_false_alarms
 from conclave.suites.suite import SIZES, UNTIL, Configuration, suite_files
 
+_LAST_MACHINE_WITHOUT_VACUITY = 3
 A_REASON = "a reason"
 """The expectation that a recorded violation comes with an explanation."""
 
@@ -175,7 +176,10 @@ def _dropped_properties(configuration: Configuration, result: Run) -> Iterator[M
 
 def _predates_vacuity_check(configuration: Configuration, result: Run, verdict: Verdict) -> bool:
     """Return whether the suite was recorded, with the same sizes, by a release that missed this kind of vacuity."""
-    if not verdict.is_met_initially or result.figures is None or not result.figures.complete:
+    if verdict.is_leaderless and subject_class(type(result.model)).machine_version is not None:
+        # The sizes of a program differ between versions of the machine.
+        return bool(configuration.sizes) and (configuration.machine or 1) <= _LAST_MACHINE_WITHOUT_VACUITY
+    if not (verdict.is_met_initially or verdict.is_leaderless) or result.figures is None or not result.figures.complete:
         return False
     return all(configuration.sizes.get(size) == getattr(result.figures, size) for size in SIZES)
 

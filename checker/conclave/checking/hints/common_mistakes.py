@@ -4,6 +4,7 @@ import ast
 import linecache
 import re
 from collections.abc import Iterator
+from dataclasses import replace
 from itertools import pairwise
 from traceback import walk_tb
 from types import FrameType, TracebackType
@@ -29,8 +30,9 @@ from conclave.runs.interpreter import Interpreter
 from conclave.runs.scope_text import NO_FAULTS, describe_faults
 from conclave.runs.subject import subject_of
 from conclave.runs.trace import Trace
-from conclave.runs.verdict import Run
+from conclave.runs.verdict import Outcome, Run
 from conclave.search.exploration import Exploration
+from conclave.specs import election
 
 _PROGRESS_PROPERTIES = ("no stuck state", "agreement", "termination", "recovery", "no dead end")
 _TERM_NAME = re.compile(r"term|epoch|ballot|round|view|generation|era\b|token|version", re.IGNORECASE)
@@ -39,12 +41,12 @@ _LEADER_SAMPLES = 30
 """Number of states in which the interpreter looks for a leader before compiled code scans all states."""
 
 
-def warn_if_trivial(exploration: Exploration) -> None:
-    """Warn if the model has only one state, or if no node ever leads."""
+def mark_if_trivial(exploration: Exploration, result: Run) -> Run:
+    """Warn if the model has only one state, or if no node ever leads. Uniqueness then holds vacuously."""
     model = exploration.model
     search = exploration.search
     if not exploration.is_complete or type(model).__module__.startswith("conclave."):
-        return
+        return result
 
     if search.states == 1:
         cause = "no step is enabled in it" if search.terminal_states else "no step changes it"
@@ -54,18 +56,28 @@ def warn_if_trivial(exploration: Exploration) -> None:
         remedy = subject_of(model).idle_remedy(remedy)
         problem = f"the model has only one state: {cause}"
         warn(model, ModelWarning(EMPTY_MODEL, problem, remedy, class_position(type(model))))
-        return
 
     advice = subject_of(model).leaderless_advice()
-    if advice is not None and _nobody_leads(exploration):
+    if advice is None or not _nobody_leads(exploration):
+        return result
+    if search.states > 1:
         warn(model, ModelWarning(EMPTY_MODEL, _NOBODY_LEADS, advice.remedy, advice.position))
+
+    reason = "; ".join(filter(None, (_NOBODY_LEADS, subject_of(model).leaderless_cause())))
+    is_of_leaders = any(prop.function is election.uniqueness for prop in exploration.properties)
+    verdicts = (
+        replace(verdict, vacuous=reason, is_leaderless=True)
+        if is_of_leaders and verdict.property == "uniqueness" and verdict.outcome is Outcome.HOLDS
+        else verdict
+        for verdict in result.verdicts
+    )
+    return replace(result, verdicts=tuple(verdicts))
 
 
 def _nobody_leads(exploration: Exploration) -> bool:
     import numpy as np
 
     from conclave.search.memory.state_graph import evaluate
-    from conclave.specs.election import elected
 
     search = exploration.search
     interpreter = Interpreter(exploration.model)
@@ -76,12 +88,12 @@ def _nobody_leads(exploration: Exploration) -> bool:
     # A leader is most likely in the deepest states, so the sample starts there.
     try:
         sample = dict.fromkeys(last * k // _LEADER_SAMPLES for k in range(_LEADER_SAMPLES, -1, -1))
-        if any(interpreter.evaluate(elected, exploration.state(number)) for number in sample):
+        if any(interpreter.evaluate(election.elected, exploration.state(number)) for number in sample):
             return False
     except ModelFault:
         return False
 
-    leads = exploration.system.compile_predicate("elected", elected)
+    leads = exploration.system.compile_predicate("elected", election.elected)
     # Representatives speak for all states only if the predicate is symmetric, too.
     prover = getattr(search, "prover", None)
     if prover is not None and not all(prover.maps_to(leads, leads, perm) for perm in prover.proved):

@@ -13,7 +13,7 @@ from conclave.actors import rewriting
 from conclave.actors.rewriting import HELD, HIDDEN
 from conclave.base.cache import cache_directory, read_cached, write_cached
 from conclave.language.diagnostics.source_positions import LIBRARY_DIRS
-from conclave.programs.machine import arithmetic, observed
+from conclave.programs.machine import arithmetic, finalizers, observed
 from conclave.programs.machine.scheduler import is_users
 
 _IDLE_TIMERS = ("kubernetes/config/incluster_config.py",)
@@ -54,7 +54,7 @@ def _installed_code(file: str, is_shared: bool) -> CodeType:
 
 @cache
 def _rewriter_version() -> bytes:
-    files = rewriting.__file__, observed.__file__, arithmetic.__file__, __file__
+    files = rewriting.__file__, observed.__file__, arithmetic.__file__, finalizers.__file__, __file__
     sources = b"".join(Path(file).read_bytes() for file in files)
     return hashlib.blake2b(sources + sys.version.encode()).digest()
 
@@ -63,6 +63,9 @@ def _rewritten(file: str, source: bytes, is_shared: bool) -> CodeType:
     is_own = not is_shared and is_users(file)
     tree = observed.observe(ast.parse(source, file), is_own)
     tree = rewriting.rewrite(tree, is_shared)
+    # Of the standard library's finalizers, only those of sockets and files release anything.
+    if b"__del__" in source:
+        finalizers.track_instances(tree, only=None if is_users(file) or "-packages" in file else "FileIO")
     # The durations of the standard library end in waits.
     if (is_users(file) or "-packages" in file) and not file.endswith(_IDLE_TIMERS):
         observed.observe_arithmetic(tree, file, is_own)

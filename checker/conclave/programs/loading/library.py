@@ -29,7 +29,7 @@ from conclave.programs.machine.file_control import FCNTL, lock_section
 from conclave.programs.machine.files import FILES, adjust_streams
 from conclave.programs.machine.observed import OBSERVERS
 from conclave.programs.machine.polling import SELECT, adjust_selectors
-from conclave.programs.machine.scheduler import current, of_process, quiet, refuse, shown
+from conclave.programs.machine.scheduler import current, note_swallowed, of_process, quiet, refuse, shown
 from conclave.programs.machine.sockets import SOCKET
 from conclave.programs.machine.threads import THREAD, set_generator_hooks
 from conclave.programs.machine.tls import SSL
@@ -289,6 +289,16 @@ def _uncaught(error: BaseException | None) -> None:
         print(f"a thread or task ends with {error!r}")
 
 
+def _adjust_contextlib(contextlib: Any) -> None:
+    def leave(self: Any, kind: Any, error: Any, traceback: Any) -> Any:
+        if is_suppressed := exact(self, kind, error, traceback):
+            note_swallowed(error, sys._getframe(1))
+        return is_suppressed
+
+    exact = contextlib.suppress.__exit__
+    contextlib.suppress.__exit__ = leave
+
+
 def _adjust_threading(threading: Any) -> None:
     threading._counter = lambda: 1  # numbered names would make the states endless
     threading._trace_hook = _let_others_run
@@ -381,6 +391,7 @@ ADJUSTMENTS: dict[str, Callable[[Any], None]] = {
     "redis.backoff": lambda module: setattr(module, "random", SimpleNamespace(random=lambda: 1, uniform=max)),
     **dict.fromkeys(("redis.retry", "redis.asyncio.retry"), _adjust_backoff),
     "selectors": adjust_selectors,
+    "contextlib": _adjust_contextlib,
     "threading": _adjust_threading,
     "uuid": _adjust_uuid,
 }

@@ -26,7 +26,9 @@ from conclave.programs.loading.compiled import Admitted, CompiledPackages, NotVi
 from conclave.programs.loading.importer import Importer
 from conclave.programs.machine import gaps
 from conclave.programs.machine.console import CONSOLE
-from conclave.programs.machine.scheduler import Impure, caught, current, fatal, is_alive, quiet, shown, using
+from conclave.programs.machine.finalizers import track
+from conclave.programs.machine.scheduler import Impure, Machine, caught, current, fatal, is_alive, quiet, shown, using
+from conclave.programs.servers.mentions import mentions_in
 
 _STREAMS = ("open", "FileIO", "IOBase", "RawIOBase", "BufferedIOBase", "TextIOBase", "TextIOWrapper")
 _BUFFERS = ("BufferedReader", "BufferedWriter", "BufferedRWPair", "BufferedRandom")
@@ -45,6 +47,7 @@ class Modules:
         """Whether the owner has run, and whether any code has only looked, since ``owner.changes`` was taken."""
         self.impure: set[str] = set()
         """The libraries that each process executes for itself."""
+        self._mentions: dict[str, list[str]] = {}
         self._codes: dict[tuple[str, bool], CodeType] = {}
         self._is_sharing = True
         self._replaced: set[tuple[int, str]] = set()
@@ -52,7 +55,7 @@ class Modules:
 
         names = ModuleType("builtins")
         self.builtins = vars(names)
-        helpers = rewriting.HELPERS | {one.__name__: one for one in (caught, fatal, is_alive, quiet, shown)}
+        helpers = rewriting.HELPERS | {one.__name__: one for one in (caught, fatal, is_alive, quiet, shown, track)}
         helpers |= gaps.GUARDS
         self.builtins |= vars(builtins) | stand_ins.unbound(library.BUILTINS)
         self.builtins |= {HIDDEN + name: helper for name, helper in helpers.items()}
@@ -295,7 +298,11 @@ class Modules:
         if key not in self._codes:
             with using(None), kernel.guarded(None):
                 self._codes[key] = compile_file(*key)
+                self._mentions[file] = [] if is_installed(file) else mentions_in(file)
             restart_watchdog()
+        if Machine.current is not None and Machine.current.process is not None:
+            for feature in self._mentions[file]:
+                Machine.current.world.use(feature)
         return self._codes[key]
 
     def _connect_streams(self) -> None:

@@ -360,8 +360,6 @@ def _elapsed(machine: Machine, epoch: int, is_own: bool) -> int:
 
     if not machine.is_quiet and process.setting("skew"):
         world.use(traits.SKEWED)
-        if process.config.parties:
-            world.assumptions.add("no wall clock is behind that of a server")
     elif not machine.is_quiet and process.config.size > 1:
         world.assumptions.add(traits.CLOCKS_AGREE)
 

@@ -4,7 +4,8 @@ from __future__ import annotations
 
 import posixpath
 import stat
-from collections.abc import Iterator
+import sys
+from collections.abc import Iterator, Sequence
 from typing import Any
 
 from conclave.programs.machine.descriptors import (
@@ -19,7 +20,8 @@ from conclave.programs.machine.descriptors import (
     system,
 )
 from conclave.programs.machine.file_system import INODES, TIMES
-from conclave.programs.machine.scheduler import caller, current
+from conclave.programs.machine.orders import choose_order
+from conclave.programs.machine.scheduler import Phrase, caller, current, frames_of, is_users
 from conclave.programs.machine.volume import Status
 
 USER = 1
@@ -155,6 +157,29 @@ class DirEntry:
         return f"<DirEntry {self.name!r}>"
 
 
+def _in_some_order(listing: Sequence[Any], is_shared: bool) -> Sequence[Any]:
+    machine = current()
+    if is_shared:
+        return choose_order(machine.process, listing, "entries of the shared directory")
+    if machine.running is None or not _is_listed_by_user():
+        machine.world.assumptions.add("libraries and properties list private directories in sorted order")
+        return listing
+
+    # One choice serves a whole life: a walk through a tree would otherwise double the steps with each directory.
+    machine.world.assumptions.add("a process lists its private directories in ascending or in descending order")
+    if "lists backwards" not in machine.traits:
+        options = [Phrase("directories in ascending order"), Phrase("directories in descending order")]
+        machine.traits["lists backwards"] = machine.process.choose(options, False)
+    return listing[::-1] if machine.traits["lists backwards"] else listing
+
+
+def _is_listed_by_user() -> bool:
+    for frame in frames_of(sys._getframe()):
+        if frame.f_globals.get("__name__", "").partition(".")[0] not in ("conclave", "glob", "os", "pathlib"):
+            return is_users(frame.f_code.co_filename)
+    return False
+
+
 class Scan:
     def __init__(self, path: Any = None) -> None:
         directory = "." if path is None else path
@@ -165,7 +190,7 @@ class Scan:
             listing = system().call(place, "listdir")
 
         if len(listing) > 1:
-            current().world.assumptions.add("a directory lists its names in sorted order; sort them if that matters")
+            listing = _in_some_order(listing, is_shared=place[0])
         self._entries = []
         for name, kind, inode in listing:
             spelled = name.encode(errors="surrogateescape") if isinstance(directory, bytes) else name

@@ -18,7 +18,7 @@ from typing import Any
 
 from conclave.actors.import_draws import is_stdlib
 from conclave.base.errors import ModelMistake
-from conclave.programs.machine.scheduler import Machine, caught, frames_of, is_alive, position_in
+from conclave.programs.machine.scheduler import Machine, caught, frames_of, is_alive, note_swallowed, position_in
 
 _ERRORS = (AttributeError, TypeError, RuntimeError, LookupError, NameError, AssertionError)
 """``NotImplementedError`` is a ``RuntimeError``."""
@@ -145,6 +145,7 @@ def _halt_at_gap() -> None:
 def _caught(held: list[Any], depth: int) -> None:
     _halt_at_gap()
     caught(held, depth)
+    note_swallowed(sys.exception(), sys._getframe(1))
 
 
 def _is_alive() -> bool:

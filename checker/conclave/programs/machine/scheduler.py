@@ -108,6 +108,9 @@ class Machine:
         self.descriptors: dict[int, Any] = {}
         self.default_timeout: float | None = None
         self.caught: list[BaseException] = []
+        self.finalizable: dict[int, Callable[[], Any]] = {}
+        self.garbage: list[Any] = []
+        """Weak references to the objects with a finalizer, and those that await it: see ``programs/collector.py``."""
         self.exit_handlers: list[Callable[[], object]] = []
         self.error: BaseException | None = None
         """What has ended the step: an exception of the program, or a refusal."""
@@ -132,7 +135,7 @@ class Machine:
         self._scheduler: Any = None
         self._os_thread = get_ident()
 
-    def spawn(self, function: Callable[[], object], is_daemon: bool = True) -> Thread:
+    def spawn(self, function: Callable[[], object], is_daemon: bool = True, is_of_program: bool = True) -> Thread:
         def run() -> None:
             _unfinished.add(getcurrent())
             try:
@@ -150,10 +153,8 @@ class Machine:
         least = MAIN_THREAD if self._scheduler is None else MAIN_THREAD + 1
         thread = Thread(lowest_free((other.ident for other in self.threads), least), is_daemon, run)
         insort(self.threads, thread, key=attrgetter("ident"))
-        if len(self.threads) > 1 and self.process.setting("preemptions"):
-            self.world.assumptions.add(PREEMPTION_POINTS)
-        elif len(self.threads) > 1:
-            self.world.assumptions.add(NO_PREEMPTION)
+        if len(self.threads) > 1 and is_of_program:
+            self.world.assumptions.add(PREEMPTION_POINTS if self.process.setting("preemptions") else NO_PREEMPTION)
         return thread
 
     def run(self) -> None:
@@ -372,6 +373,11 @@ def caught(held: list[Any], depth: int) -> None:
             Machine.current.caught.append(error)
         Machine.current.is_quiet = False
         notice_exception()
+
+
+def note_swallowed(error: BaseException | None, handler: FrameType) -> None:
+    if error is not None and Machine.current is not None and Machine.current.process is not None:
+        Machine.current.world.swallowed.note(error, handler, is_users(handler.f_code.co_filename))
 
 
 def notice_exception() -> None:

@@ -10,6 +10,7 @@ from collections.abc import Iterable
 from typing import Any
 
 from conclave.programs.machine.endpoints import ANY_HOST, LOOPBACK, Endpoint
+from conclave.programs.machine.finalizers import track
 from conclave.programs.machine.network import Network, require_permission
 from conclave.programs.machine.ports import port_of
 from conclave.programs.machine.resolver import RESOLVER, address_of, shown_address
@@ -82,6 +83,7 @@ class Socket:
         # If the rest fails, ``__del__`` must find nothing to close.
         self._descriptor = -1
         self._machine = of_process()
+        track(self)
         self._proto = max(_integer(proto), 0)
         self._timeout = 0.0 if type != -1 and type & _NONBLOCK else current().default_timeout
         if fileno is not None:

@@ -34,12 +34,17 @@ def choose_traits(machine: Machine, is_restart: bool) -> None:
         machine.traits["is young"] = bool(process.choose(options, False))
 
     if SKEWED in features:
-        ticks = range(process.setting("skew") + 1)
-        options = [Phrase(f"a wall clock that is {k * machine.world.tick / 1000:g} s ahead") for k in ticks]
-        machine.traits["skew"] = process.choose(options, False)
+        machine.traits["skew"] = choose_skew(process)
 
     if _HASH_IN_VIEWS in features:
         _choose_hash_seed(machine)
+
+
+def choose_skew(process: Any) -> int:
+    """Return the ticks by which the wall clock of a program or a server is ahead."""
+    ticks = range(process.config.setting("skew") + 1)
+    options = [Phrase(f"a wall clock that is {k * process.world.tick / 1000:g} s ahead") for k in ticks]
+    return int(process.choose(options, False))
 
 
 def uptime_offset(machine: Machine) -> int:

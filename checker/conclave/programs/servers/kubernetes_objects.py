@@ -59,7 +59,7 @@ class Failure(Exception):
 
 
 class Unsupported(Exception):
-    """An object has a field whose effect is not modeled."""
+    """A request has a part whose effect is not modeled."""
 
 
 def bad_request(message: str) -> Failure:
@@ -93,7 +93,7 @@ def _decode(layout: Any, value: Any, place: str) -> Any:
         given = value or {}
         for name in _UNSUPPORTED:
             if given.get(name):
-                raise Unsupported(f"{place}.{name}")
+                raise Unsupported(f"the field {place}.{name}")
         # A structure is always there. Other fields are left out if they are null, maps and lists also if empty.
         names = [name for name, part in layout.items() if isinstance(part, dict) or given.get(name) is not None]
         fields = {name: _decode(layout[name], given.get(name), f"{place}.{name}") for name in names}

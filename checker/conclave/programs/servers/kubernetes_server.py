@@ -4,24 +4,31 @@ import json
 import re
 from collections.abc import Iterator, Mapping
 from contextlib import suppress
+from datetime import UTC, datetime
 from typing import Any, ClassVar, cast
 
+from conclave.programs.machine.clock import WALL
 from conclave.programs.servers import kubernetes_objects as objects
+from conclave.programs.servers.choices import in_any_order
 from conclave.programs.servers.http_server import HttpRequest, HttpServer
 from conclave.programs.servers.kubernetes_objects import Failure, Json, Resource, bad_request, invalid
+from conclave.programs.servers.kubernetes_queries import DISCOVERY, conditions_of
+from conclave.programs.servers.mentions import CREATION_TIME
+from conclave.programs.servers.wall_time import wall_time
 
-_ROUTE = re.compile(r"(?P<group>.+)/namespaces/(?P<namespace>[^/]+)/(?P<plural>\w+)(?:/(?P<name>[^/]+))?/?")
+_ROUTE = re.compile(r"(?P<group>.+?/v1)(?:/namespaces/(?P<namespace>[^/]+))?/(?P<plural>\w+)(?:/(?P<name>[^/]+))?/?")
 _HOST = "10.96.0.1"
 _HTTPS = 443
 _ACCOUNT = "/var/run/secrets/kubernetes.io/serviceaccount"
-_CREATED = "2023-01-01T00:00:00Z"
 _WITHOUT_EFFECT = ("pretty", "fieldManager", "timeout", "gracePeriodSeconds")
+_OF_LISTS = ("labelSelector", "fieldSelector", "limit", "timeoutSeconds")
+_HEALTH = ("/healthz", "/livez", "/readyz")
 _MERGE = "application/merge-patch+json"
 _STRATEGIC = "application/strategic-merge-patch+json"
 _OTHER_FORMATS = ("json-patch+json", "apply-patch+yaml", "yaml", "vnd.kubernetes.protobuf")
 _COMMON_FIELDS = ("kind", "apiVersion", "name", "namespace", "uid", "creationTimestamp", "status", "code", "reason")
 """What all objects have in common would push the holder out of a counterexample's line."""
-_SUPPORTED = "it has get, create, replace, merge patch and delete of one Lease or ConfigMap"
+_SUPPORTED = "it has discovery, and get, list, create, replace, merge patch and delete of Leases and ConfigMaps"
 
 
 class KubernetesServer(HttpServer):
@@ -64,23 +71,49 @@ class KubernetesServer(HttpServer):
             self.content[f"ConfigMap {key}"] = value["metadata"].get("annotations", {}) | value.get("data", {})
 
     def respond(self, request: HttpRequest) -> tuple[int, Any]:
+        path = request.path.rstrip("/")
+        if request.method == "GET" and path in _HEALTH:
+            return 200, b"ok"
+        if request.method == "GET" and path in DISCOVERY:
+            self.assume("the discovery of Kubernetes shows only Leases and ConfigMaps")
+            return 200, DISCOVERY[path]
+
         route = _ROUTE.fullmatch(request.path)
         resource = route and objects.RESOURCES.get(f"{route['group']}/{route['plural']}")
-        methods = ("GET", "PUT", "PATCH", "DELETE") if route and route["name"] else ("POST",)
-        if not route or not resource or request.method not in methods:
+        if not route or not resource or request.method not in _methods(route["namespace"], route["name"]):
             self.refuse(f"{request.method} {request.path}", _SUPPORTED)
-        for option in request.query:
-            if option not in _WITHOUT_EFFECT:
+        is_list = request.method == "GET" and not route["name"]
+        for option, value in request.query.items():
+            is_of_list = option in _OF_LISTS or (option, value.lower()) == ("watch", "false")
+            if option not in _WITHOUT_EFFECT and not (is_list and is_of_list):
                 self.refuse(f"the option {option} in {request.method} {request.path}", _SUPPORTED)
 
-        self.assume("Kubernetes has every namespace, allows every request, and gives all objects one creationTimestamp")
+        self.assume("Kubernetes has every namespace, allows every request, and counts versions without gaps")
         try:
+            if is_list:
+                return 200, self._list(request.query, resource, route["namespace"])
             return self._execute(request, resource, route["namespace"], route["name"])
-        except objects.Unsupported as field:
-            self.refuse(f"the field {field}", "leave it out")
+        except objects.Unsupported as part:
+            self.refuse(str(part), "leave it out")
         except Failure as failure:
             details = {"message": failure.message, "reason": failure.reason, "code": failure.code}
             return failure.code, _status("Failure") | details
+
+    def _list(self, query: Mapping[str, str], resource: Resource, namespace: str | None) -> Json:
+        conditions = conditions_of(query)
+        items = [
+            {field: part for field, part in value.items() if field not in ("kind", "apiVersion")}
+            for _, value in sorted(self._table(resource).items())
+            if namespace in (None, value["metadata"]["namespace"]) and all(c(value["metadata"]) for c in conditions)
+        ]
+        limit = query.get("limit", "0")
+        if not limit.isdecimal() or 0 < int(limit) < len(items):
+            self.refuse(f"a list in pages, as with limit={limit}", "leave the limit out")
+
+        self.assume("a list of Kubernetes has only what the programs have created")
+        metadata = {"resourceVersion": str(self.disk.get("_version", 0))}
+        items = in_any_order(self, items, "objects of a list")
+        return {"kind": f"{resource.kind}List", "apiVersion": resource.version, "metadata": metadata, "items": items}
 
     def _execute(self, request: HttpRequest, resource: Resource, namespace: str, name: str | None) -> tuple[int, Any]:
         table = self._table(resource)
@@ -118,6 +151,8 @@ class KubernetesServer(HttpServer):
             return None
 
         media = request.headers.get("content-type", "").partition(";")[0].strip()
+        if request.method != "PATCH":
+            media = media.lower()
         accepted = (_MERGE, _STRATEGIC) if request.method == "PATCH" else ("application/json", "")
         if media.removeprefix("application/") in _OTHER_FORMATS:
             self.refuse(f"{request.method} with {media}", f"send {accepted[0]}")
@@ -164,7 +199,7 @@ class KubernetesServer(HttpServer):
     def _store(self, resource: Resource, new: Json, old: Json | None) -> Json:
         """Write an object. If that changes nothing, it keeps its version."""
         version = self.disk.get("_version", 0) + 1
-        given = {"uid": f"00000000-0000-4000-8000-{version:012}", "creationTimestamp": _CREATED}
+        given = {"uid": f"00000000-0000-4000-8000-{version:012}", "creationTimestamp": self._timestamp()}
         if old is not None:
             given = {name: old["metadata"][name] for name in (*given, "resourceVersion")}
         new["metadata"] |= given
@@ -177,6 +212,15 @@ class KubernetesServer(HttpServer):
         self._show()
         return new
 
+    def _timestamp(self) -> str:
+        process: Any = self._runtime
+        seconds = WALL
+        if CREATION_TIME in process.world.features:
+            seconds = wall_time(self) // 1_000_000
+        else:
+            self.assume("no library depends on a creationTimestamp: your files name none, so all objects have the same")
+        return datetime.fromtimestamp(seconds, UTC).isoformat().replace("+00:00", "Z")
+
     def _delete(self, resource: Resource, old: Json, options: Json) -> Json:
         if options.get("dryRun") or options.get("orphanDependents"):
             self.refuse("dryRun and orphanDependents in a DELETE", "leave them out")
@@ -188,6 +232,7 @@ class KubernetesServer(HttpServer):
                 raise _conflict(resource, old, f"Precondition failed: {field}")
 
         del self._table(resource)[_key(old)]
+        self.disk["_version"] += 1
         self._show()
         return _status("Success") | {"details": {field: old["metadata"][field] for field in ("name", "uid")}}
 
@@ -202,6 +247,12 @@ class KubernetesServer(HttpServer):
         except ValueError:
             return head + brace + body
         return head if head.startswith(("404", "409")) else " ".join([head, *fields])
+
+
+def _methods(namespace: str | None, name: str | None) -> tuple[str, ...]:
+    if name:
+        return ("GET", "PUT", "PATCH", "DELETE") if namespace else ()
+    return ("GET", "POST") if namespace else ("GET",)
 
 
 def _fields(name: str, value: Any) -> Iterator[str]:

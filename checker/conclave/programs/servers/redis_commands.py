@@ -3,8 +3,10 @@
 import re
 from collections import defaultdict
 from collections.abc import Callable, Hashable
+from enum import Enum, auto
 from functools import lru_cache
-from itertools import chain, permutations
+from hashlib import sha1
+from itertools import chain
 from typing import Any, NamedTuple
 
 import lupa  # type: ignore[import-untyped]  # noqa: F401  # without it, fakeredis silently lacks scripts
@@ -14,12 +16,8 @@ from fakeredis._helpers import NoResponse, SimpleError, SimpleString
 from fakeredis._socket._fakesocket import FakeSocket
 
 from conclave.base.errors import ModelMistake
+from conclave.programs.servers import redis_coverage as coverage
 
-_GROUPS = re.compile(r"\.(string|generic|hash|list|set|sortedset|transactions|scripting|pubsub)_mixin$")
-_OTHERS = re.compile(r"ping|echo|hello|select|auth|client (set|maint).*|dbsize|flush.*")
-_REFUSED = re.compile(r".*(expireat|expiretime|rand|scan).*|spop|dump|restore|s(un)?subscribe|f(unction|call).*|pf.*")
-_REFUSED_IN_HASHES = re.compile(r"h(p?expire|.etex|import).*")
-"""These and the ``_REFUSED`` commands need a calendar, chance, or state that ``Data`` does not have."""
 _READERS: dict[bytes, tuple[bytes, Callable[[Any], Any]]] = {
     b"hash": (b"HSET", lambda value: chain(*value.items())),
     b"list": (b"RPUSH", list),
@@ -29,7 +27,8 @@ _READERS: dict[bytes, tuple[bytes, Callable[[Any], Any]]] = {
 """For each type besides strings, the command that creates a value, and the function that gives its arguments."""
 _UNORDERED = ("keys", "smembers", "sunion", "sinter", "sdiff", "pubsub channels")
 """The order of their results depends on a seed that the server draws, and on the sizes of its hash tables."""
-MAX_PERMUTED = 4
+_OF_HASHES = ("hkeys", "hvals", "hgetall")
+_COMPILES = "return loadstring(...) ~= nil"
 _LAST_MOMENT = 0.1
 """The milliseconds left of a key that is due, but not deleted yet."""
 
@@ -55,6 +54,26 @@ class Data(NamedTuple):
     sessions: tuple[tuple[Any, Session], ...]
 
 
+class Use(Enum):
+    """What a command may need besides the data."""
+
+    CLOCK = auto()
+    HASH_ORDER = auto()
+    INFO = auto()
+
+
+class Given(NamedTuple):
+    """What the server has chosen or read, after an earlier attempt has shown that the command needs it.
+
+    orders: a permutation for each of the first lists whose order is open.
+    now: the microseconds since 1970.
+    """
+
+    orders: tuple[tuple[int, ...], ...] = ()
+    now: int = 0
+    reverses_hashes: bool | None = None
+
+
 class Result(NamedTuple):
     """What a command does.
 
@@ -67,14 +86,7 @@ class Result(NamedTuple):
     output: dict[Any, bytes]
     timeout: int | None
     unordered: tuple[int, ...]
-
-
-def orders_of(length: int) -> list[tuple[int, ...]]:
-    """Return all orders of a short list. For a longer one, each item comes first and last, and each pair both ways."""
-    if length <= MAX_PERMUTED:
-        return list(permutations(range(length)))
-    rotations = [(*range(k, length), *range(k)) for k in range(length)]
-    return [*rotations, *(rotation[::-1] for rotation in rotations)]
+    uses: frozenset[Use]
 
 
 class _StoppedDatabase(Database):
@@ -90,7 +102,8 @@ class _Client(FakeSocket):
         self.refused = ""
         self.attempt = "first"
         self.timeout: int | None = None
-        self.orders: tuple[int, ...] = ()
+        self.given = Given()
+        self.uses: set[Use] = set()
         self.unordered: list[int] = []
         self._watches = {(key, server.dbs[k]) for k, key in session.watched}
         self._watch_notified = session.is_dirty
@@ -119,34 +132,77 @@ class _Client(FakeSocket):
     def _decode_result(self, result: Any) -> Any:
         return result
 
+    def _name_to_func(self, cmd_name: str) -> Any:
+        try:
+            return super()._name_to_func(cmd_name)
+        except SimpleError:
+            if coverage.is_command(cmd_name):
+                self.refused = cmd_name.upper()
+            raise
+
     def _run_command(self, func: Any, sig: Any, args: list[Any], from_script: bool) -> Any:
         name = sig.name
-        first_option = 2 if name == "set" else 1  # after the key, and the value of SET
-        options = {word.upper() for word in args[first_option:]}
-        is_known = _GROUPS.search(getattr(func, "__module__", "")) or _OTHERS.fullmatch(name)
-        has_date = name in ("set", "getex", "msetex", "increx") and options & {b"EXAT", b"PXAT"}
-        if not is_known or has_date or _REFUSED.fullmatch(name) or _REFUSED_IN_HASHES.fullmatch(name):
-            # It is noted and not raised, since a script could catch an exception.
-            self.refused = name.upper()
-            if has_date:
-                self.refused += " with a date"
+        if refused := coverage.refused_part(name, getattr(func, "__module__", ""), args):
+            self.refused = refused  # it is noted and not raised, since a script could catch an exception
             return None
 
-        if name.startswith("eval"):  # as in Redis, a script cannot reach the machine
-            self._get_server_runtime(self._server).execute("os, io, python, math.random = false, false, false, nil")
-        result = SimpleString(b"OK") if name == "auth" else super()._run_command(func, sig, args, from_script)
+        result = self._answer(func, sig, args, from_script)
+        # fakeredis rejects some commands of later versions, and SINTERCARD of a missing key.
+        error = result.value.lower() if isinstance(result, SimpleError) else ""
+        if re.match(rf"err unknown command .{name}\b", error) or (error and name == "sintercard"):
+            self.refused = name.upper()
         for key in [key for key, item in self._db.items() if item.expireat == 0]:
             del self._db[key]  # after EXPIRE with 0, fakeredis would wait for its clock
         if name == "blmove" and result is None:  # fakeredis answers at once if the source is missing
             return self._blocking(float(args[-1]), lambda is_first: None)
         if name in _UNORDERED and isinstance(result, list | set) and len(result) > 1:
             return self._in_some_order(sorted(result))
+        if name in _OF_HASHES and isinstance(result, list | dict) and [*_reversed_hash(name, result)] != [*result]:
+            self.uses.add(Use.HASH_ORDER)
+            return _reversed_hash(name, result) if self.given.reverses_hashes else result
         return result
+
+    def _answer(self, func: Any, sig: Any, args: list[Any], from_script: bool) -> Any:
+        """Execute a command: by fakeredis, except where that would differ from a server with any password."""
+        match sig.name:
+            case "auth":
+                return SimpleString(b"OK")
+            case "info":
+                self.uses.add(Use.INFO)
+                return coverage.info(args)
+            case "time":
+                self.uses.add(Use.CLOCK)
+                return [b"%d" % part for part in divmod(self.given.now, 1_000_000)]
+            case "flushall" | "flushdb" if [*map(bytes.upper, args)] == [b"SYNC"]:
+                args = []
+            case "getex" if args and args[0] not in self._db:
+                return None
+            case "hello" if args and args[0] not in (b"2", b"3"):
+                return SimpleError("NOPROTO unsupported protocol version")
+            case "script load" if not self._get_server_runtime(self._server).execute(_COMPILES, *args):
+                return SimpleError("ERR Error compiling script")
+            case "hello" if len(args) >= 4 and args[1].upper() == b"AUTH":
+                args = [args[0], *args[4:]]
+            case "psetex" if len(args) == 3:  # fakeredis would round down to seconds
+                func, sig = self._name_to_func("set")
+                args = [args[0], args[2], b"PX", args[1]]
+            case "eval" | "evalsha":
+                self._get_server_runtime(self._server).execute(coverage.LUA_PRELUDE, self._refuse_in_lua, _sha1hex)
+        return super()._run_command(func, sig, args, from_script)
+
+    def _refuse_in_lua(self, name: bytes) -> None:
+        self.refused = f"{name.decode(errors='replace')} in a script"
+
+    def _lua_redis_pcall(self, lua_runtime: Any, expected_globals: set[Any], op: bytes, *args: Any) -> Any:
+        try:
+            return self._lua_redis_call(lua_runtime, expected_globals, op, *args)
+        except SimpleError as error:  # fakeredis would give a text that is no string of Lua
+            return lua_runtime.table_from({b"err": error.value.encode()})
 
     def _in_some_order(self, items: list[bytes]) -> list[bytes]:
         index = len(self.unordered)
         self.unordered.append(len(items))
-        order = orders_of(len(items))[self.orders[index] if index < len(self.orders) else 0]
+        order = self.given.orders[index] if index < len(self.given.orders) else range(len(items))
         return [items[k] for k in order]
 
     def _blocking(self, timeout: float | None, func: Callable[[bool], Any], shape: Any = None) -> Any:
@@ -157,22 +213,33 @@ class _Client(FakeSocket):
         return result if shape is None else shape(result)
 
 
+def _sha1hex(text: bytes) -> bytes:
+    return sha1(text).hexdigest().encode()
+
+
+def _reversed_hash(name: str, result: Any) -> Any:
+    if isinstance(result, dict):
+        return dict(reversed(result.items()))
+    if name == "hgetall":
+        return [*chain(*zip(result[-2::-2], result[::-2], strict=True))]
+    return result[::-1]
+
+
 @lru_cache(maxsize=1 << 14)
-def execute(data: Data, caller: Hashable, command: Command, attempt: str, orders: tuple[int, ...]) -> Result:
+def execute(data: Data, caller: Hashable, command: Command, attempt: str, given: Given) -> Result:
     """Execute one command.
 
     attempt: "first", or for a command that has waited, "again" or "last".
-    orders: for the first lists whose order is open, an index into ``orders_of``.
     """
     server = _server_with(data)
 
     clients = {who: _Client(server, session) for who, session in ({caller: Session()} | dict(data.sessions)).items()}
     client = clients[caller]
     client.attempt = attempt
-    client.orders = orders
+    client.given = given
     client.run(command)
     if client.refused:
-        remedy = "it has strings, hashes, lists, sets, relative expiry, transactions, scripts and channels"
+        remedy = "it has strings, hashes, lists, sets, relative expiry, transactions, scripts, channels, INFO and TIME"
         raise ModelMistake(f"RedisServer does not support {client.refused}", remedy)
 
     keys, ttl = _contents_of(server)
@@ -181,7 +248,7 @@ def execute(data: Data, caller: Hashable, command: Command, attempt: str, orders
     output = {who: b"".join(_reply(one, command, reply) for reply in one.replies) for who, one in clients.items()}
     scripts = sorted(server.script_cache.items())
     after = Data(tuple(keys.items()), tuple(ttl.items()), tuple(scripts), tuple(sessions))
-    return Result(after, output, client.timeout, tuple(client.unordered))
+    return Result(after, output, client.timeout, tuple(client.unordered), frozenset(client.uses))
 
 
 def _server_with(data: Data) -> FakeServer:
@@ -232,7 +299,7 @@ def _type(value: Any) -> bytes:
 def _reply(client: _Client, command: Command, value: Any) -> bytes:
     is_resp3 = client._client_info.protocol_version == 3
     name = command[0].lower()
-    if value is None and not is_resp3 and name in (b"exec", b"blpop", b"brpop", b"bzpopmin", b"bzpopmax"):
+    if value is None and not is_resp3 and re.fullmatch(rb"exec|b[lr]pop|bzpop(min|max)|b?[lz]mpop", name):
         return b"*-1\r\n"
     is_push = is_resp3 and isinstance(value, list) and (client._pubsub or name.endswith(b"subscribe"))
     if is_push:  # an array with another first byte

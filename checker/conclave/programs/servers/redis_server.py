@@ -8,7 +8,10 @@ from typing import Any
 from conclave.base.errors import ModelMistake
 from conclave.programs.compared import STORE
 from conclave.programs.machine.arithmetic import unit_of_wall_time
+from conclave.programs.servers.choices import choose_among, in_any_order
+from conclave.programs.servers.mentions import STATISTIC
 from conclave.programs.servers.server import Connection, Server
+from conclave.programs.servers.wall_time import wall_time
 
 _NUMBER = re.compile(rb"\b\d+(?:\.\d+)?\b")
 _HEADER = re.compile(rb"[*$](\d+)\r\n")
@@ -22,6 +25,8 @@ class RedisServer(Server):
     """
 
     port = 6379
+
+    _reverses_hashes: bool | None = None
 
     def on_start(self) -> None:
         _unwatched(_commands)
@@ -84,17 +89,12 @@ class RedisServer(Server):
         return True
 
     def _execute(self, connection: Any, command: tuple[bytes, ...], attempt: str = "first") -> int | None:
-        if len(command) > 3 and command[0].lower().startswith(b"eval"):
-            _unwatched(self._note_durations, self._scripts.get(command[1], command[1]), command[3:])
-        tables = self.keys, self.ttl, self._scripts, self._sessions
-        data = _commands().Data(*(tuple(table.items()) for table in tables))
-
-        # What a script does with one list may depend on the order of the last.
-        orders: tuple[int, ...] = ()
-        result = _unwatched(_commands().execute, data, connection, command, attempt, orders)
-        while len(result.unordered) > len(orders):
-            orders += (self._choose_order(result.unordered[len(orders)]),)
-            result = _unwatched(_commands().execute, data, connection, command, attempt, orders)
+        result = self._result_of(connection, command, attempt)
+        if len(command) > 2 and command[0].lower().startswith(b"eval"):
+            script = self._scripts.get(command[1], command[1])
+            _unwatched(self._note_durations, script, command[3:], _commands().Use.CLOCK in result.uses)
+        if _commands().Use.INFO in result.uses:
+            self._refuse_statistics()
 
         self.keys, self.ttl, self._scripts, self._sessions = map(dict, result.data)
         for receiver, reply in result.output.items():
@@ -102,22 +102,53 @@ class RedisServer(Server):
                 self.write(receiver, reply)
         return result.timeout  # type: ignore[no-any-return]
 
-    def _note_durations(self, script: bytes, arguments: tuple[bytes, ...]) -> None:
+    def _result_of(self, connection: Any, command: tuple[bytes, ...], attempt: str) -> Any:
+        """Try a command until it has all that it needs. In a script, one need may depend on the answer to another."""
+        commands = _commands()
+        tables = self.keys, self.ttl, self._scripts, self._sessions
+        data = commands.Data(*(tuple(table.items()) for table in tables))
+        given = commands.Given(reverses_hashes=self._reverses_hashes)
+        while True:
+            result = _unwatched(commands.execute, data, connection, command, attempt, given)
+            if commands.Use.CLOCK in result.uses and not given.now:
+                self.assume("TIME of Redis stands still within a tick")
+                given = given._replace(now=wall_time(self), orders=())
+            elif commands.Use.HASH_ORDER in result.uses and given.reverses_hashes is None:
+                # It is chosen once, since programs pair the results of HKEYS and HVALS.
+                self.assume("Redis lists the fields of all hashes from the oldest, or of all from the newest")
+                self._reverses_hashes = bool(choose_among(self, "the oldest field first", "the newest field first"))
+                given = given._replace(reverses_hashes=self._reverses_hashes, orders=())
+            elif len(result.unordered) > len(given.orders):
+                order = in_any_order(self, range(result.unordered[len(given.orders)]), "keys or members")
+                given = given._replace(orders=(*given.orders, tuple(order)))
+            else:
+                return result
+
+    def _refuse_statistics(self) -> None:
+        process: Any = self._runtime
+        self.assume("INFO of Redis has the version, the role and a few settings, and no statistics")
+        for feature in sorted(process.world.features):
+            if feature.startswith(STATISTIC):
+                self.refuse(
+                    f"the field {feature.removeprefix(STATISTIC)} of INFO", "it has only fields that never change"
+                )
+
+    def _note_durations(self, script: bytes, arguments: tuple[bytes, ...], reads_clock: bool) -> None:
         """Lua does not show its operands. If a script gets a timestamp and compares, any number may be a duration."""
         numbers = [float(word) for word in arguments if _NUMBER.fullmatch(word)]
         unit = next(filter(None, map(unit_of_wall_time, numbers)), None)
+        if reads_clock and not unit:
+            unit = _unit_in(script)
         if unit and re.search(rb"(?i)[<>]|byscore", script):
             process: Any = self._runtime
             for number in (*numbers, *map(float, _NUMBER.findall(script))):
                 process.world.compared.note(STORE, number / unit)
 
-    def _choose_order(self, length: int) -> int:
-        process: Any = self._runtime
-        if length > _commands().MAX_PERMUTED:
-            process.world.assumptions.add(f"Redis lists {length} keys or members in sorted order, rotated or reversed")
-        options = [f"the order {order}" for order in _commands().orders_of(length)]
-        index: int = process.choose(options, False)
-        return index
+
+def _unit_in(script: bytes) -> int:
+    """Return by what a script multiplies the seconds of ``TIME``."""
+    factor = re.search(rb"\*\s*(1000|1000000|1e3|1e6)\b", script)
+    return int(float(factor[1])) if factor else 1
 
 
 def split_commands(data: bytes) -> list[tuple[bytes, ...]]:

@@ -1,21 +1,28 @@
-"""The runtime of a server whose data has timestamps, which age while it is down."""
+"""The runtime of a server that has a wall clock, or data with timestamps, which age while it is down."""
 
 from collections.abc import Hashable
 from typing import Any
 
-from conclave.actors.process import ActorMove, EventKind, MachineView
+from conclave.actors.process import ActorMove, EventKind, MachineView, unwatched
 from conclave.actors.snapshot import Snapshot
 from conclave.programs.config import ProgramConfig
+from conclave.programs.machine.traits import SKEWED, choose_skew
 from conclave.programs.process import ServerProcess
 
 
 class TimedServerProcess(ServerProcess):
-    """For a class with ``__keeps_time__``. It gets ``on_elapsed`` after a restart, too, and shares absolute time."""
+    """It shares absolute time with the programs.
+
+    A class with ``__keeps_time__`` gets ``on_elapsed`` after a restart, too, and in absolute time only with 0.
+    Any other has asked for ``wall_time``, and counts its deadlines down as usual.
+    """
 
     def __init__(self, config: ProgramConfig, me: int) -> None:
         super().__init__(config, me)
         self.time = 0
-        """In absolute time, the milliseconds since the beginning."""
+        """In absolute time, the milliseconds since the beginning, by the server's own clock."""
+        self._skew = 0
+        self._counts_down = not hasattr(config.classes[me], "__keeps_time__")
         self.lasting_span = 0
         """The ticks up to which the time since the last step matters without a deadline. The server sets it."""
 
@@ -24,8 +31,9 @@ class TimedServerProcess(ServerProcess):
         span = self.machine_view().span
         elapsed = event.now * self.world.tick
         if self.world.is_absolute:
-            self.time = elapsed
-            elapsed = 0
+            now = elapsed + self._skew
+            elapsed = max(now - self.time, 0) if self._is_counting() else 0
+            self.time = now
         super().take(move._replace(event=event._replace(now=elapsed // self.world.tick)), records_disk)
 
         server: Any = self.actor
@@ -34,8 +42,18 @@ class TimedServerProcess(ServerProcess):
         elif event.kind is EventKind.START and server is not None:
             server.on_elapsed(elapsed)
 
+    def _is_counting(self) -> bool:
+        return self._counts_down and self._span > 0
+
+    def start(self, is_restart: bool) -> None:
+        if SKEWED in self.world.features and not is_restart:
+            self._skew = unwatched(choose_skew, self) * self.world.tick
+            self.time += self._skew
+        super().start(is_restart)
+
     def capture(self, snapshot: Snapshot, is_full: bool = False) -> Hashable:
-        return super().capture(snapshot, is_full), self.machine_view().span
+        last_step = self.time if self._is_counting() else None
+        return super().capture(snapshot, is_full), self.machine_view().span, self._skew, last_step
 
     def machine_view(self) -> MachineView:
         view = super().machine_view()

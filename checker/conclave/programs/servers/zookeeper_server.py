@@ -3,9 +3,11 @@
 import re
 import struct
 from collections.abc import Iterable
+from functools import partial
 from typing import ClassVar
 
 from conclave.programs.servers import zookeeper_wire as wire
+from conclave.programs.servers.choices import choose_among, in_any_order
 from conclave.programs.servers.server import Connection, Server
 from conclave.programs.servers.zookeeper_tree import Rejected, Transaction, Znode
 from conclave.programs.servers.zookeeper_wire import Code, Event, Operation, Reader, Request, pack, sized
@@ -43,17 +45,30 @@ class ZooKeeperServer(Server):
         self._timeouts: dict[int, int] = self.disk.setdefault("_timeouts", {})
         self._left = dict(self._timeouts)
         """The time left of each session. After a restart, it begins anew."""
+        self._overdue: set[int] = set()
+        self._is_starting = False
         self._sessions: dict[Connection, int] = {}
         self._unread: dict[Connection, bytes] = {}
         self._watches: set[tuple[Connection, str, bool]] = set()
         """Each with its path, and whether it is about the children."""
         self._show()
 
+    def on_restart(self) -> None:
+        self.on_start()
+        self._is_starting = True
+
     def _show(self) -> None:
         """Set the attribute by which a counterexample shows the tree."""
         self.data = {path: node.data for path, node in self._tree.items() if path not in ("/", "/zookeeper")}
 
     def on_data(self, connection: Connection, data: bytes) -> None:
+        if self._is_starting:  # it listens before it has loaded its data
+            self._is_starting = False
+            self.assume("ZooKeeper turns at most one connection away while it starts again")
+            if choose_among(self, "to be ready", "to be still starting"):
+                self.hang_up(connection)
+                return
+
         frames, rest = wire.split_frames(self._unread.pop(connection, b"") + data)
         if int.from_bytes(rest[:4]) > wire.MAX_FRAME:
             self.refuse(repr(rest[:20]), "it takes requests of up to 1 MB, and no four-letter commands")
@@ -85,8 +100,12 @@ class ZooKeeperServer(Server):
         self._left = {session: max(left - milliseconds, 0) for session, left in self._left.items()}
 
     def on_deadline(self) -> None:
-        self.assume("a session of ZooKeeper expires exactly at its timeout, not up to a tickTime later")
+        self.assume("a session of ZooKeeper expires at its timeout or a whole tickTime later, not in between")
         session = self.choose([session for session, left in self._left.items() if left == 0])
+        if session not in self._overdue and choose_among(self, "to end the session", "to wait for another tickTime"):
+            self._overdue.add(session)
+            self._left[session] = self.tick_time
+            return
         self._end(session)
         self._disconnect(session)
 
@@ -101,6 +120,7 @@ class ZooKeeperServer(Server):
             return
 
         self._disconnect(session)
+        self._overdue.discard(session)
         timeout = min(max(wanted, 2 * self.tick_time), 20 * self.tick_time)
         # Sorted, so that the order of arrival is no part of the state.
         self._timeouts = self.disk["_timeouts"] = dict(sorted((self._timeouts | {session: timeout}).items()))
@@ -118,8 +138,10 @@ class ZooKeeperServer(Server):
 
     def _end(self, session: int) -> None:
         del self._timeouts[session], self._left[session]
+        self._overdue.discard(session)
         transaction = self._begin(session)
-        for path in [path for path, node in self._tree.items() if node.owner == session]:
+        owned = [path for path, node in self._tree.items() if node.owner == session]
+        for path in in_any_order(self, owned, "ephemeral nodes of a session that ends"):
             transaction.delete(path)
         self._commit(transaction)
 
@@ -133,6 +155,7 @@ class ZooKeeperServer(Server):
     def _serve(self, connection: Connection, reader: Reader) -> None:
         session = self._sessions[connection]
         self._left[session] = self._timeouts[session]
+        self._overdue.discard(session)
         number = reader.number()
         request = reader.request(reader.number())
 
@@ -184,7 +207,7 @@ class ZooKeeperServer(Server):
     def _begin(self, session: int) -> Transaction:
         # Whatever a write changes gets its number, so the tree has the latest.
         latest = max(max(node.mzxid, node.pzxid) for node in self._tree.values())
-        return Transaction(self._tree, session, latest + 1)
+        return Transaction(self._tree, session, latest + 1, partial(in_any_order, self, what="children of a node"))
 
     def _commit(self, transaction: Transaction) -> None:
         self._tree = self.disk["_tree"] = dict(sorted(transaction.nodes.items()))

@@ -1,6 +1,7 @@
 """ZooKeeper's tree of nodes: what each operation returns, changes and notifies."""
 
 import posixpath
+from collections.abc import Callable
 from dataclasses import dataclass, replace
 
 from conclave.programs.servers.zookeeper_wire import (
@@ -38,9 +39,12 @@ class Rejected(Exception):
 
 
 class Transaction:
-    """Operations of one session on a copy of the tree. Its writes have the number ``zxid``."""
+    """Operations of one session on a copy of the tree. Its writes get ``zxid``, and ``arrange`` orders children."""
 
-    def __init__(self, nodes: dict[str, Znode], session: int, zxid: int) -> None:
+    def __init__(
+        self, nodes: dict[str, Znode], session: int, zxid: int, arrange: Callable[[list[str]], list[str]]
+    ) -> None:
+        self._arrange = arrange
         self.nodes = dict(nodes)
         self.session = session
         self.zxid = zxid
@@ -132,7 +136,7 @@ class Transaction:
         return [posixpath.basename(other) for other in self.nodes if other != "/" and posixpath.dirname(other) == path]
 
     def _listing(self, path: str) -> bytes:
-        children = sorted(self._children(path))
+        children = self._arrange(sorted(self._children(path)))
         return pack("i", len(children)) + b"".join(map(sized, children))
 
     def _stat(self, path: str) -> bytes:

@@ -52,6 +52,8 @@ _IDLE_CHOICES = (
     "a long uptime",
     "that the segment ",
     "to preempt ",
+    "to be ready",
+    "to end the session",
 )
 
 Key = tuple[float, float]

@@ -179,7 +179,7 @@ def _explore(
 def _decide(request: Request, exploration: Exploration, tabled: TabledSystem | None) -> Run:
     """Return the verdicts of a search that has ended: first on states, then on the state graph."""
     from conclave.audit.by_coverage import audit_search
-    from conclave.checking.hints.common_mistakes import warn_if_trivial
+    from conclave.checking.hints.common_mistakes import mark_if_trivial
 
     chosen = request.selection
     is_compiled = subject_of(request.model).has_compiled_steps
@@ -208,8 +208,7 @@ def _decide(request: Request, exploration: Exploration, tabled: TabledSystem | N
         get_chances = _probability_query(request) if chances else None
         result = analyze_graph(exploration, result, bounds, get_chances)
 
-    warn_if_trivial(exploration)
-    return result
+    return mark_if_trivial(exploration, result)
 
 
 def _probability_query(request: Request) -> Callable[[RunGraph], Chances]:

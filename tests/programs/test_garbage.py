@@ -1,0 +1,102 @@
+"""What only a cycle keeps alive is finalized, or not yet. CPython's collector says which objects those are."""
+
+import gc
+from random import Random
+
+import pytest
+
+from tests.programs.one_process import Cases, functions
+from tests.random_cases import cases
+
+HEAD = """
+import collections, contextlib, contextvars, fcntl, functools, logging, socket, threading, time, types
+def wait(): time.sleep(1)
+ended = []
+class Guard:
+    def __init__(self, name): self.name, self.cycle = name, self
+    def __del__(self): ended.append(self.name)
+class Slow(Guard):
+    def __del__(self):
+        wait()
+        ended.append(self.name)
+def holding(value): yield value
+def local(value):
+    place = threading.local()
+    place.value = value
+    return place
+def drop(value):
+    cycle = [value]
+    cycle.append(cycle)
+"""
+HOLDERS = [
+    "[{}]",
+    "dict(a=({},))",
+    "collections.deque([{}])",
+    "functools.partial(print, {})",
+    "(lambda value: lambda: value)({})",
+    "holding({})",
+    "iter([{}])",
+    "ValueError({})",
+    "types.SimpleNamespace(a={})",
+    "type('Holder', (), dict(a={}))",
+    "local({})",
+]
+PLACES = [
+    "kept{k} = {value}",
+    "globals()['g{k}'] = {value}",
+    "logging.getLogger('garbage').kept{k} = {value}",
+    "variable{k} = contextvars.ContextVar('v{k}'); variable{k}.set({value})",
+    "drop({value})",
+    "drop({value})",
+]
+WAITS = [
+    "wait()",
+    "[Guard(9), wait()]",
+    "with contextlib.nullcontext(Guard(9)): wait()",
+    "for _ in {0: Guard(9)}: wait()",
+]
+
+
+def random_body(seed):
+    random = Random(seed)
+    lines = []
+    for k in range(4):
+        value = random.choice(HOLDERS).format(random.choice(HOLDERS).format(f"Guard({k})"))
+        lines.append(random.choice(PLACES).format(k=k, value=value))
+    return "\n".join([*lines, random.choice(WAITS), "return sorted(ended)"])
+
+
+def collected_by_python(body):
+    names = {}
+    exec(HEAD + functions([body]), names)
+    names["wait"] = gc.collect
+    return repr(names["case_1"]())
+
+
+def test_the_garbage_is_that_of_python(tmp_path):
+    bodies = list(map(random_body, range(cases(24))))
+    expected = list(map(collected_by_python, bodies))
+    assert len(set(expected)) > 2
+    programs = Cases(tmp_path, HEAD + functions(bodies))
+    for number, (body, collected) in enumerate(zip(bodies, expected, strict=True), 1):
+        assert programs.outcomes(number) == {"[]", collected}, body
+
+
+EFFECTS = {
+    "Guard(1); wait(); first = len(ended); wait(); return first, len(ended)": {"(0, 0)", "(0, 1)", "(1, 1)"},
+    "Slow(1); time.sleep(2); return ended[:]": {"[]", "[1]"},
+    "a, b = socket.socketpair(); drop(a); del a; b.settimeout(1)\n"
+    "with contextlib.suppress(TimeoutError): return b.recv(1)": {"None", "b''"},
+    "a = open('lock', 'w'); fcntl.flock(a, fcntl.LOCK_EX); drop(a); del a; wait()\n"
+    "with contextlib.suppress(OSError): return not fcntl.flock(open('lock'), fcntl.LOCK_EX | fcntl.LOCK_NB)": {
+        "None",
+        "True",
+    },
+    "while True: drop(socket.socket().close()); Guard(1); wait(); ended.clear()": set(),
+}
+
+
+@pytest.mark.sample(2)
+@pytest.mark.parametrize("body", EFFECTS, ids=["later", "waiting", "socket", "file", "finite"])
+def test_a_finalizer_has_its_effect_or_not_yet(tmp_path, body):
+    assert Cases(tmp_path, HEAD + functions([body])).outcomes(1) == EFFECTS[body]
