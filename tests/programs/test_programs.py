@@ -228,7 +228,8 @@ def test_what_is_not_virtual_is_refused_with_its_line(tmp_path, main, problem):
 def test_files_are_virtual(tmp_path):
     (tmp_path / "real").write_text("")
     main = f"import os\nopen({str(tmp_path / 'new')!r}, 'w').write('x')\nself.result = os.listdir({str(tmp_path)!r})"
-    assert results_of(behavior_of(write_program(tmp_path, main), n=1)) == [["new", "node.py", "real"]]
+    names = ["new", "node.py", "real"]
+    assert results_of(behavior_of(write_program(tmp_path, main), n=1)) == [names, names[::-1]]
     assert not (tmp_path / "new").exists()
 
 
