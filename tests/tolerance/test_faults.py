@@ -150,7 +150,6 @@ def test_ctrl_c_prints_the_open_rows_and_leaves_no_process() -> None:
         ("bully --seconds -1", "--seconds takes a number"),
         ("bully --suite table.json", "ends in .toml"),
         ("bully --suite old.toml", "old.toml exists"),
-        ("bully --suite new.toml --property uniqueness", "--property does not work with --suite"),
         ("bully --report no/page.html", "cannot be written"),
     ],
 )

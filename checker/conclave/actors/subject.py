@@ -97,6 +97,14 @@ class ActorSubject(Subject):
     def for_page(self, properties: Sequence[str], call: EngineCall) -> Model:
         return checking.tabulate_all_steps(self, properties, call)
 
+    def fresh(self) -> Model:
+        model = self.model
+        return origin_of(type(model)).root(**{name: model.parameters[name] for name in model.__given__})
+
+    def confirm(self, trace: Trace) -> None:
+        if not self.has_live_runs:
+            replay.confirm(trace)
+
     @classmethod
     def served_class(cls, model: type[Model], name: str) -> type:
         return origin_of(model).actor_class

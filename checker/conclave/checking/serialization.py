@@ -33,15 +33,17 @@ def from_bytes(data: bytes, make_model: Callable[[], Model]) -> Any:
     return _Reader(io.BytesIO(data), make_model).load()
 
 
-_ModelKey = tuple[tuple[tuple[str, int], ...], tuple[str, ...]]
-"""A model's enlarged sizes, and the variables in which it ignores the counters of permanently crashed nodes."""
+_ModelKey = tuple[int | None, tuple[tuple[str, int], ...], tuple[str, ...]]
+"""A model's n, its enlarged sizes, and the variables in which it ignores the counters of crashed nodes."""
 
 
 class _Writer(pickle.Pickler):
     def persistent_id(self, obj: Any) -> _ModelKey | None:
         if not isinstance(obj, Model):
             return None
-        return tuple(size_overrides(obj).items()), tuple(part.name for part in obj.counting if part.ignores_dead)
+        dead = tuple(part.name for part in obj.counting if part.ignores_dead)
+        n = obj.parameters.get("n")
+        return n if type(n) is int else None, tuple(size_overrides(obj).items()), dead
 
     def reducer_override(self, obj: Any) -> Any:
         if isinstance(obj, Position):
@@ -58,13 +60,17 @@ class _Writer(pickle.Pickler):
 class _Reader(pickle.Unpickler):
     def __init__(self, source: io.BytesIO, make_model: Callable[[], Model]) -> None:
         super().__init__(source)
-        self._model_for = cache(lambda sizes, dead: ignoring_dead_counters(_with_sizes(make_model(), sizes), dead))
+        self._model_for = cache(
+            lambda n, sizes, dead: ignoring_dead_counters(_with_sizes(make_model(), n, sizes), dead)
+        )
 
     def persistent_load(self, key: _ModelKey) -> Model:
         return self._model_for(*key)
 
 
-def _with_sizes(model: Model, sizes: tuple[tuple[str, int], ...]) -> Model:
+def _with_sizes(model: Model, n: int | None, sizes: tuple[tuple[str, int], ...]) -> Model:
+    if n is not None and n != model.parameters["n"]:  # a counterexample to a claim about every n
+        model = type(model)(**{**model.parameters, "n": n})
     if dict(sizes) == size_overrides(model):
         return model
     return resized(model, dict(sizes))

@@ -143,6 +143,7 @@ def _suite_options(args: argparse.Namespace, processes: int, configurations: int
         # The budget is wall-clock time, and several configurations are checked at once.
         seconds=parse_duration(args.budget, "--budget") * processes / configurations,
         cluster=args.cluster,
+        is_recording=args.record,
     )
 
 
@@ -162,6 +163,7 @@ def _report_changes_first(checks: Iterator[SuiteResult], previous: PreviousCheck
 
 def _select_configurations(args: argparse.Namespace) -> tuple[list[Configuration], int]:
     """Return the configurations to check and the number of large ones skipped. Raise ``UsageError`` if none is left."""
+    from conclave.suites.check_suites import selected_properties
     from conclave.suites.suite import read_suite, select_suites
 
     configurations: list[Configuration] = []
@@ -169,6 +171,8 @@ def _select_configurations(args: argparse.Namespace) -> tuple[list[Configuration
     for file in select_suites(args.suites):
         for config in read_suite(file).configurations:
             if args.only and args.only.lower() not in f"{config.model} {config.name}".lower():
+                continue
+            if args.property and not selected_properties(config, args.property):
                 continue
             if config.large and not args.large:
                 left_out += 1
@@ -181,6 +185,8 @@ def _select_configurations(args: argparse.Namespace) -> tuple[list[Configuration
             hint = " (see --large)"
         elif args.only:
             hint = f": the name of none contains {args.only!r}"
+        elif args.property:
+            hint = f": the key only of each leaves out {', '.join(args.property)}"
         raise UsageError(f"nothing to check: no configuration is chosen{hint}")
     return configurations, left_out
 
@@ -223,14 +229,15 @@ def _record(results: Sequence[SuiteResult], quiet: bool) -> bool:
     if not quiet:
         changes = describe_changes(results) or ["nothing" if skipped else "nothing: all is as recorded"]
         _print_list("recording:", changes)
-        title = "violations without a reason; the suite fails until you add because = { ... }:"
-        _print_list(title, unexplained(results))
         _print_list("not recorded, because they were not checked completely:", skipped)
 
     try:
         record(results)
     except OSError as problem:
         raise UsageError(f"what was found cannot be recorded: {problem}") from None
+    if not quiet:
+        title = 'violations without a reason; the suite fails until you fill in each "" of because, in these lines:'
+        _print_list(title, unexplained(results))
     return all(map(is_recordable, results))
 
 

@@ -127,8 +127,6 @@ def _check_suite_target(args: argparse.Namespace) -> None:
     if not is_writable(path):
         remedy = "name a file in a directory that exists, and that you can write to"
         raise UsageError(f"--suite {args.suite} cannot be written: {remedy}")
-    if args.property:
-        raise UsageError("--property does not work with --suite: a suite has all properties that the model claims")
 
 
 def _write_suite(name: str, table: FaultTable, question: Question) -> None:
@@ -136,14 +134,15 @@ def _write_suite(name: str, table: FaultTable, question: Question) -> None:
 
     missing = unrecorded(table)
     sys.stdout.flush()
-    if len(missing) == len(table.rows):
+    if not table.rows:
         print(f"conclave: {name} is not written: no search has ended; give more with --seconds", file=sys.stderr)
         return
 
     write_file(name, suite_text(table, question, Path(name)))
     print(f"wrote {name}; conclave check {name} checks it", file=sys.stderr)
     if missing:
-        print(f"left out, since their searches have not ended: {', '.join(missing)}", file=sys.stderr)
+        print(f"these searches have not ended, so other engines guard them: {', '.join(missing)}", file=sys.stderr)
+        print(f"record their results first: conclave check {name} --record", file=sys.stderr)
 
 
 def table_as_dict(model: str, table: FaultTable) -> dict[str, Any]:

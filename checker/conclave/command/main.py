@@ -66,6 +66,7 @@ _MODULES = {
     "list": "list_models",
     "new": "new",
     "check": "check",
+    "replay": "replay",
     "diff": "diff",
     "mutate": "mutate",
     "serve": "serve",

@@ -6,6 +6,7 @@ import shlex
 import sys
 from collections.abc import Callable, Collection
 from dataclasses import replace
+from pathlib import Path
 from typing import Any
 
 from conclave.base.deadline import Deadline, GaveUp, time_limit
@@ -15,7 +16,7 @@ from conclave.checking.run_engine import run_engine
 from conclave.command.common import EXIT_FAILED, EXIT_OK, Subcommands, add_configuration, add_verbose
 from conclave.command.since_last import PreviousCheck, summarize
 from conclave.command.watch import add_watch
-from conclave.command.write_reports import add_outputs, announce_report, check_targets, write_run
+from conclave.command.write_reports import add_outputs, announce_report, check_targets, write_file, write_run
 from conclave.language.classes.marks import MEASURE, marked_names
 from conclave.language.formulas.formula import is_ltl
 from conclave.language.lemmas import has_dedicated_lemma, lemmas_for
@@ -62,6 +63,7 @@ def add_to(commands: Subcommands) -> None:
     command.add_argument(
         "--debug", action="store_true", help="for an Actor: replay the first counterexample under Python's debugger"
     )
+    command.add_argument("--save", metavar="FILE.json", help="save the first counterexample, for conclave replay")
     add_verbose(command)
     add_watch(command)
     add_outputs(command, "of_run")
@@ -154,6 +156,8 @@ def run(args: argparse.Namespace) -> int:
     PreviousCheck(args.last).report_changes({result.title: summarize(result)})
     try:
         write_run(args, result)
+        if args.save:
+            _save(result, args.save)
     finally:  # print the result even if a report cannot be written
         _print(args, result, display.printed)
     announce_report(args)
@@ -176,6 +180,18 @@ def _simplified(args: argparse.Namespace, result: Run, printed: Collection[str],
 
     _, shown = counterexamples(result, everything=False, printed=printed)
     return simplify_traces(result, [verdict.property for verdict in shown], deadline)
+
+
+def _save(result: Run, file: str) -> None:
+    from conclave.checking.saved.saved_run import has_counterexample, save
+    from conclave.command.show import counterexamples
+
+    _, shown = counterexamples(result, everything=False, printed=())
+    if shown and has_counterexample(shown[0]):
+        write_file(file, save(result, shown[0]).text(Path(file).parent))
+        print(f"saved the counterexample to {shown[0].property}: conclave replay {shlex.quote(file)}", file=sys.stderr)
+    else:
+        print(f"conclave: no counterexample to write into {file}", file=sys.stderr)
 
 
 def _debug(result: Run, debugger: Callable[[Trace], None]) -> None:

@@ -9,15 +9,19 @@ from textwrap import fill, indent
 from typing import Any
 
 from conclave.base.numerals import format_count, plural
+from conclave.checking.saved.saved_run import has_counterexample
+from conclave.checking.verdicts.simplification import simplify_traces
 from conclave.command.as_json import run_as_dict, verdict_as_dict
-from conclave.command.show import mark, warning_text
+from conclave.command.show import mark, violations_text, warning_text
 from conclave.command.terminal import colorize
 from conclave.language.diagnostics.warnings import ModelWarning, sorted_warnings
-from conclave.runs.engine_names import EXPLORER
+from conclave.language.parameter_text import title_of
+from conclave.runs.engine_names import AUTO, EXPLORER, REPLAY
 from conclave.runs.verdict import Outcome, Run, Verdict
 from conclave.suites.compare import A_REASON, SuiteResult
 from conclave.suites.comparison_files import ComparisonResult
-from conclave.suites.suite import Configuration, suite_files
+from conclave.suites.evidence import is_unrefuted
+from conclave.suites.suite import NO_VIOLATION_FOUND, Configuration, suite_files
 
 _SIGNS = {"less": "<", "equal": "=", "more": ">", "unknown": "?"}
 
@@ -49,8 +53,9 @@ class SuiteTable:
         if not is_new:  # recorded changes are listed at the end
             for difference in checked.differences:
                 print(f"       {colorize('differs', Outcome.VIOLATED)}: {difference}")
-        if checked.note and not self._is_recording:
-            print(fill(f"note: {checked.note}", 120, initial_indent=" " * 7, subsequent_indent=" " * 9))
+            _show_new_counterexample(checked)
+        for note in filter(None, [*checked.remarks, "" if self._is_recording else checked.note]):
+            print(fill(f"note: {note}", 120, initial_indent=" " * 7, subsequent_indent=" " * 9, break_on_hyphens=False))
 
         for warning in checked.warnings:
             shown = warning
@@ -100,8 +105,10 @@ class SuiteTable:
         for result in failed:
             print(f"  {result.configuration.suite.stem}: {result.configuration.name}")
             if result.run is not None:
-                print(f"      conclave run {result.run.title}")
+                print(f"      conclave run {result.run.title}{_run_options(result.configuration)}")
 
+        if any(r.configuration.engine != EXPLORER and _has_new_unknown(r) for r in failed):
+            print("To leave out a property that stays unknown, name the others in the suite: only = [...]")
         for correction in dict.fromkeys(fix for r in failed for fix in r.corrections):
             print(fill(f"note: {correction}", 120, subsequent_indent="  "))
 
@@ -110,6 +117,38 @@ class SuiteTable:
         paths = [shlex.quote(str(suite)) for suite in sorted(recordable - {*suite_files()})]
         if paths and not self._is_recording:
             print(f"If the new results are right, record them: conclave check {' '.join(paths)} --record")
+
+
+def _show_new_counterexample(checked: SuiteResult) -> None:
+    """Show the first one, unless the explorer has found it: ``conclave run`` repeats that."""
+    config = checked.configuration
+    result = checked.run
+    if result is None:
+        return
+    for verdict in filter(has_counterexample, result.verdicts):
+        is_repeated = config.engine == EXPLORER and verdict.engine != REPLAY
+        if verdict.outcome is not config.expected(verdict.property) and not is_repeated:
+            assert verdict.trace is not None
+            model = result.model if verdict.beyond else verdict.trace.model
+            shown = simplify_traces(replace(result, model=model, verdicts=(verdict,)), explain=())
+            print(indent(f"\n{title_of(result.name, model)}\n{violations_text(shown.verdicts)}\n", " " * 7))
+            return
+
+
+def _has_new_unknown(checked: SuiteResult) -> bool:
+    verdicts = () if checked.run is None or checked.interrupted else checked.run.verdicts
+    return not checked.configuration.only and any(not v.is_final and not is_unrefuted(v) for v in verdicts)
+
+
+def _run_options(config: Configuration) -> str:
+    words = []
+    if config.engine not in (EXPLORER, AUTO):
+        words += ["--engine", config.engine]
+        for name, value in config.options.items():
+            if value is not False:
+                words += [f"--{name.replace('_', '-')}", *(() if value is True else [str(value)])]
+    words += [word for name in config.only for word in ("--property", name)]
+    return f" {shlex.join(words)}".rstrip()
 
 
 def _show_totals(results: Sequence[SuiteResult], seconds: float) -> None:
@@ -130,7 +169,9 @@ def _show_totals(results: Sequence[SuiteResult], seconds: float) -> None:
 def _can_be_recorded(checked: SuiteResult) -> bool:
     """Return whether ``--record`` would change an expectation. It cannot supply the reason for a violation."""
     is_new = any(difference.expected != A_REASON for difference in checked.differences)
-    return is_new and checked.run is not None and checked.run.figures is not None
+    if checked.run is not None and checked.run.figures is None:
+        return is_new and not any(difference.is_permanent for difference in checked.differences)
+    return is_new and checked.run is not None
 
 
 def _result_text(checked: SuiteResult) -> str:
@@ -142,18 +183,24 @@ def _result_text(checked: SuiteResult) -> str:
         noun = "state " if result.figures.states == 1 else "states"  # padded, to keep the columns aligned
         took = "as before" if checked.is_cached else f"{result.figures.total:.2f} s"
         size = f"{format_count(result.figures.states):>11} {noun} {took:>9}  "
+    elif result.verdicts:
+        names = ", ".join(dict.fromkeys(verdict.engine for verdict in result.verdicts))
+        took = "as before" if checked.is_cached else f"{checked.seconds:.2f} s"
+        size = f"{names:>18} {took:>9}  "
     return size + _verdict_summary(checked, result)
 
 
 def _verdict_summary(checked: SuiteResult, result: Run) -> str:
     """Count the properties that hold, list expected violations with their lengths, and name all others."""
     holding = [verdict for verdict in result.verdicts if verdict.outcome is Outcome.HOLDS]
-    failing = [verdict for verdict in result.verdicts if verdict.outcome is not Outcome.HOLDS]
+    failing = [v for v in result.verdicts if v.outcome is not Outcome.HOLDS and not is_unrefuted(v)]
     expected = [v for v in failing if checked.configuration.expected(v.property) is v.outcome]
 
     parts = []
     if holding:
         parts.append(f"{colorize(Outcome.HOLDS.sign, Outcome.HOLDS)} {len(holding)}{_qualifiers(holding)}")
+    if unrefuted := sum(map(is_unrefuted, result.verdicts)):
+        parts.append(f"{mark(Outcome.UNKNOWN)} {unrefuted} ({NO_VIOLATION_FOUND})")
     if expected:
         names = ", ".join(map(_name_and_length, expected))
         parts.append(f"{colorize(expected[0].outcome.sign, expected[0].outcome)} as expected: {names}")
@@ -273,8 +320,6 @@ def _cross_check_as_dict(verdict: Verdict) -> dict[str, Any]:
 
 
 def result_as_dict(checked: SuiteResult) -> dict[str, Any]:
-    from conclave.checking.verdicts.simplification import simplify_traces
-
     data: dict[str, Any] = {
         "suite": checked.configuration.suite.stem,
         "configuration": checked.configuration.name,
@@ -283,6 +328,9 @@ def result_as_dict(checked: SuiteResult) -> dict[str, Any]:
         "differences": [str(difference) for difference in checked.differences],
         "expect": {name: outcome.value for name, outcome in checked.configuration.expect.items()},
     }
+    data["expect"] |= dict.fromkeys(checked.configuration.unrefuted, NO_VIOLATION_FOUND)
+    if checked.remarks:
+        data["remarks"] = list(checked.remarks)
     if checked.mistake:
         data["mistake"] = checked.mistake
     if checked.cross_checks:

@@ -14,7 +14,7 @@ from typing import Any, TypeVar
 import numpy as np
 
 from conclave.base.cores import usable_cores
-from conclave.base.deadline import Deadline, GaveUp, NoProcessor, time_limit
+from conclave.base.deadline import Cause, Deadline, GaveUp, NoProcessor, time_limit
 from conclave.base.errors import ModelMistake, UsageError
 from conclave.base.ray_cluster import RayCluster, open_cluster
 from conclave.base.sent_files import local_path
@@ -30,10 +30,13 @@ from conclave.comparing.observations import packed_states
 from conclave.language.model import Model
 from conclave.language.parameter_text import instantiate, parameters_from_table
 from conclave.liveness.run_graph import RunGraph
+from conclave.runs.engine_names import EXPLORER
+from conclave.runs.memory_limit import default_memory
 from conclave.runs.request import Request
-from conclave.runs.verdict import Outcome
+from conclave.runs.verdict import Outcome, Run
 from conclave.search.exploration import explore
 from conclave.suites.compare import compare, dead_rules
+from conclave.suites.deciding import decide
 from conclave.suites.suite import Configuration
 
 R = TypeVar("R")
@@ -154,12 +157,14 @@ def baseline_from_suite(configuration: Configuration) -> Baseline:
     """Return the baseline of a suite's configuration. Raise ``UsageError`` if the original does not match it."""
     model = find_model(configuration.model)
     config = replace(configuration, bounds=None)
-    checked = compare(config, run_engine(_request(model, config)))
+    checked = compare(config, _check(model, config, Deadline()))
     if not checked.as_expected:
         place = f"{configuration.suite.name}: {configuration.name}"
         remedy = "fix this first: mutants are detected by comparing with the expected results"
         raise UsageError(f"{place}: {checked.differences[0]}; {remedy}")
-    return Baseline(config, fingerprint(_request(model, config)))
+    # Other engines, and saved runs, may go beyond the graph that fits into memory.
+    is_graph_enough = config.engine == EXPLORER and not config.replay
+    return Baseline(config, fingerprint(_request(model, config)) if is_graph_enough else "")
 
 
 def baseline_from_original(name: str, parameters: Mapping[str, Any], is_new: bool) -> Baseline:
@@ -223,10 +228,12 @@ def _classify(
             continue
 
         different.append(base.configuration)
-        result = run_engine(_request(model, base.configuration, deadline))
+        result = _check(model, base.configuration, deadline)
         deadline.check_time()
         differences = compare(base.configuration, result).differences
         decided = {verdict.property for verdict in result.verdicts if verdict.outcome is not Outcome.UNKNOWN}
+        if base.configuration.engine != EXPLORER:  # a proof that is lost fails the suite, too
+            decided |= {verdict.property for verdict in result.verdicts if verdict.cause is Cause.INCONCLUSIVE}
         failure = next((str(mismatch) for mismatch in differences if mismatch.subject in decided), "")
         if failure:
             if not base.is_new:
@@ -263,6 +270,18 @@ def _describe(diff: BehaviorDifference) -> str:
     assert witness is not None
     when = f"in step {len(witness.trace)}" if len(witness.trace) else "at first"
     return f"{side}, {when}: {witness.last}"
+
+
+def _check(model: type[Model], configuration: Configuration, deadline: Deadline) -> Run:
+    """Check a version of the model as ``conclave check`` does."""
+    request = _request(model, configuration, deadline)
+    request = replace(request, properties=configuration.only, is_bounded=bool(configuration.bounded))
+    if configuration.engine != EXPLORER:
+        request = replace(request, memory=default_memory() // usable_cores())
+    elif configuration.only:
+        request = replace(request, options={"exhaustive": True})
+    result, _ = decide(request, configuration)
+    return result
 
 
 def _request(model: type[Model], configuration: Configuration, deadline: Deadline | None = None) -> Request:

@@ -3,12 +3,12 @@
 from __future__ import annotations
 
 import math
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import contextmanager, suppress
 from copy import deepcopy
 from dataclasses import replace
 from functools import partial
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Any, TypeVar
 
 from conclave.actors.actor import Actor
 from conclave.actors.binder import Binder
@@ -39,6 +39,7 @@ from conclave.programs.live.simulation import warmed_up
 from conclave.programs.model import ProgramSystem
 from conclave.programs.network_scope import shared_port_notes
 from conclave.programs.remarks import corrections_since, with_remarks
+from conclave.programs.replaying import replay_tuned
 from conclave.programs.servers.parties import missing_servers
 from conclave.programs.swallowed import remedy_for
 from conclave.programs.timeline.entries import timeline_of
@@ -53,6 +54,8 @@ if TYPE_CHECKING:
     from conclave.runs.timeline import Timeline
     from conclave.runs.trace import Trace
     from conclave.runs.verdict import Run
+
+T = TypeVar("T")
 
 _SPECULATIVE_MOVES = 1000
 """The steps of programs that reordering or explaining a live run may take."""
@@ -152,6 +155,12 @@ class ProgramSubject(ActorSubject):
             yield
         except (Retuned, ModelMistake):
             vars(world).update(tuning)
+
+    def replay_setup(self) -> dict[str, Any]:
+        return {"is_live": self.has_live_runs, **self.model._constants.world.tuning()}
+
+    def replaying(self, setup: Mapping[str, Any], attempt: Callable[[Model, int], T]) -> T:
+        return replay_tuned(self.model if setup.get("is_live") else self.for_search(), setup, attempt)
 
     def timeline(self, trace: Trace, everything: bool = False) -> Timeline:
         return timeline_of(trace, everything)

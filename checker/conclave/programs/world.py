@@ -207,3 +207,24 @@ class World:
     def is_unanswered(self, protocol: str, port: int) -> bool:
         """Return whether a program has looked for a port that no process ever binds."""
         return (protocol, port) in self._looked_up and not self._binders[protocol, port]
+
+    def tuning(self) -> dict[str, Any]:
+        """Return, for JSON, what gives the steps of a run their meaning. Other runs may have shown it."""
+        return {
+            "tick": self._divisor,
+            "last_tick": self.horizon - 1,
+            "memory": self.memory,
+            "is_absolute": self.is_absolute,
+            "has_followers": self.has_followers,
+            "features": sorted(self.features),
+        }
+
+    def tune(self, tuning: Mapping[str, Any]) -> None:
+        """Add the ``tuning`` of another world."""
+        self._divisor = self._given_tick or math.gcd(self._divisor, tuning["tick"])
+        self._extended_tick = max(self._extended_tick, int(tuning["last_tick"]))
+        self.memory = max(self.memory, int(tuning["memory"]))
+        self.is_absolute |= bool(tuning["is_absolute"])
+        self.has_followers |= bool(tuning["has_followers"])
+        self.features.update(tuning["features"])
+        self.version += 1

@@ -31,7 +31,7 @@ def difference_text(checked: SuiteResult) -> str:
     shown = [verdict for verdict in checked.run.verdicts if verdict.property in differing and verdict.trace is not None]
     explained = simplify_traces(replace(checked.run, verdicts=tuple(shown)))
 
-    lines = "\n".join([explained.title, *map(str, checked.differences)])
+    lines = "\n".join([explained.title, *map(str, checked.differences), *checked.remarks])
     return "\n\n".join([lines, *_describe_verdicts(explained.verdicts)])
 
 

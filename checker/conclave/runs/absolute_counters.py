@@ -58,23 +58,32 @@ def with_absolute_counters(trace: Trace) -> Trace:
 
 def normalized_step_names(model: Model, trace: Trace) -> list[str]:
     """Return the step names that a run with absolute counters has in the normalizing ``model``."""
+    return [str(step) for step in normalized_steps(model, trace)]
+
+
+def normalized_steps(model: Model, trace: Trace) -> list[Step]:
+    """Return the steps that a run with absolute counters has in ``model``, up to the first that it cuts off."""
     if not model.counting:
-        return trace.names
+        return [step.step for step in trace]
 
     interpreter = Interpreter(model)
     state = trace.initial
-    names = list[str]()
+    steps = list[Step]()
     for step in trace:
         model.load(step.before)
         minima = counter_minima(model)
-        normalized = next(
-            candidate for candidate in interpreter.steps(state) if shift_step(candidate, minima) == step.step
-        )
-        names.append(str(normalized))
+        # The types of the arguments may be those of the model with absolute counters.
+        values = [argument.value for argument in step.step.arguments]
+        candidates = interpreter.steps(state, [rule for rule in model.rules if rule.name == step.step.rule])
+        normalized = next(c for c in candidates if [a.value for a in shift_step(c, minima).arguments] == values)
         outcome = interpreter.perform(state, normalized)
-        if outcome is not None and outcome.state is not None:
-            state = outcome.state
-    return names
+        if outcome is None:
+            break
+        steps.append(normalized)
+        if outcome.state is None:
+            break
+        state = outcome.state
+    return steps
 
 
 def loop_growth(trace: Trace) -> dict[str, int]:

@@ -8,9 +8,9 @@ from __future__ import annotations
 
 import math
 from abc import ABC, abstractmethod
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from contextlib import AbstractContextManager, nullcontext
-from typing import TYPE_CHECKING, ClassVar, NamedTuple
+from typing import TYPE_CHECKING, Any, ClassVar, NamedTuple, TypeVar
 
 from conclave.base.errors import UsageError
 from conclave.language.classes.declarations import SUBJECT
@@ -27,6 +27,8 @@ if TYPE_CHECKING:
     from conclave.runs.timeline import Timeline
     from conclave.runs.trace import Trace, TraceStep
     from conclave.runs.verdict import Run
+
+T = TypeVar("T")
 
 EngineCall = Callable[["Request", str], "Run"]
 """Runs the engine of this name, and enlarges open sizes until they suffice."""
@@ -115,6 +117,23 @@ class Subject(ABC):
     @abstractmethod
     def for_page(self, properties: Sequence[str], call: EngineCall) -> Model:
         """Return the model in a form whose steps and ``properties`` a page can compute without Python."""
+
+    def fresh(self) -> Model:
+        """Return the same configuration without anything that a check has left in it."""
+        return self.model
+
+    # Saved runs
+
+    def replay_setup(self) -> dict[str, Any]:
+        """Return, for JSON, what the steps of a run depend on apart from the parameters."""
+        return {}
+
+    def replaying(self, setup: Mapping[str, Any], attempt: Callable[[Model, int], T]) -> T:
+        """Call ``attempt`` with a model that fits ``setup``, and the number of its ticks in one tick of the run."""
+        return attempt(self.model, 1)
+
+    def confirm(self, trace: Trace) -> None:  # noqa: B027
+        """Raise ``ModelMistake`` if the author's code does not take the steps that the interpreter has looked up."""
 
     # Source code
 

@@ -22,6 +22,7 @@ from conclave.language.properties import Property, TemporalProperty
 from conclave.runs.coverage import UnreachedLines, coverage_note
 from conclave.runs.display_hooks import render_picture
 from conclave.runs.election_properties import normalize_property_name
+from conclave.runs.engine_names import REPLAY
 from conclave.runs.limits import Limit
 from conclave.runs.outage import Outage
 from conclave.runs.scope_text import Extent, Method, describe_scope
@@ -399,7 +400,7 @@ class Run:
 
     @property
     def in_other_instances(self) -> dict[str, Model]:
-        """The model of each property whose counterexample has other nodes or sizes, or is a live run."""
+        """The model of each property whose counterexample has other nodes or sizes, or is a live or saved run."""
         return {v.property: v.trace.model for v in self.verdicts if v.trace is not None and self._is_elsewhere(v)}
 
     def _is_elsewhere(self, verdict: Verdict) -> bool:
@@ -407,6 +408,8 @@ class Run:
         if model is self.model:
             return False
         if model.parameters.get("n") != self.model.parameters.get("n") or not subject_of(model).can_share_traces:
+            return True
+        if verdict.engine == REPLAY and not verdict.beyond:
             return True
         has_own_sizes = subject_of(model).has_compiled_steps and not verdict.beyond
         return has_own_sizes and size_overrides(model) != size_overrides(self.model)

@@ -13,18 +13,21 @@ from conclave.base.worker import WorkerKilled
 from conclave.base.worker_pool import WorkerPool
 from conclave.checking.cross_check import run_cross_checks
 from conclave.checking.loading.find_model import files_read, find_model
-from conclave.checking.run_engine import run_engine
 from conclave.checking.serialization import from_bytes, to_bytes
 from conclave.language.diagnostics.warnings import ModelWarning, warn
 from conclave.language.faults.links import NoEffect
 from conclave.language.model import Model
 from conclave.language.parameter_text import instantiate, parameters_from_table
-from conclave.runs.engine_names import EXPLORER
+from conclave.language.properties import NO_MODEL_ERROR
+from conclave.runs.election_properties import normalize_property_name
+from conclave.runs.engine_names import AUTO, EVERY_N, EXPLORER
 from conclave.runs.property_selection import select_properties
 from conclave.runs.request import Request
 from conclave.runs.subject import subject_class
 from conclave.runs.verdict import Run
 from conclave.suites.compare import SuiteResult, add_cross_checks, compare, depends_on_horizon
+from conclave.suites.deciding import decide
+from conclave.suites.saved_runs import runs_to_record
 from conclave.suites.suite import UNTIL, Configuration
 
 _KILLED = "its process was killed, by the system if memory was short: give less with --memory"
@@ -47,15 +50,18 @@ class SuiteOptions:
     engines: tuple[str, ...] = ()
     seconds: float = 0.0
     cluster: str = ""
+    is_recording: bool = False
 
 
 def check_one(configuration: Configuration, options: SuiteOptions) -> SuiteResult:
     """Check one configuration against its expectations. Usage errors and invalid models become part of the result."""
     try:
+        model = bound_model(configuration)
+        _require_only(configuration, model)
         request = Request(
-            bound_model(configuration),
+            model,
             configuration.model,
-            options.properties,
+            selected_properties(configuration, options.properties),
             options.memory,
             threads=options.threads,
             options={
@@ -64,23 +70,49 @@ def check_one(configuration: Configuration, options: SuiteOptions) -> SuiteResul
                 "until": (configuration.chances or {}).get(UNTIL, ""),
                 "exhaustive": True,
             },
-            has_company=True,
+            has_company=configuration.engine == EXPLORER or options.threads == 1,
             is_bounded=bool(configuration.bounded),
         )
 
-        engine = configuration.engine
-        result = _run(request if engine == EXPLORER else replace(request, options={}), configuration)
+        result, remarks = _run(request, configuration, options.is_recording)
         checked = compare(configuration, result, options.properties)
+        checked = replace(checked, remarks=tuple(remarks), seconds=request.deadline.elapsed)
+        if options.is_recording and not checked.interrupted:
+            checked = replace(checked, new_runs=runs_to_record(request, configuration, result))
         if checked.differences and not checked.interrupted and _was_recorded_within_bounds(configuration, result):
             checked = _excuse_if_true_within_bounds(checked, result, options)
-        if not options.engines or checked.interrupted:
+        if not options.engines or checked.interrupted or configuration.engine == EVERY_N:
             return checked
         return add_cross_checks(checked, *run_cross_checks(result, options.engines, options.seconds, options.memory))
     except (UsageError, ModelMistake) as mistake:
         return SuiteResult(configuration, None, (), str(mistake), position=getattr(mistake, "position", None))
 
 
+def selected_properties(configuration: Configuration, names: Sequence[str]) -> tuple[str, ...]:
+    """Return the properties that both ``only`` and the command line allow. Each allows all if it names none."""
+    if not names or not configuration.only:
+        return configuration.only or tuple(names)
+    return tuple(name for name in map(normalize_property_name, names) if name in configuration.only)
+
+
+def _require_only(configuration: Configuration, model: Model) -> None:
+    """Raise ``UsageError`` if ``only`` names an unknown property, or omits one that has an expectation."""
+    if not configuration.only:
+        return
+    try:
+        select_properties(model, configuration.only)
+    except UsageError as mistake:
+        raise UsageError(f"{configuration.place_of('only')}: {mistake}") from None
+
+    known = {*configuration.only, *configuration.properties, NO_MODEL_ERROR.name}
+    if omitted := ", ".join(sorted(configuration.expect.keys() - known)):
+        remedy = "add it to only, or remove it from expect"
+        raise UsageError(f"{configuration.place_of('expect')}: {omitted} is not checked; {remedy}")
+
+
 def _was_recorded_within_bounds(configuration: Configuration, result: Run) -> bool:
+    if configuration.limits is not None or configuration.only or configuration.replay:  # no such version had these
+        return False
     is_recorded = bool(configuration.sizes or configuration.properties)
     return is_recorded and configuration.bounded is None and depends_on_horizon(configuration, result)
 
@@ -103,10 +135,10 @@ def _position(configuration: Configuration) -> Position:
     return Position(str(configuration.suite.resolve()), configuration.line, 1)
 
 
-def _run(request: Request, configuration: Configuration) -> Run:
+def _run(request: Request, configuration: Configuration, is_recording: bool) -> tuple[Run, list[str]]:
     """Only a search shows that a fault of programs never happens. A recorded configuration goes on without it."""
     try:
-        return run_engine(request, configuration.engine)
+        return decide(request, configuration, is_recording)
     except NoEffect as refusal:
         if not configuration.sizes or refusal.parameter not in configuration.parameters:
             raise
@@ -114,7 +146,7 @@ def _run(request: Request, configuration: Configuration) -> Run:
         reduced = replace(configuration, parameters=parameters)
         model = bound_model(reduced)
         warn(model, _ignored(refusal, configuration))
-        return _run(replace(request, model=model), reduced)
+        return _run(replace(request, model=model), reduced, is_recording)
 
 
 def _ignored(refusal: NoEffect, configuration: Configuration) -> ModelWarning:
@@ -174,7 +206,8 @@ def check_all(
     count = min(processes or usable_cores(), len(configurations))
     if count <= 1:
         for number, config in enumerate(configurations, 1):
-            checked = check_one(config, options)
+            has_all_cores = len(configurations) == 1 and config.engine != EXPLORER
+            checked = check_one(config, replace(options, threads=None) if has_all_cores else options)
             yield checked
             if number < len(configurations) and checked.interrupted:
                 raise KeyboardInterrupt
@@ -190,7 +223,7 @@ def check_all(
                 if number in remote:
                     yield _received(config, pool.result(remote.index(number)))
                 else:
-                    yield check_one(config, shared)
+                    yield check_one(config, shared if remote else options)
             except WorkerKilled:
                 yield _check_alone(config, shared)
 
@@ -219,6 +252,8 @@ def _check_on_cluster(configurations: Sequence[Configuration], options: SuiteOpt
 
 def _can_delegate(configuration: Configuration) -> bool:
     """Load the model, which records its files, and return whether another process can check it."""
+    if configuration.engine == AUTO and not configuration.decided_by:  # its engines need all cores
+        return False
     try:
         return subject_class(find_model(configuration.model)).has_portable_states
     except ConclaveError:  # reported when the configuration is checked

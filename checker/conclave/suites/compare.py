@@ -1,7 +1,7 @@
 """Compares the result of a configuration with the expectations in its suite."""
 
 from collections.abc import Iterable, Iterator, Mapping, Sequence
-from dataclasses import dataclass, replace
+from dataclasses import dataclass, field, replace
 
 from conclave.base.errors import Position, UsageError
 from conclave.base.numerals import plural
@@ -10,10 +10,12 @@ from conclave.language.diagnostics.warnings import ModelWarning
 from conclave.language.properties import NO_MODEL_ERROR
 from conclave.runs.contradictions import contradictions
 from conclave.runs.election_properties import normalize_property_name, unclaimed_properties
+from conclave.runs.engine_names import EXPLORER, REPLAY
 from conclave.runs.subject import subject_class
 from conclave.runs.verdict import Bound, Outcome, Run, Verdict
+from conclave.suites.evidence import gained_limits, is_unrefuted
 from conclave.suites.false_alarms import describe_false_alarms, recorded_false_alarms
-from conclave.suites.suite import SIZES, UNTIL, Configuration, suite_files
+from conclave.suites.suite import NO_VIOLATION_FOUND, SIZES, UNTIL, Configuration, suite_files
 
 _LAST_MACHINE_WITHOUT_VACUITY = 3
 A_REASON = "a reason"
@@ -54,6 +56,11 @@ class SuiteResult:
     position: Position | None = None
     note: str = ""
     """Why differences were excused."""
+    remarks: tuple[str, ...] = ()
+    """What became of saved runs and recorded engines, if that is not as usual."""
+    new_runs: Mapping[str, str] = field(default_factory=dict)
+    """The files of counterexamples that recording adds, by their paths from the suite's folder."""
+    seconds: float = 0.0
 
     @property
     def as_expected(self) -> bool:
@@ -84,29 +91,40 @@ def compare(configuration: Configuration, result: Run, selected: Sequence[str] =
     Raise ``UsageError`` if the suite mentions a property or rule that the model does not have.
     """
     verdicts = {verdict.property: verdict for verdict in result.verdicts}
-    differences = [] if selected else [*_dropped_properties(configuration, result)]
+    is_unsearched = configuration.engine == EXPLORER and {v.engine for v in result.verdicts} == {REPLAY}
+    is_partial = bool(selected) or is_unsearched or result.interrupted
+    differences = [] if is_partial else [*_dropped_properties(configuration, result)]
 
     vacuous = {*configuration.vacuous} - {*result.left_out}  # a skipped property counts as vacuous
     named = {*configuration.expect, *configuration.because, *configuration.counterexamples, *vacuous}
-    if not selected:
+    if configuration.only:
+        named &= {*configuration.only}
+    if not is_partial:
         _require_known(configuration, kind="property", named=named, existing=verdicts, left_out=result.left_out)
     _require_known(
         configuration,
         kind="rule",
-        named=configuration.never,
+        named=() if is_unsearched else configuration.never,
         existing=[rule.name for rule in result.rules],
         left_out={},
     )
 
     unclaimed = unclaimed_properties(type(result.model))
     for name, verdict in verdicts.items():
-        if name in unclaimed and name not in configuration.expect:
+        if name in unclaimed and name not in (*configuration.expect, *configuration.only):
             continue  # checked only because it was named
         differences.extend(_verdict_mismatches(configuration, result, verdict))
 
     if result.figures is not None and result.figures.complete:
         differences.extend(_search_mismatches(configuration, result))
-    differences.extend(_cost_mismatches(configuration, result))
+    if not is_unsearched:
+        differences.extend(_cost_mismatches(configuration, result))
+
+    expects_error = configuration.expected(NO_MODEL_ERROR.name) is Outcome.MODEL_ERROR
+    if expects_error and not is_partial and NO_MODEL_ERROR.name not in verdicts:
+        differences.append(Mismatch(NO_MODEL_ERROR.name, Outcome.MODEL_ERROR.value, "none"))
+    if result.interrupted and not differences and configuration.engine != EXPLORER:
+        differences.append(Mismatch("the check", "to end", "that it was interrupted", is_permanent=True))
 
     alarms = recorded_false_alarms(configuration, result) if differences else {}
     if alarms and all(difference.is_size or difference.subject in alarms for difference in differences):
@@ -136,16 +154,26 @@ def _verdict_mismatches(configuration: Configuration, result: Run, verdict: Verd
     """Compare the outcome of one property and, if that is as expected, its details."""
     name = verdict.property
     expected = configuration.expected(name)
-    if verdict.outcome is not expected:
-        if verdict.outcome is Outcome.UNKNOWN:
-            yield Mismatch(name, expected.value, f"{verdict.outcome.value} ({verdict.reason})", is_permanent=True)
-        else:
-            yield Mismatch(name, expected.value, verdict.outcome.value)
+    wanted = NO_VIOLATION_FOUND if name in configuration.unrefuted else expected.value
+    if is_unrefuted(verdict):
+        if expected is not Outcome.UNKNOWN:
+            actual = f"neither a proof nor a counterexample ({verdict.reason})"
+            yield Mismatch(name, wanted, actual)
         return
+    if verdict.outcome.value != wanted:
+        if verdict.outcome is Outcome.UNKNOWN:
+            yield Mismatch(name, wanted, f"{verdict.outcome.value} ({verdict.reason})", is_permanent=True)
+        else:
+            yield Mismatch(name, wanted, verdict.outcome.value)
+        return
+
+    if gained := gained_limits(configuration, result, verdict):
+        yield Mismatch(name, "the recorded proof", f"a weaker one, which is limited to: {'; '.join(gained)}")
 
     # Recording leaves an empty reason for the user to fill in.
     if expected is not Outcome.HOLDS and configuration.because.get(name) == "":
-        remedy = f'none: say why in because = {{ {name.replace(" ", "_")} = "..." }}'
+        place = f"{configuration.suite}:{configuration.line_of('because')}"
+        remedy = f'none: say why in because, between the quotes of {name.replace(" ", "_")} = "" ({place})'
         yield Mismatch(name, A_REASON, remedy)
 
     length = configuration.counterexamples.get(name)
@@ -168,10 +196,11 @@ def checked_properties(result: Run) -> list[str]:
 def _dropped_properties(configuration: Configuration, result: Run) -> Iterator[Mismatch]:
     """Yield a mismatch for each recorded property that is no longer checked."""
     checked = {normalize_property_name(verdict.property) for verdict in result.verdicts}
-    for name in configuration.properties:
+    only = configuration.only
+    for name in dict.fromkeys([*configuration.properties, *only]):
         if name not in checked:
-            reason = result.left_out.get(name, "the model has no such property")
-            yield Mismatch(name, "to be checked", f"that it is not: {reason}")
+            reason = result.left_out.get(name, "only does not name it" if only else "the model has no such property")
+            yield Mismatch(name, "to be checked", f"that it is not: {reason}", is_permanent=name in only)
 
 
 def _predates_vacuity_check(configuration: Configuration, result: Run, verdict: Verdict) -> bool:

@@ -6,6 +6,7 @@ from pathlib import Path
 
 from conclave.checking.loading.find_model import name_of
 from conclave.language.model import Model
+from conclave.runs.engine_names import EXPLORER
 from conclave.suites.suite import Configuration, Suite, read_suite, suite_files, suites_in
 
 
@@ -34,6 +35,6 @@ def _refers_to(suite: Suite, file: Path, model: type[Model]) -> bool:
 
 
 def smallest_first(suites: list[Suite]) -> list[Configuration]:
-    """Return the configurations that are not marked as large, sorted by recorded number of states."""
+    """Return the configurations that are not marked as large, by number of states; those without one come last."""
     small = [config for suite in suites for config in suite.configurations if not config.large]
-    return sorted(small, key=lambda config: config.sizes.get("states", 0))
+    return sorted(small, key=lambda config: (config.engine != EXPLORER, config.sizes.get("states", 0)))

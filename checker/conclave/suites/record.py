@@ -14,7 +14,7 @@ import tomlkit
 from conclave.base.errors import UsageError
 from conclave.base.replace_file import replace_file
 from conclave.runs.election_properties import normalize_property_name
-from conclave.runs.engine_names import EXPLORER
+from conclave.runs.engine_names import AUTO, BDD, EXPLORER, REPLAY, SIMULATE
 from conclave.runs.subject import subject_class
 from conclave.runs.verdict import Outcome, Run
 from conclave.suites.compare import (
@@ -27,10 +27,14 @@ from conclave.suites.compare import (
     depends_on_horizon,
     sizes_entry,
 )
-from conclave.suites.suite import UNTIL, Configuration, read_suite
+from conclave.suites.evidence import is_unrefuted, limits_of, simulation_options
+from conclave.suites.suite import NO_VIOLATION_FOUND, UNTIL, Configuration, read_suite
 
 KeyPath = tuple[str, ...]
 """The keys that lead to a value in nested tables, such as ``("expect", "uniqueness")``."""
+
+_LIMITS = ("limits",)
+"""This table stays if it is empty: it then says that the proofs have no limits."""
 
 
 def set_value(table: Any, path: KeyPath, value: Any) -> None:
@@ -46,7 +50,7 @@ def set_value(table: Any, path: KeyPath, value: Any) -> None:
         is_inline = not isinstance(inner, tomlkit.items.Table)
         changed = dict(inner) if is_inline else inner
         set_value(changed, tuple(rest), value)
-        if not changed:
+        if not changed and (key,) != _LIMITS:
             value = None  # an empty table is removed
         elif is_inline:
             value = _inline(changed)
@@ -112,8 +116,8 @@ class _Change(NamedTuple):
     def _format(self, value: Any) -> str:
         if value is None:
             return Outcome.HOLDS.value if self.path[0] == "expect" else "nothing"
-        if self.path == ("properties",):
-            return ", ".join(value)
+        if self.path[0] in ("properties", "replay", "limits"):
+            return ", ".join(value) or "none"
         if isinstance(value, bool):
             return str(value).lower()
         return str(value)
@@ -129,9 +133,15 @@ def describe_changes(checked: Sequence[SuiteResult]) -> list[str]:
 
 
 def unexplained(checked: Sequence[SuiteResult]) -> list[str]:
-    """Return one line for each configuration in which recording leaves violations without a reason."""
-    lacking = ((result, [change.path[1] for change in _changes(result) if change.new == ""]) for result in checked)
-    return [f"{_title(result)}: {', '.join(names)}" for result, names in lacking if names]
+    """Return one line for each configuration that has an empty reason in its file, with the place of that."""
+    names = {(result.configuration.suite, result.configuration.name) for result in checked}
+    lines = []
+    for path in dict.fromkeys(result.configuration.suite for result in checked):
+        for config in read_suite(path).configurations:
+            lacking = [name for name, reason in config.because.items() if not reason and name in config.expect]
+            if lacking and (path, config.name) in names:
+                lines.append(f"{path}:{config.line_of('because')}: {config.name}: {', '.join(lacking)}")
+    return lines
 
 
 def is_recordable(checked: SuiteResult) -> bool:
@@ -181,9 +191,17 @@ def _record_in(path: Path, checked: Sequence[SuiteResult]) -> list[str]:
             if path.read_bytes() != before:  # an editor, which ignores the lock, has saved the file
                 continue
             if any(True for r in current for _ in _changes(r)):
+                _write_runs(path.parent, current)
                 replace_file(path, after)
             recorded = {r.configuration.name for r in current}
             return [f"{path}: {r.configuration.name}" for r in checked if r.configuration.name not in recorded]
+
+
+def _write_runs(folder: Path, checked: Sequence[SuiteResult]) -> None:
+    for result in checked:
+        for name, text in result.new_runs.items():
+            (folder / name).parent.mkdir(exist_ok=True)
+            replace_file(folder / name, text)
 
 
 def _inputs(configuration: Configuration | None) -> Any:
@@ -191,7 +209,8 @@ def _inputs(configuration: Configuration | None) -> Any:
     if configuration is None:
         return None
     goal = (configuration.chances or {}).get(UNTIL)
-    return configuration.model, configuration.parameters, configuration.engine, goal, bool(configuration.bounded)
+    method = configuration.engine, configuration.only, configuration.options
+    return configuration.model, configuration.parameters, method, goal, bool(configuration.bounded)
 
 
 def _update_document(document: Any, checked: Sequence[SuiteResult], configurations: Collection[Configuration]) -> None:
@@ -201,6 +220,8 @@ def _update_document(document: Any, checked: Sequence[SuiteResult], configuratio
         for place, _, new in _changes(result):
             if place in (("never",), ("properties",)):
                 set_names(entries[result.configuration.index], place[0], new or ())
+            elif place == _LIMITS:
+                set_value(entries[result.configuration.index], place, _inline({}))
             elif place != ("vacuous",):
                 set_value(entries[result.configuration.index], place, new)
 
@@ -246,9 +267,10 @@ def _changes(checked: SuiteResult) -> Iterator[_Change]:
     result = _complete_result(checked)
     if result is not None:
         old = _entries(checked.configuration)
-        new = _entries(_with_results(checked.configuration, result))
+        files = (*checked.configuration.replay, *checked.new_runs)
+        new = _entries(replace(_with_results(checked.configuration, result), replay=tuple(dict.fromkeys(files))))
         for path in {**new, **old}:
-            if old.get(path) != new.get(path):
+            if old.get(path) != new.get(path) and (path != _LIMITS or path in new):
                 yield _Change(path, old.get(path), new.get(path))
 
 
@@ -262,11 +284,19 @@ def _with_results(configuration: Configuration, result: Run) -> Configuration:
     """Return the configuration as it is after recording."""
     # A verdict that is not final leaves the expectation as it is.
     outcomes = {v.property: v.outcome if v.is_final else configuration.expected(v.property) for v in result.verdicts}
+    unrefuted = [
+        v.property
+        for v in result.verdicts
+        if is_unrefuted(v) or (not v.is_final and v.property in configuration.unrefuted)
+    ]
+    outcomes |= dict.fromkeys(unrefuted, Outcome.UNKNOWN)
     because = dict(configuration.because)
     for name, outcome in outcomes.items():
-        if outcome is Outcome.HOLDS and configuration.expected(name) is not Outcome.HOLDS:
+        needs_reason = outcome is not Outcome.HOLDS and name not in unrefuted
+        needed_reason = configuration.expected(name) is not Outcome.HOLDS and name not in configuration.unrefuted
+        if needed_reason and not needs_reason:
             because.pop(name, None)
-        elif outcome is not Outcome.HOLDS and configuration.expected(name) is Outcome.HOLDS:
+        elif needs_reason and not needed_reason:
             because.setdefault(name, "")
 
     bounded = configuration.bounded
@@ -274,7 +304,8 @@ def _with_results(configuration: Configuration, result: Run) -> Configuration:
         bounded = False
 
     return replace(
-        configuration,
+        _with_evidence(configuration, result),
+        unrefuted=tuple(unrefuted),
         bounded=bounded,
         expect=outcomes,
         because=because,
@@ -283,9 +314,35 @@ def _with_results(configuration: Configuration, result: Run) -> Configuration:
         vacuous=tuple(_vacuous(configuration, result)),
         sizes=sizes_entry(result),
         machine=subject_class(type(result.model)).machine_version,
-        counterexamples=counterexample_lengths(result),
+        counterexamples=counterexample_lengths(result) if configuration.engine in (EXPLORER, BDD) else {},
         bounds=bounds_entry(result) or configuration.bounds,
         chances=configuration.chances if result.chances is None else chances_entry(configuration, result),
+    )
+
+
+def _with_evidence(configuration: Configuration, result: Run) -> Configuration:
+    """Record how the verdicts came about. For the explorer, the sizes say that."""
+    if configuration.engine == EXPLORER and configuration.limits is None:
+        return configuration
+
+    limits = {}
+    decided_by = {}
+    for verdict in result.verdicts:
+        name = verdict.property
+        is_answer = verdict.is_final or is_unrefuted(verdict)
+        limits[name] = limits_of(verdict) if is_answer else (configuration.limits or {}).get(name, [])
+        if configuration.engine == AUTO and is_answer and verdict.engine != REPLAY:
+            decided_by[name] = verdict.engine
+        elif name in configuration.decided_by:
+            decided_by[name] = configuration.decided_by[name]
+
+    has_runs = SIMULATE in (configuration.engine, *decided_by.values())
+    has_limits = configuration.limits is not None or any(v.outcome is Outcome.HOLDS for v in result.verdicts)
+    return replace(
+        configuration,
+        decided_by=decided_by,
+        limits={name: texts for name, texts in limits.items() if texts} if has_limits else None,
+        options=simulation_options(configuration, result.model) if has_runs else configuration.options,
     )
 
 
@@ -296,13 +353,20 @@ def _entries(config: Configuration) -> dict[KeyPath, Any]:
         return {(key, name): value for name, value in (getattr(config, key) or {}).items()}
 
     expect = {path: outcome.value for path, outcome in table("expect").items() if outcome is not Outcome.HOLDS}
+    expect |= {("expect", name): NO_VIOLATION_FOUND for name in config.unrefuted}
+    evidence = table("options") | table("decided_by") | table("limits")
+    if config.limits == {}:
+        evidence[_LIMITS] = {}
+    if config.replay:
+        evidence["replay",] = list(config.replay)
     lists = {(key,): sorted({*names}) for key in ("properties", "never", "vacuous") if (names := getattr(config, key))}
     sizes = {(size,): number for size, number in config.sizes.items()}
     if config.machine is not None:
         sizes["machine",] = config.machine
     if config.bounded is not None:
         sizes["bounded",] = config.bounded
-    return expect | table("because") | lists | sizes | table("counterexamples") | table("bounds") | table("chances")
+    counts = table("counterexamples") | table("bounds") | table("chances")
+    return expect | table("because") | lists | sizes | counts | evidence
 
 
 def _vacuous(configuration: Configuration, result: Run) -> list[str]:

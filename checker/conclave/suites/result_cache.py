@@ -23,9 +23,11 @@ from conclave.base.errors import ConclaveError
 from conclave.checking.loading.dependencies import are_untouched, checker_files, dependencies_of, is_as_loaded
 from conclave.checking.loading.find_model import find_model
 from conclave.checking.serialization import from_bytes, to_bytes
+from conclave.runs.engine_names import EXPLORER
 from conclave.runs.subject import subject_class
 from conclave.suites.check_suites import SuiteOptions, bound_model, check_all
 from conclave.suites.compare import SuiteResult, add_cross_checks, compare
+from conclave.suites.evidence import is_unrefuted
 from conclave.suites.suite import UNTIL, Configuration
 
 MAX_CACHE_BYTES = 64 << 20
@@ -76,7 +78,18 @@ def _entry_path(configuration: Configuration, options: SuiteOptions) -> Path | N
     if files is None or not all(map(is_as_loaded, files)):
         return None
 
+    try:
+        saved_runs = [(configuration.suite.parent / file).read_bytes() for file in configuration.replay]
+    except OSError:  # reported when the configuration is checked
+        return None
+
+    # With saved runs or other engines, the expectations decide what is asked.
+    is_plain = configuration.engine == EXPLORER and not saved_runs
     inputs = (
+        None if is_plain else (replace(configuration, because={}), saved_runs, options.is_recording),
+        configuration.only,
+        configuration.options,
+        bool(configuration.bounded),
         configuration.model,
         sorted(configuration.parameters.items()),
         configuration.bounds is not None,
@@ -135,21 +148,25 @@ def _lookup(path: Path | None, configuration: Configuration, options: SuiteOptio
     # Eviction goes by the time of modification, so a hit renews it.
     with contextlib.suppress(OSError):
         os.utime(path)
+    checked = replace(checked, remarks=cached.remarks, new_runs=cached.new_runs)
     return replace(add_cross_checks(checked, cached.cross_checks, interrupted=False), is_cached=True)
 
 
 def _is_final(checked: SuiteResult) -> bool:
     """Return whether more time or memory could not change the result."""
     result = checked.run
-    if result is None or result.figures is None or not result.figures.complete or checked.interrupted:
+    if result is None or checked.interrupted:
         return False
 
     config = checked.configuration
+    if config.engine == EXPLORER and (result.figures is None or not result.figures.complete):
+        return False
     if config.bounds is not None and not result.costs:
         return False
     if config.chances is not None and result.chances is None:
         return False
-    return all(verdict.is_final for verdict in (*result.verdicts, *checked.cross_checks))
+    verdicts = [v for v in result.verdicts if not (v.property in config.unrefuted and is_unrefuted(v))]
+    return all(verdict.is_final for verdict in (*verdicts, *checked.cross_checks))
 
 
 def _store(results: Mapping[Path, SuiteResult]) -> None:

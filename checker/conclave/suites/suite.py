@@ -12,7 +12,13 @@ A suite is a TOML file::
     because = { uniqueness = "…" }        # an empty reason fails until it is filled in
     never = ["trust_again"]               # rules that are expected never to be enabled
     large = true                          # checked only with --large
-    engine = "bdd"                        # for too many states to enumerate; no sizes are recorded
+    engine = "auto"                       # any engine; only the explorer has sizes
+    only = ["uniqueness"]                 # the properties to check
+    options = { runs = 100, seed = 0 }    # of the engine; with "auto", of its random runs
+    seconds = 60                          # the time limit of an engine
+    replay = ["bug.json"]                 # saved runs, which are tried before any search
+    decided_by = { uniqueness = "bdd" }   # with "auto", the engine that is asked first
+    limits = { uniqueness = ["…"] }       # what each proof leaves out; a further limit is a difference
     bounded = true                        # asks about the bounded model alone; --record writes false
     properties = ["uniqueness"]           # the checked properties; dropping one is a difference
     states = 150                          # --record writes this and the other results
@@ -26,15 +32,18 @@ import re
 from collections import Counter
 from collections.abc import Callable, Sequence
 from contextlib import suppress
-from dataclasses import dataclass
+from dataclasses import dataclass, field
+from functools import partial
 from pathlib import Path
 from typing import Any
 
 from conclave.base.errors import UsageError
 from conclave.base.is_file import is_file
 from conclave.runs.election_properties import normalize_property_name
+from conclave.runs.engine_names import EXPLORER
 from conclave.runs.trace_text import printable
 from conclave.runs.verdict import COST_KINDS, Outcome
+from conclave.suites.engine_keys import ENGINE_KEYS, OPTIONS, parse_engine_keys, suggestion
 from conclave.suites.toml_values import as_int, as_text, get_flag, get_names, get_table, read_toml
 
 SIZES = ("states", "transitions", "depth", "terminal")
@@ -43,9 +52,12 @@ SIZES = ("states", "transitions", "depth", "terminal")
 UNTIL = "until"
 """The key in ``chances`` that names the goal predicate."""
 
+NO_VIOLATION_FOUND = "no violation found"
+"""The expectation that random runs or a bounded search end without a counterexample. Its outcome is unknown."""
+
 _KEYS = {
-    "name", "parameters", "expect", "because", "never", "properties", "large", "engine", "vacuous", "counterexamples",
-    "bounds", "chances", "machine", "bounded", *SIZES,
+    "name", "parameters", "expect", "because", "never", "properties", "large", "vacuous", "counterexamples",
+    "bounds", "chances", "machine", "bounded", *SIZES, *ENGINE_KEYS,
 }  # fmt: skip
 
 
@@ -76,18 +88,44 @@ class Configuration:
     """The version of the virtual machine with which the sizes of a program were recorded. The first wrote none."""
     bounded: bool | None = None
     """Whether nothing looks beyond the horizon. Versions up to 0.6.0 never did, and wrote no such key."""
+    only: tuple[str, ...] = ()
+    options: dict[str, Any] = field(default_factory=dict)
+    seconds: float | None = None
+    replay: tuple[str, ...] = ()
+    decided_by: dict[str, str] = field(default_factory=dict)
+    limits: dict[str, list[str]] | None = None
+    """None if they were never recorded, and so are not compared."""
+    unrefuted: tuple[str, ...] = ()
+    """The properties with the expectation ``NO_VIOLATION_FOUND``."""
 
     @property
     def line(self) -> int:
         """The line (from 1) at which the table begins, or 1 if that cannot be determined."""
-        with suppress(OSError, UnicodeError, IndexError):
-            lines = self.suite.read_text("utf-8-sig").splitlines()
-            starts = [k for k, line in enumerate(lines, 1) if re.match(r"\s*\[\[\s*configuration\s*\]\]", line)]
-            return starts[self.index]
-        return 1
+        return self.line_of("")
+
+    def line_of(self, key: str) -> int:
+        return _line_of(self.suite, self.index, key)
+
+    def place_of(self, key: str) -> str:
+        return _place_of(self.suite, self.index, key)
 
     def expected(self, name: str) -> Outcome:
         return self.expect.get(name, Outcome.HOLDS)
+
+
+def _line_of(path: Path, index: int, key: str) -> int:
+    """Return the line of a key of a configuration, or else the first line of its table."""
+    with suppress(OSError, UnicodeError, IndexError):
+        lines = path.read_text("utf-8-sig").splitlines()
+        starts = [k for k, line in enumerate(lines) if re.match(r"\s*\[\[\s*configuration\s*\]\]", line)]
+        table = range(starts[index], [*starts, len(lines)][index + 1])
+        pattern = re.compile(rf"""\s*(\[\s*configuration\.)?["']?{re.escape(key)}["']?\s*[=.\]]""")
+        return 1 + next((k for k in table if key and pattern.match(lines[k])), table.start)
+    return 1
+
+
+def _place_of(path: Path, index: int, key: str) -> str:
+    return f"{path}:{_line_of(path, index, key)}: configuration {index + 1}"
 
 
 @dataclass(frozen=True)
@@ -179,15 +217,23 @@ def _parse_configuration(path: Path, index: int, model: str, entry: Any, vacuous
     place = f"{path}: configuration {index + 1}"
     if not isinstance(entry, dict):
         raise UsageError(f"{place} is no table: write [[configuration]]")
+    place_of = partial(_place_of, path, index)
     unknown = set(entry) - _KEYS
     if unknown:
-        raise UsageError(f"{place}: unknown key {', '.join(sorted(unknown))}; known are {', '.join(sorted(_KEYS))}")
+        key = min(unknown)
+        remedy = f"write options = {{ {key} = ... }}" if key in OPTIONS else f"known are {', '.join(sorted(_KEYS))}"
+        raise UsageError(f"{place_of(key)}: unknown key {', '.join(sorted(unknown))}; {remedy}{suggestion(key, _KEYS)}")
+    how = parse_engine_keys(entry, place_of)
+    counted = sorted(entry.keys() & {*SIZES, "never", "bounds", "chances"})
+    if counted and how.get("engine", EXPLORER) != EXPLORER:
+        remedy = f'remove that, or engine = "{how["engine"]}"'
+        raise UsageError(f"{place_of(counted[0])}: only the explorer finds {', '.join(counted)}; {remedy}")
 
     name = as_text(entry.get("name", f"configuration {index + 1}"), "name", place)
     if not name.strip() or "\n" in name or printable(name) != name:
         raise UsageError(f"{place}: name = {name!r}; a name is one line of printable characters")
 
-    expect = _parse_expectations(entry, place)
+    expect = _parse_expectations(entry, place, place_of)
 
     def by_property(key: str, parse: Callable[[Any, str, str], Any]) -> dict[str, Any]:
         return {normalize_property_name(k): parse(value, k, place) for k, value in get_table(entry, key, place).items()}
@@ -211,20 +257,22 @@ def _parse_configuration(path: Path, index: int, model: str, entry: Any, vacuous
         bounds=_parse_bounds(entry, place),
         chances=_parse_chances(entry, place),
         properties=tuple(map(normalize_property_name, get_names(entry, "properties", place))),
-        engine=_parse_engine(entry, place),
         machine=as_int(entry["machine"], "machine", place) if "machine" in entry else None,
         bounded=get_flag(entry, "bounded", place) if "bounded" in entry else None,
+        unrefuted=tuple(name for name, text in by_property("expect", as_text).items() if text == NO_VIOLATION_FOUND),
+        **how,
     )
 
 
-def _parse_expectations(entry: dict[str, Any], place: str) -> dict[str, Outcome]:
+def _parse_expectations(entry: dict[str, Any], place: str, place_of: Callable[[str], str]) -> dict[str, Outcome]:
     expect = {}
     for key, value in get_table(entry, "expect", place).items():
         try:
-            expect[normalize_property_name(key)] = Outcome(value)
+            expect[normalize_property_name(key)] = Outcome.UNKNOWN if value == NO_VIOLATION_FOUND else Outcome(value)
         except ValueError:
             allowed = ", ".join(f'"{outcome.value}"' for outcome in Outcome)
-            raise UsageError(f"{place}: {key} = {value!r}; an expectation is one of {allowed}") from None
+            allowed += f', "{NO_VIOLATION_FOUND}"'
+            raise UsageError(f"{place_of('expect')}: {key} = {value!r}; an expectation is one of {allowed}") from None
     return expect
 
 
@@ -232,17 +280,6 @@ def _parse_chances(entry: dict[str, Any], place: str) -> dict[str, str] | None:
     if "chances" not in entry:
         return None
     return {key: str(value) for key, value in get_table(entry, "chances", place).items()}
-
-
-def _parse_engine(entry: dict[str, Any], place: str) -> str:
-    engine = as_text(entry.get("engine", "explorer"), "engine", place)
-    if engine not in ("explorer", "bdd"):
-        raise UsageError(f'{place}: engine = {engine!r}; a suite takes "explorer" or "bdd"')
-
-    counted = sorted(entry.keys() & {*SIZES, "never", "bounds", "chances"})
-    if engine != "explorer" and counted:
-        raise UsageError(f"{place}: only the explorer finds {', '.join(counted)}; remove that, or engine = {engine!r}")
-    return engine
 
 
 def _parse_bounds(entry: dict[str, Any], place: str) -> dict[str, list[int | str]] | None:

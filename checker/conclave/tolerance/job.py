@@ -75,7 +75,7 @@ class Question:
     def checked(self) -> Sequence[str]:
         """The properties that ``conclave run`` would check; empty for all, as in a suite."""
         if self.records:
-            return ()
+            return self.properties
         return self.properties or violated_by_mistake(self.cls)
 
     def as_text(self, values: Mapping[str, Any]) -> dict[str, str]:

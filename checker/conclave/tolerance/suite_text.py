@@ -1,18 +1,20 @@
 """A table of faults as a suite, so that ``conclave check`` notices if a row changes."""
 
 import os
+from collections.abc import Sequence
 from pathlib import Path
 from typing import Any
 
 import tomlkit
 
-from conclave.suites.record import set_value
+from conclave.runs.engine_names import AUTO, SIMULATE
+from conclave.suites.record import KeyPath, set_value
 from conclave.tolerance.job import RECORD, Question
 from conclave.tolerance.rows import FaultRow, FaultTable
 
 
 def unrecorded(table: FaultTable) -> list[str]:
-    """Return the faults whose search has not ended. ``conclave check`` could not confirm their rows."""
+    """Return the faults whose search has not ended. Their configurations name another engine."""
     return [row.fault for row in table.rows if row.rendered.get(RECORD) is None]
 
 
@@ -28,13 +30,12 @@ def suite_text(table: FaultTable, question: Question, path: Path) -> str:
     document["model"] = model
     entries = tomlkit.aot()
     for row in table.rows:
-        if row.rendered.get(RECORD) is not None:
-            entries.append(_entry(row, numbers))
+        entries.append(_entry(row, numbers, question.properties))
     document["configuration"] = entries
     return tomlkit.dumps(document)
 
 
-def _entry(row: FaultRow, numbers: set[str]) -> Any:
+def _entry(row: FaultRow, numbers: set[str], only: Sequence[str]) -> Any:
     """Parameters are written as on the command line, and the whole ``numbers`` without quotes."""
     entry = tomlkit.table()
     entry["name"] = row.fault
@@ -43,6 +44,21 @@ def _entry(row: FaultRow, numbers: set[str]) -> Any:
     entry["parameters"] = tomlkit.inline_table()
     for name, text in row.parameters.items():
         entry["parameters"][name] = int(text) if name in numbers and text.isdecimal() else text
-    for path, value in row.rendered[RECORD].items():
+    if only:
+        entry["only"] = list(only)
+    for path, value in (row.rendered.get(RECORD) or _without_sizes(row)).items():
         set_value(entry, path, value)
     return entry
+
+
+def _without_sizes(row: FaultRow) -> dict[KeyPath, Any]:
+    """Return the keys that guard what an unfinished row has decided; if that is nothing, they ask for random runs."""
+    decided = [*(violation.property for violation in row.violations), *row.holding]
+    if not decided:
+        return {("engine",): SIMULATE}
+
+    values: dict[KeyPath, Any] = {("engine",): AUTO, ("only",): decided, ("vacuous",): list(row.vacuous) or None}
+    for violation in row.violations:
+        values["expect", violation.property] = violation.outcome.value
+        values["because", violation.property] = f"found by conclave faults: {row.fault}"
+    return values

@@ -74,7 +74,7 @@ class LoopSearch:
             outline = stepper.outline(walk.last)
             starts = [start for start in reversed(ends) if stepper.outline(walk.vertices[start]) == outline]
             repetitions += bool(starts)
-            if any(self._examine(walk, start) for start in starts) or repetitions > 4:
+            if any(self.examine(walk, start) for start in starts) or repetitions > 4:
                 return
             if self.found is not None and self.is_done and end >= len(self.found.walk.edges):
                 return
@@ -88,7 +88,7 @@ class LoopSearch:
             for _ in range(_SHORTENING_WALKS):
                 walk = self.found.walk
                 if self.found is not searched:
-                    any(self._examine(walk.prefix(end), start) for start, end in self._returns(walk))
+                    any(self.examine(walk.prefix(end), start) for start, end in self._returns(walk))
                     searched = self.found
                 self.attempt(walk.prefix(0), has_prefix=False)
 
@@ -112,7 +112,7 @@ class LoopSearch:
                     return True
         return False
 
-    def _examine(self, walk: Walk, start: int) -> bool:
+    def examine(self, walk: Walk, start: int) -> bool:
         """Note the loop from ``start`` to the end of the walk if it is a better one. Return whether it is proved."""
         stepper = self._stepper
         length = len(walk.edges)

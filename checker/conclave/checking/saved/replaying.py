@@ -1,0 +1,187 @@
+"""Replays a saved run: with sizes that suffice, within the bounds of the model, and if need be beyond them."""
+
+from collections.abc import Callable
+from contextlib import suppress
+from dataclasses import dataclass, replace
+from functools import partial
+from random import Random
+
+from conclave.base.errors import ModelFault
+from conclave.base.numerals import plural
+from conclave.base.stack import call_on_large_stack
+from conclave.checking.beyond.findings import Findings
+from conclave.checking.beyond.lifting import extensible_capacities, extensible_ranges, lift
+from conclave.checking.beyond.loops import LoopSearch
+from conclave.checking.beyond.stepper import OutOfWork, Stepper, TypeTooSmall, Walk, Work
+from conclave.checking.saved.following import Followed, follow
+from conclave.checking.saved.judging import NoViolation, Undecided, judge
+from conclave.checking.saved.saved_run import SavedRun, has_counterexample
+from conclave.language.data.counters import ignoring_dead_counters
+from conclave.language.data.sizes import INFINITE_SIZE, Overflow, resized
+from conclave.language.data.types import OutOfRange
+from conclave.language.model import Model
+from conclave.liveness.resolve import resolve_atoms
+from conclave.runs.absolute_counters import absolute_model, normalized_steps
+from conclave.runs.interpreter import Interpreter
+from conclave.runs.limits import Limit, LimitKind
+from conclave.runs.property_selection import select_properties
+from conclave.runs.replay import replay
+from conclave.runs.subject import subject_of
+from conclave.runs.trace import Trace
+from conclave.runs.verdict import Outcome, Verdict
+
+_PROOF_WORK = 200_000
+"""The steps for the proof that a loop beyond the horizon repeats."""
+_ROUNDS = 50
+"""A loop is repeated so often to find the ranges that it outgrows."""
+_MAX_RESIZES = 64
+
+
+@dataclass(frozen=True)
+class Replayed:
+    """The result of a replay: a ``verdict`` with a counterexample, or the ``reason`` why there is none."""
+
+    followed: Followed
+    verdict: Verdict | None = None
+    reason: str = ""
+    is_unknown: bool = False
+
+
+def replay_saved(model: Model, saved: SavedRun, is_bounded: bool = False) -> Replayed:
+    """Raise ``UsageError`` if the model does not have the property."""
+    return call_on_large_stack(lambda: _replay(model, saved, is_bounded))
+
+
+def _replay(model: Model, saved: SavedRun, is_bounded: bool) -> Replayed:
+    selection = select_properties(model, [saved.property])
+    subject = subject_of(model)
+    result = subject.replaying(saved.setup, partial(_within_bounds, saved))
+    if result.verdict is not None or not subject.has_editable_rules:
+        return result
+
+    followed = result.followed
+    may_be_apart = followed.is_cut_off or followed.trace.loop_start is not None
+    if model.counting and model.parameters.get("crashes") and may_be_apart:
+        # The counters of a crashed node fall behind. The compiler proves which of them nothing reads.
+        from conclave.compiler.compile import compile_model
+
+        result = _within_bounds(saved, compile_model(model, list(selection.states)).model)
+    if result.verdict is None and not is_bounded and (saved.beyond or result.followed.is_cut_off):
+        return _beyond_bounds(saved, model) or result
+    return result
+
+
+def _within_bounds(saved: SavedRun, model: Model, ticks: int = 1) -> Replayed:
+    dead = [variable.name for variable in model.counting if variable.ignores_dead]
+    for _ in range(_MAX_RESIZES):
+        followed = _follow(model, saved, ticks)
+        overflow = _open_overflow(followed)
+        if overflow is None:
+            result = _judged(followed, partial(judge, name=saved.property))
+            if result.verdict is not None and result.verdict.trace is not None:
+                subject_of(model).confirm(result.verdict.trace)
+            return result
+        if overflow.needed == INFINITE_SIZE:
+            break
+        model = ignoring_dead_counters(resized(model, {overflow.size.name: overflow.needed}), dead)
+    return Replayed(followed, reason="the run needs more room than Conclave can give it", is_unknown=True)
+
+
+def _open_overflow(followed: Followed) -> Overflow | None:
+    """Return the overflow that has ended a run. Actors also lack rules and choices until their tables have grown."""
+    trace = followed.trace
+    errors = [trace.fault]
+    subject = subject_of(trace.model)
+    if not subject.has_editable_rules and not subject.has_live_runs:
+        states = trace.states[-1 if trace.loop_start is None else trace.loop_start :]
+        errors += [outcome.fault for state in states for outcome in Interpreter(trace.model).outcomes(state)]
+    return next((error for error in errors if isinstance(error, Overflow) and error.size.is_open), None)
+
+
+def _follow(model: Model, saved: SavedRun, ticks: int = 1) -> Followed:
+    """A saved run has absolute counters, but a loop closes only with normalized ones."""
+    if not model.counting:
+        return follow(model, saved, ticks)
+
+    absolute = follow(absolute_model(model), saved)
+    trace = replay(model, absolute.trace.initial, normalized_steps(model, absolute.trace))
+    if len(trace) < len(absolute.trace):
+        return Followed(trace, f"step {len(trace) + 1} is no longer possible: it exceeds a spread", is_cut_off=True)
+    return replace(absolute, trace=replace(trace, loop_start=absolute.trace.loop_start))
+
+
+def _judged(followed: Followed, decide: Callable[[Trace], Verdict]) -> Replayed:
+    try:
+        return Replayed(followed, decide(followed.trace))
+    except NoViolation as answer:
+        if followed.obstacle:
+            return Replayed(followed, reason=followed.obstacle, is_unknown=followed.is_cut_off)
+        reason = f"its {plural(len(followed.trace), 'step')} can be taken, but {answer}"
+        return Replayed(followed, reason=reason, is_unknown=isinstance(answer, Undecided))
+
+
+def _beyond_bounds(saved: SavedRun, model: Model) -> Replayed | None:
+    """Return None if the model cannot be lifted."""
+    ranges: dict[str, int] = {}
+    lifted = lift(model, ranges)
+    extensible = {} if lifted is None else extensible_ranges(lifted) | extensible_capacities(lifted)
+    while lifted is not None:
+        try:
+            followed = _follow(lifted, saved)
+            if (name := _exceeded_size(followed.trace.fault)) in extensible:
+                raise TypeTooSmall(name)
+            return _judged(followed, partial(_judge_beyond, saved, model, extensible))
+        except TypeTooSmall as error:
+            ranges[error.args[0]] = extensible.pop(error.args[0])
+            lifted = lift(model, ranges)
+    return None
+
+
+def _exceeded_size(error: ModelFault | None) -> str | None:
+    if isinstance(error, OutOfRange):
+        return error.type.size_name
+    return error.size.name if isinstance(error, Overflow) else None
+
+
+def _judge_beyond(saved: SavedRun, model: Model, extensible: dict[str, int], trace: Trace) -> Verdict:
+    """Hold a run of the lifted model to the standards of one that a search beyond the horizon has found."""
+    if trace.loop_start is not None:  # a loop closes only after the ranges that it outgrows have been extended
+        with suppress(OutOfWork):
+            stepper = Stepper(trace.model, Work(_PROOF_WORK), extensible)
+            walk = _as_walk(stepper, trace)
+            stepper.follow(walk, walk.moves(trace.loop_start) * _ROUNDS)
+
+    found = judge(trace, saved.property)
+    assert found.trace is not None
+    extent = replace(found.extent, limits=(Limit(LimitKind.WITHIN, saved.beyond or "of the model"),))
+    verdict = replace(found, outcome=Outcome.UNKNOWN, trace=None, extent=extent)
+
+    with suppress(OutOfWork, ModelFault):
+        stepper = Stepper(trace.model, Work(_PROOF_WORK), extensible)
+        findings = Findings(model, stepper, verdict)
+        walk = _as_walk(stepper, found.trace)
+        if found.trace.loop_start is None:
+            verdict = findings.of_bad_state(walk)
+        else:
+            _, formula = select_properties(trace.model, [saved.property]).temporal[0]
+            search = LoopSearch(stepper, resolve_atoms(trace.model, formula), Random(0))
+            search.examine(walk, found.trace.loop_start)
+            if search.found is None:
+                raise NoViolation("the loop does not repeat forever")
+            verdict = findings.of_loop(search.found)
+
+    if not has_counterexample(verdict):
+        raise Undecided("they pass a bound, and there is no proof that they are a counterexample without it")
+    return verdict
+
+
+def _as_walk(stepper: Stepper, trace: Trace) -> Walk:
+    walk = Walk([stepper.vertex(trace.initial)])
+    for step in trace:
+        actions = [action for action in stepper.actions if action.rule.name == step.step.rule]
+        moves = [move for action in actions for move in stepper.moves(walk.last, action)]
+        same = [move for move in moves if stepper.interpreter.step_of(walk.last, move) == step.step]
+        if not same:
+            raise Undecided(f"{step.step} is not tried beyond a bound")
+        stepper.follow(walk, same[:1])
+    return walk

@@ -1,0 +1,140 @@
+"""A counterexample as JSON. It names rules and values as reports show them, so it outlives changes of the model."""
+
+import json
+import os
+import re
+from dataclasses import asdict, dataclass, replace
+from pathlib import Path
+from typing import Any, NamedTuple
+
+from conclave.base.errors import UsageError
+from conclave.language.data.counters import has_absolute_counters
+from conclave.language.data.types import MapType, Plain, Type
+from conclave.language.parameter_text import parse_parameters, shown_parameters
+from conclave.language.rules import Timing
+from conclave.language.tables import NumberedType
+from conclave.runs.absolute_counters import with_absolute_counters
+from conclave.runs.subject import subject_of
+from conclave.runs.trace import TraceStep
+from conclave.runs.verdict import Outcome, Run, Verdict
+
+_FORMAT = "conclave run 1"
+_MODEL_FILE = re.compile(r"\.py(:[^/]*)?$")
+
+
+class SavedStep(NamedTuple):
+    """An argument is its text. Only the choices of an actor and a count of ticks are numbers."""
+
+    rule: str
+    arguments: dict[str, str | int]
+
+    def __str__(self) -> str:
+        shown = (f"{name}={value}" for name, value in self.arguments.items() if isinstance(value, str))
+        return f"{self.rule}({', '.join(shown)})"
+
+
+@dataclass(frozen=True)
+class SavedRun:
+    """``beyond`` is the bound that the run passes, if any. For ``setup``, see ``Subject.replay_setup``."""
+
+    model: str
+    parameters: dict[str, str]
+    property: str
+    beyond: str
+    setup: dict[str, Any]
+    initial: dict[str, Any]
+    loop_start: int | None
+    steps: list[SavedStep]
+
+    def text(self, folder: Path) -> str:
+        """Return the content of a file in ``folder``, with a line for each step."""
+        fields = {"format": _FORMAT, **asdict(self)}
+        if _MODEL_FILE.search(self.model):
+            fields["model"] = os.path.relpath(self.model, folder)
+        steps = ",\n".join(f"    {json.dumps(step)}" for step in fields.pop("steps"))
+        head = "".join(f'  "{key}": {json.dumps(value)},\n' for key, value in fields.items())
+        return f'{{\n{head}  "steps": [\n{steps}\n  ]\n}}\n'
+
+
+def has_counterexample(verdict: Verdict) -> bool:
+    return verdict.trace is not None and verdict.outcome in (Outcome.VIOLATED, Outcome.MODEL_ERROR)
+
+
+def save(result: Run, verdict: Verdict) -> SavedRun:
+    trace = verdict.trace
+    assert trace is not None
+    if not has_absolute_counters(trace.model):
+        trace = with_absolute_counters(trace)
+    model = trace.model
+    subject = subject_of(model)
+
+    # A default is named, too, if the model's ``where`` would replace it.
+    names = [*shown_parameters(model), *parse_parameters(type(model), [])]
+    parameters = {name: model.declared_parameters[name].show(model.parameters[name]) for name in names}
+    initial = {
+        name: value_text(typ, value)
+        for (name, typ), value in zip(model.variables.items(), trace.initial, strict=True)
+        if model.initial_values[name].count > 1 or (subject.has_editable_rules and name not in model.networks)
+    }
+    return SavedRun(
+        model=result.name,
+        parameters=parameters,
+        property=verdict.property,
+        beyond=verdict.beyond,
+        setup=subject.replay_setup(),
+        initial=initial,
+        loop_start=trace.loop_start,
+        steps=[_saved_step(step) for step in trace],
+    )
+
+
+def value_text(typ: Type, value: Plain) -> Any:
+    """Return the text of a value; for a map, which has too many values to try, a list of those of its elements."""
+    if isinstance(typ, MapType):
+        return [value_text(typ.element_type, element) for element in value]
+    return typ.show(value)
+
+
+def _saved_step(step: TraceStep) -> SavedStep:
+    arguments: dict[str, str | int] = {}
+    for argument in step.step.arguments:
+        is_count = step.rule.timing is Timing.TICK and isinstance(argument.type, NumberedType)
+        is_number = is_count or not argument.is_shown
+        arguments[argument.name] = int(argument.value) if is_number else argument.type.show(argument.value)
+    return SavedStep(step.step.rule, arguments)
+
+
+def read_saved_run(path: Path) -> SavedRun:
+    """Raise ``UsageError`` if the file is unreadable or has something else in it."""
+    remedy = "conclave run MODEL --save FILE.json writes one"
+    try:
+        saved = _parse(json.loads(path.read_bytes()))
+    except OSError as problem:
+        raise UsageError(f"the saved run {path} cannot be read: {problem.strerror}; {remedy}") from None
+    except (ValueError, RecursionError) as problem:
+        raise UsageError(f"{path} is not a saved run ({problem}); {remedy}") from None
+    if _MODEL_FILE.search(saved.model):
+        return replace(saved, model=os.path.normpath(path.parent / saved.model))
+    return saved
+
+
+def _parse(data: Any) -> SavedRun:
+    if not isinstance(data, dict) or data.get("format") != _FORMAT:
+        raise ValueError(f'its "format" is not "{_FORMAT}"')
+    kinds = {"model": str, "parameters": dict, "property": str, "beyond": str, "setup": dict, "initial": dict}
+    for key, kind in {**kinds, "steps": list}.items():
+        if not isinstance(data.get(key), kind):
+            raise ValueError(f'"{key}" is missing or invalid')
+
+    steps = []
+    for number, step in enumerate(data["steps"], 1):
+        match step:
+            case [str(rule), dict(arguments)] if all(isinstance(value, str | int) for value in arguments.values()):
+                steps.append(SavedStep(rule, arguments))
+            case _:
+                raise ValueError(f"step {number} is not a rule with arguments")
+
+    start = data.get("loop_start")
+    if start is not None and not (isinstance(start, int) and 0 <= start <= len(steps)):
+        raise ValueError('"loop_start" is not the number of a step')
+    return SavedRun(**{key: data[key] for key in kinds}, loop_start=start, steps=steps)

@@ -1,0 +1,65 @@
+"""``conclave replay FILE [MODEL] [name=value ...]``: is a saved run still a counterexample?"""
+
+import argparse
+import json
+import shlex
+from pathlib import Path
+
+from conclave.command.common import EXIT_FAILED, EXIT_OK, Subcommands
+
+
+def add_to(commands: Subcommands) -> None:
+    command = commands.add_parser(
+        "replay",
+        help="replay a saved counterexample after a change",
+        description="Replay a run that conclave run --save has written, in the model or program as it is today.",
+        epilog="Exit status: 1 if the run is still a counterexample, or if that is unknown; otherwise 0.",
+    )
+    command.add_argument("file", metavar="FILE.json", help="the saved run")
+    command.add_argument(
+        "changes", nargs="*", default=[], metavar="MODEL|name=value", help="another model, and other parameters"
+    )
+    command.add_argument("--all", action="store_true", help="print the counterexample step by step")
+    command.add_argument("--json", action="store_true", help="print the result as JSON")
+    command.set_defaults(action=run)
+
+
+def run(args: argparse.Namespace) -> int:
+    from conclave.checking.loading.find_model import find_model
+    from conclave.checking.saved.replaying import replay_saved
+    from conclave.checking.saved.saved_run import read_saved_run
+    from conclave.checking.verdicts.simplification import simplify_traces
+    from conclave.command.as_json import verdict_as_dict
+    from conclave.command.show import mark, violations_text
+    from conclave.language.parameter_text import instantiate, parameters_from_table, parse_parameters, shown_parameters
+    from conclave.runs.verdict import Outcome, Run
+
+    saved = read_saved_run(Path(args.file))
+    changes = list(args.changes)
+    name = changes.pop(0) if changes and "=" not in changes[0] else saved.model
+    cls = find_model(name)
+    parse_parameters(cls, changes)  # raises if one is invalid
+    kept = {key: text for key, text in saved.parameters.items() if key in cls.declared_parameters}
+    model = instantiate(cls, parameters_from_table(cls, kept | dict(change.split("=", 1) for change in changes)))
+
+    replayed = replay_saved(model, saved)
+    found = () if replayed.verdict is None else (replayed.verdict,)
+    result = Run(model if not found else replayed.followed.trace.model, name, shown_parameters(model), found)
+    verdict = next(iter(simplify_traces(result, explain=()).verdicts), None)
+    if verdict is None:
+        answer = "unknown" if replayed.is_unknown else "not violated by this run"
+    else:
+        answer = "still violated" if verdict.outcome is Outcome.VIOLATED else verdict.outcome.value
+
+    if args.json:
+        data = {"model": name, "parameters": result.parameters, "property": saved.property, "result": answer}
+        details = {"reason": replayed.reason, "verdict": None if verdict is None else verdict_as_dict(verdict)}
+        print(json.dumps(data | details, indent=2))
+    elif verdict is not None:
+        print(f"{result.title}\n\n{violations_text([verdict], args.all)}\n")
+        print(f"{mark(verdict.outcome)} {saved.property}: {answer}")
+    else:
+        parameters = [f"{key}={text}" for key, text in result.parameters.items()]
+        search = shlex.join(["conclave", "run", name, *parameters, "--property", saved.property])
+        print(f"{result.title}\n\n{saved.property}: {answer}\n  {replayed.reason}\n\nto check all runs: {search}")
+    return EXIT_FAILED if found or replayed.is_unknown else EXIT_OK

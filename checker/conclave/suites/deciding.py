@@ -1,0 +1,178 @@
+"""Gets the verdicts of a configuration: from its saved runs, then from the engines that it names."""
+
+from collections.abc import Sequence
+from contextlib import suppress
+from dataclasses import replace
+
+from conclave.base.deadline import Cause, Deadline
+from conclave.base.errors import ModelMistake, UsageError
+from conclave.checking.engine import engines
+from conclave.checking.run_engine import run_engine
+from conclave.language.diagnostics.warnings import sorted_warnings, warnings_of
+from conclave.language.parameter_text import shown_parameters
+from conclave.language.properties import NO_MODEL_ERROR
+from conclave.runs.covering import withdraw_uncovered
+from conclave.runs.engine_names import AUTO, BDD, EXPLORER, SIMULATE
+from conclave.runs.request import Request
+from conclave.runs.subject import subject_of
+from conclave.runs.verdict import Outcome, Run, Verdict
+from conclave.smt.effort import INDUCTION
+from conclave.suites.evidence import is_unrefuted, simulation_options
+from conclave.suites.saved_runs import replay_listed
+from conclave.suites.suite import Configuration
+
+RECORDED_ENGINE_SECONDS = 120.0
+"""Without ``seconds``, a recorded engine works alone for this long. It might never give up by itself."""
+
+
+def decide(request: Request, configuration: Configuration, is_recording: bool = False) -> tuple[Run, list[str]]:
+    """Return the result, and remarks on how it came about. The options of ``request`` are for the explorer."""
+    decision = _Decision(request, configuration)
+    refuted, decision.remarks = replay_listed(request, configuration)
+    decision.verdicts.update(refuted)
+
+    if configuration.engine == EXPLORER:
+        has_failed = any(v.outcome is not configuration.expected(name) for name, v in refuted.items())
+        if is_recording or not has_failed:  # the sizes need a search
+            return decision.explore(), decision.remarks
+        decision.skip_the_rest()
+    elif configuration.engine == AUTO:
+        decision.ask_recorded_engines()
+        decision.ask_all_engines()
+    else:
+        decision.ask_named_engine()
+    return decision.result(), decision.remarks
+
+
+class _Decision:
+    def __init__(self, request: Request, configuration: Configuration) -> None:
+        self._request = request
+        self._configuration = configuration
+        self._results: list[Run] = []
+        self.verdicts: dict[str, Verdict] = {}
+        self.remarks: list[str] = []
+
+        chosen = request.selection
+        self._left_out = dict(chosen.left_out)
+        self._names = [NO_MODEL_ERROR.name] if chosen.errors else []
+        self._names += [*(prop.name for prop in chosen.states), *(prop.name for prop, _ in chosen.temporal)]
+        # A check of actors may add such a property by itself.
+        for name in subject_of(request.model).left_out_by_default():
+            if name in configuration.decided_by and self._left_out.pop(name, None) is not None:
+                self._names.append(name)
+
+    def explore(self) -> Run:
+        options = {**self._request.options, **self._configuration.options}
+        deadline = self._deadline(self._configuration.seconds)
+        result = run_engine(replace(self._request, options=options, deadline=deadline), EXPLORER)
+        failures = (Outcome.VIOLATED, Outcome.MODEL_ERROR)
+        verdicts = (v if v.outcome in failures else self.verdicts.get(v.property, v) for v in result.verdicts)
+        return replace(result, verdicts=tuple(verdicts))
+
+    def skip_the_rest(self) -> None:
+        self._left_out |= dict.fromkeys(self._open(), "a saved run has failed first")
+        self.remarks.append("nothing was searched, since a saved run has failed")
+
+    def ask_named_engine(self) -> None:
+        config = self._configuration
+        self._ask(config.engine, self._open(), replace(self._request, options=config.options), config.seconds)
+        if self._request.properties or config.engine == BDD:
+            return
+
+        named = {*config.expect, *config.properties}
+        foreign = [name for name, v in self.verdicts.items() if v.cause is Cause.UNSUPPORTED and name not in named]
+        if foreign and len(foreign) < len(self.verdicts):
+            self.remarks.append(f"not checked, since {config.engine} cannot decide them: {', '.join(foreign)}")
+            for name in foreign:
+                self._left_out[name] = self.verdicts.pop(name).reason
+
+    def ask_recorded_engines(self) -> None:
+        """Ask each as the default engine does. A property without a recorded engine is put to all of them."""
+        recorded = self._configuration.decided_by
+        for engine in dict.fromkeys(recorded.values()):
+            names = [name for name in self._open() if recorded.get(name, engine) == engine]
+            if not names:
+                continue
+            # In its role, induction has only one of its methods: bmc tries the others in its name.
+            role = None if engine == INDUCTION else engines()[engine].role
+            request = replace(self._request, options=role.options if role else {}, is_beside_explorer=bool(role))
+            with suppress(UsageError, ModelMistake):  # if the model is invalid, the default engine says so
+                self._ask(engine, names, request, self._configuration.seconds or RECORDED_ENGINE_SECONDS)
+            if lost := [name for name in self._open() if recorded.get(name) == engine]:
+                self.remarks.append(f"{engine} no longer decides {', '.join(lost)}, so all engines were asked")
+
+    def ask_all_engines(self) -> None:
+        """Random runs follow for what stays unknown, but they never replace a proof that is lost."""
+        config = self._configuration
+        self._ask(
+            AUTO, self._open(), replace(self._request, options={}, threads=None, has_company=False), config.seconds
+        )
+        unproved = [name for name in self._open() if name not in config.decided_by or name in config.expect]
+        if all(verdict.outcome is not Outcome.MODEL_ERROR for verdict in self.verdicts.values()):
+            self._ask(SIMULATE, unproved, self._request, None)
+
+    def _open(self) -> list[str]:
+        if any(result.interrupted for result in self._results):
+            return []
+        return [name for name in self._names if name not in self._left_out and not self._is_settled(name)]
+
+    def _is_settled(self, name: str) -> bool:
+        verdict = self.verdicts.get(name)
+        if verdict is None:
+            return False
+        return verdict.is_final or (name in self._configuration.unrefuted and is_unrefuted(verdict))
+
+    def _deadline(self, seconds: float | None) -> Deadline:
+        outer = self._request.deadline
+        if seconds is None or (outer.remaining is not None and outer.remaining < seconds):
+            return outer
+        return Deadline(seconds)
+
+    def _ask(self, engine: str, names: Sequence[str], request: Request, seconds: float | None) -> None:
+        if not names:
+            return
+        if {*names} != request.selection.names:
+            request = replace(request, properties=tuple(names))
+        if engine == SIMULATE:
+            request = replace(request, options=simulation_options(self._configuration, request.model))
+        if self._results:
+            request = replace(request, model=subject_of(request.model).fresh())
+        deadline = self._deadline(seconds)
+        result = run_engine(replace(request, deadline=deadline), engine)
+
+        self._results.append(result)
+        self._left_out |= result.left_out
+        is_repeatable = engine != AUTO and deadline.remaining != 0 and not result.interrupted
+        for verdict in result.verdicts:
+            if is_unrefuted(verdict) and not is_repeatable:
+                self._take(replace(verdict, cause=Cause.TIME, reason=f"stopped early: {verdict.reason}"), names)
+            else:
+                self._take(verdict, names)
+
+    def _take(self, verdict: Verdict, asked: Sequence[str]) -> None:
+        name = verdict.property
+        if verdict.outcome is not Outcome.MODEL_ERROR:
+            is_incidental = name == NO_MODEL_ERROR.name and name not in asked
+            says_less = name in self.verdicts and verdict.cause is Cause.UNSUPPORTED
+            if is_incidental or says_less or self._is_settled(name):
+                return
+        self.verdicts[name] = verdict
+
+    def result(self) -> Run:
+        request = self._request
+        results = self._results
+        blank = Run(request.model, request.name, shown_parameters(request.model), ())
+        last = results[-1] if results else blank
+
+        names = [name for name in dict.fromkeys([*self._names, *self.verdicts]) if name in self.verdicts]
+        names = [name for name in names if name not in self._left_out or self.verdicts[name].is_final]
+        return replace(
+            last,
+            parameters=blank.parameters if self._configuration.engine == AUTO else last.parameters,
+            verdicts=withdraw_uncovered([self.verdicts[name] for name in names]),
+            figures=None,
+            rules=(),
+            notes=tuple(note for result in results for note in result.notes),
+            left_out={name: reason for name, reason in self._left_out.items() if name not in names},
+            warnings=sorted_warnings([*warnings_of(request.model), *(w for r in results for w in r.warnings)]),
+        )
