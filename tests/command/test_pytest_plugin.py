@@ -68,7 +68,7 @@ def test_only_suites_that_are_named_are_collected(project: pytest.Pytester) -> N
 def test_a_broken_suite_is_an_error_with_its_place(project: pytest.Pytester) -> None:
     result = project.runpytest("broken.toml")
     assert result.ret == pytest.ExitCode.INTERRUPTED
-    result.stdout.fnmatch_lines(["*broken.toml: configuration 1: unknown key state; known are *"])
+    result.stdout.fnmatch_lines(["*broken.toml:3: configuration 1: unknown key state; known are *"])
     result.stdout.no_fnmatch_line("*Traceback*")
     project.path.joinpath("broken.toml").write_text("model = bully")
     project.runpytest("broken.toml").stdout.fnmatch_lines(["*broken.toml: *line 1*"])

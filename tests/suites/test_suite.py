@@ -302,8 +302,11 @@ def test_a_new_suite_gets_its_verdicts_and_requires_reasons(tmp_path: Path) -> N
     path = write(tmp_path, text + '[[configuration]]\nname = "one"\nparameters = { n = 1 }\n')
     checked = check(path)
     assert "suite.toml: two: expect uniqueness: holds -> violated" in describe_changes(checked)
-    assert unexplained(checked) == ["suite.toml: two: uniqueness, agreement, no stuck state, no dead end"]
     record(checked)
+    (line,) = unexplained(checked)
+    file, number, names = line.split(":", 2)
+    assert names == " two: uniqueness, agreement, no stuck state, no dead end"
+    assert Path(file).read_text().splitlines()[int(number) - 1].startswith("because =")
     two, one = check(path)
     assert one.as_expected
     assert {difference.expected for difference in two.differences} == {"a reason"}
