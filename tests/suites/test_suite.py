@@ -311,7 +311,7 @@ def test_a_new_suite_gets_its_verdicts_and_requires_reasons(tmp_path: Path) -> N
     assert one.as_expected
     assert {difference.expected for difference in two.differences} == {"a reason"}
     assert "uniqueness: expected a reason" in str(two.differences[0])
-    assert 'because = { uniqueness = "..." }' in str(two.differences[0])
+    assert 'between the quotes of uniqueness = ""' in str(two.differences[0])
     path.write_text(path.read_text().replace('""', '"greed"'))
     checked = check(path)
     assert [one.as_expected for one in checked] == [True, True]
