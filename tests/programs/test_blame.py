@@ -135,6 +135,16 @@ def test_a_library_may_hold_proxies_that_pose_as_collections(tmp_path, monkeypat
     assert jobs.run(source) == jobs.run(source) == [1] * 4
 
 
+@pytest.mark.parametrize(
+    ("name", "condition", "suffix"), [("needs_c", "", ".so"), ("has_twin", "if compiled:\n ", ".py")]
+)
+def test_source_is_preferred_to_its_compiled_module_unless_it_needs_c(jobs, tmp_path, name, condition, suffix):
+    (tmp_path / f"{name}.py").write_text(f"{condition}from cython.cimports import libc")
+    (tmp_path / f"{name}.so").touch()
+    top = f"import importlib.util, sys; sys.path.append({str(tmp_path)!r})"
+    assert jobs.run(f"{top}; result = importlib.util.find_spec({name!r}).origin").endswith(suffix)
+
+
 def test_each_adjusted_library_has_known_versions():
     assert {name.partition(".")[0] for name in library.ADJUSTMENTS if not is_stdlib(name)} == {*versions.KNOWN}
 

@@ -73,9 +73,9 @@ def describe_tiny_tick(world: World) -> str:
     if longest < _MANY_TICKS * world.tick or not odd:
         return ""
 
-    culprit = min(odd, key=lambda length: math.gcd(length, coarse))
+    culprit = min(odd, key=lambda length: (math.gcd(length, coarse), abs(length)))
     stack = world.places[culprit]
     own = [place for place in stack if is_users(place.file)]
     lines = [f"{os.path.basename(place.file)}:{place.line}" for place in dict.fromkeys([*stack[:1], *own[:1]])]
-    cause = f"a duration of {culprit / 1000:g} s ({', called from '.join(lines) or 'in a store'})"
+    cause = f"a duration of {abs(culprit) / 1000:g} s ({', called from '.join(lines) or 'in a store'})"
     return f"A tick is only {world.tick / 1000:g} s, because of {cause}; round the waits up with tick_ms={coarse}"

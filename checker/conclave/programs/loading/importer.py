@@ -8,6 +8,7 @@ from __future__ import annotations
 import _imp
 import importlib
 import os
+import re
 import sys
 from collections.abc import Callable
 from contextlib import suppress
@@ -22,6 +23,9 @@ from conclave.programs.machine.scheduler import is_alive, using
 
 if TYPE_CHECKING:
     from conclave.programs.loading.modules import Modules
+
+_IMPORTS_C = re.compile(rb"^(from|import) cython\.cimports", re.MULTILINE)
+"""An indented import is under a condition, and has a fallback."""
 
 
 class Importer:
@@ -83,7 +87,7 @@ class Importer:
         with kernel.guarded(None):
             twins = (file.removesuffix(".py") + suffix for suffix in _imp.extension_suffixes())
             twin = next(filter(os.path.isfile, twins), None)
-            if twin is not None and b"cython.cimports" in Path(file).read_bytes():
+            if twin is not None and _IMPORTS_C.search(Path(file).read_bytes()):
                 loader, file = self.external.ExtensionFileLoader, twin
         return original(finder, loader, name, file, *rest)
 
