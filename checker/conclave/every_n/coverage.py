@@ -69,8 +69,10 @@ class Coverage:
         """Yield the conditions under which a value, key or message that the step writes is outside its type."""
         vocabulary = self._rules.vocabulary
         for name, leaf in vocabulary.leaves.items():
+            if name in vocabulary.constants:  # a write changes nothing, and has not kept the ranges of its loops
+                continue
             for write in step.writes.get(name, ()):
-                # A write to all entries at once, as when a crash empties links, has keys without a range.
+                # A write to all entries at once, as when timers tick, has keys without a range.
                 unrestricted = {loop.variable.get_id() for loop in write.loop_vars if z3.is_true(loop.in_range)}
                 parts = zip((*leaf.keys, leaf.value), (*write.keys, write.value), strict=True)
                 fits = [

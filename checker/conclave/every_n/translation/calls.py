@@ -199,9 +199,7 @@ def _counted(ctx: RuleTranslator, args: Sequence[Any]) -> SymbolicCollection:
     """Translate ``counted(self.count[i])``: the ghost set of a tally."""
     tallies = ctx.vocabulary.tallies
     if len(args) != 1 or not isinstance(args[0], Place) or not args[0].is_scalar or args[0].leaf.name not in tallies:
-        remedy = (
-            "in a lemma for an invariant, write counted(self.count[i]), of a number that each vote raises by 1"
-        )
+        remedy = "in a lemma for an invariant, write counted(self.count[i]), of a number that each vote raises by 1"
         raise Untranslatable(remedy=remedy)
     members = CountedBy(tallies[args[0].leaf.name], *args[0].keys)
     return SymbolicCollection(ctx.vocabulary.node_kind, members, is_set=True)
