@@ -263,13 +263,13 @@ _CONTEXT_MANAGER_CODE = {
 def _on_alarm(signum: int, frame: FrameType | None) -> None:
     """Interrupt the work, unless that is unsafe at this point.
 
-    In a finalizer, Python would print and drop the exception. While a context manager is entered or exited, its
-    resources would leak.
+    In a finalizer or a hook of a fork, Python would print and drop the exception. While a context manager is entered
+    or exited, its resources would leak.
     """
     caller = frame
     while caller is not None:
         code = caller.f_code
-        if code.co_name == "__del__" or code in _CONTEXT_MANAGER_CODE:
+        if code.co_name in ("__del__", "_fork") or code in _CONTEXT_MANAGER_CODE:
             return  # the alarm repeats
         caller = caller.f_back
     _simulate_interrupt(signum, frame)
