@@ -34,12 +34,12 @@ def with_agreement(system: TransitionSystem, conditions: Sequence[Expr]) -> Tran
     return replace(system, predicates=(agrees,))
 
 
-def random_disagreements(system: TransitionSystem) -> Iterator[Trace]:
-    """Yield random runs of the machine code that end in a state in which the predicate is false."""
+def random_disagreements(system: TransitionSystem, effort: int = 1) -> Iterator[Trace]:
+    """Yield random runs of the machine code that falsify the predicate. ``effort`` scales their number and length."""
     native = compile_native(system)
-    walker = Walker(native, [_AGREEMENT], _MAX_STEPS)
-    random = Random(0)
-    for _ in range(_MAX_RUNS):
+    walker = Walker(native, [_AGREEMENT], effort * _MAX_STEPS)
+    random = Random(effort - 1)
+    for _ in range(effort * _MAX_RUNS):
         initial = random_initial_state(system.model, random)
         start = native.layout.pack(system.encode(initial))
         walker.walk_randomly(start, random.getrandbits(64))

@@ -94,7 +94,7 @@ class RuleComparison:
         if self._prover is None:
             return f"the rules cannot be compared, since these variables differ: {', '.join(self._variables)}"
         differing = self._prover.differing
-        verb = "differ" if self._do_rules_disagree else "may differ"
+        verb = "differ" if self._do_rules_disagree and len(differing) == 1 else "may differ"
         return f"the versions {verb} in {join_with_and(differing)}" if differing else ""
 
     def prove(self) -> None:

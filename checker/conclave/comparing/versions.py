@@ -3,7 +3,7 @@
 1. A few runs in lockstep, then a proof that the rules agree (``by_rules.py``).
 2. If the states are few, both state graphs (``difference.py``). Only they give shortest runs and costs.
 3. A proof with invariants, and runs that are aimed at the rules that differ.
-4. The verdicts of the default engine, and the state graphs after all if its explorer has found all states.
+4. The verdicts of the default engine, and the state graphs after all if they may fit.
 """
 
 from __future__ import annotations
@@ -34,6 +34,8 @@ from conclave.runs.subject import subject_of
 from conclave.runs.verdict import Outcome, Run
 
 FEW_STATES = 1_000_000
+MANY_STATES = 20_000_000
+"""Comparing two graphs of this size takes more than 10 GB."""
 SMALL_SYSTEM = 20_000
 """With fewer expressions, finding out whether the states are few takes about a second."""
 
@@ -85,16 +87,16 @@ class _Comparison:
         # The verdicts of a search also look beyond the horizon, which the proof does not.
         if rules and self._proof and not (rules.horizon and rules.size < SMALL_SYSTEM):
             return self._proved()
-        return self._if_states_are_few() or self._without_states()
+        return self._if_states_fit(FEW_STATES) or self._without_states()
 
     # By states.
 
-    def _if_states_are_few(self) -> VersionChange | None:
+    def _if_states_fit(self, max_states: int) -> VersionChange | None:
         results: list[Run] = []
         for request, entered in ((self._old, self._in_old), (self._new, self._in_new)):
-            if too_many_initial(request.model):
+            if too_many_initial(request.model) or self._deadline.is_interrupted or self._deadline.remaining == 0:
                 return None
-            result = self._explore(replace(request, max_states=FEW_STATES), entered)
+            result = self._explore(replace(request, max_states=max_states), entered)
             if not results:
                 self._searched = result.model
             if not _is_complete(result) and not any(v.outcome is Outcome.MODEL_ERROR for v in result.verdicts):
@@ -125,7 +127,7 @@ class _Comparison:
                 reasons = [difference.unknown, "" if self._found else self._rules.obstacle]
                 difference = replace(self._found or difference, unknown="; ".join(filter(None, reasons)))
             difference = self._rules.with_lines(difference)
-        states = max(result.figures.states if result.figures else 0 for result in (before, after))
+        states = _count_states(before, after)
         return self._change(before, after, difference, evidence=_limited(f"by {plural(states, 'state')}", limits))
 
     # By rules.
@@ -135,6 +137,7 @@ class _Comparison:
         self._attempt(lambda rules: rules.aim(random_disagreements), _SEARCH_SECONDS / 2)
         self._attempt(RuleComparison.prove_invariants, _PROOF_SECONDS, share=1 / 2)
         self._attempt(RuleComparison.run_machine_code, _SEARCH_SECONDS)
+        self._attempt(lambda rules: rules.aim(partial(random_disagreements, effort=4)), _SEARCH_SECONDS)
         self._attempt(lambda rules: rules.aim(bounded_disagreements), _SEARCH_SECONDS)
         self._attempt(lambda rules: rules.run_in_lockstep(_LATER_STEPS), _SEARCH_SECONDS)
         if self._proof:
@@ -154,11 +157,13 @@ class _Comparison:
             self._resize(before.model)
             self._sizes_suffice = True
         change = self._change(before, after, BehaviorDifference(unknown=self._obstacle()), is_exhaustive=False)
-        if change.is_unknown and self._proof:
+        if not change.is_unknown or self._deadline.is_interrupted:
+            return change
+        if self._proof:
             return self._proved()
-        if change.is_unknown and _is_complete(before) and _is_complete(after):
-            return self._by_states(self._explore(self._old, self._in_old), self._explore(self._new, self._in_new))
-        return change
+        if _count_states(before, after) > MANY_STATES:
+            return change
+        return self._if_states_fit(MANY_STATES) or change
 
     @property
     def _found(self) -> BehaviorDifference | None:
@@ -232,6 +237,10 @@ class _Comparison:
 
 def _is_complete(result: Run) -> bool:
     return result.figures is not None and result.figures.complete
+
+
+def _count_states(*results: Run) -> int:
+    return max(result.figures.states if result.figures else 0 for result in results)
 
 
 def _limited(evidence: str, limits: Sequence[Limit]) -> str:
