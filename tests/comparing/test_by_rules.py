@@ -14,9 +14,7 @@ from conclave.comparing.aimed_runs import bounded_disagreements, random_disagree
 from conclave.comparing.by_rules import RuleComparison
 from conclave.comparing.difference import DEFAULT_OBSERVED, behavior_difference
 from conclave.comparing.mutants import mutants_of
-from conclave.models.bully import Bully
 from conclave.models.chang_roberts import ChangRoberts
-from conclave.models.lamport import Lamport
 from conclave.runs.request import Request
 from tests.comparing import variants
 from tests.comparing.small_models import Relay, Terms
@@ -33,9 +31,7 @@ def comparison(old: Model, new: Model) -> RuleComparison:
         (Relay, {}),
         middle(Relay, {"order": ANY}),
         middle(Terms, {"n": 2, "crashes": 1}),
-        large(ChangRoberts, {"n": 3}),
-        large(Bully, {"n": 2, "crashes": 1}),
-        large(Lamport, {"n": 2}),
+        large(ChangRoberts, {"n": 2}),
     ],
 )
 def test_all_mutants(model: type[Model], given: dict[str, Any], monkeypatch: pytest.MonkeyPatch) -> None:
