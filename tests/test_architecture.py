@@ -103,6 +103,20 @@ def test_the_front_end_and_the_compiler_have_no_circles_of_imports() -> None:
     TopologicalSorter(needs).prepare()
 
 
+def test_actors_and_programs_have_no_circles_of_imports_but_between_an_object_and_its_owner() -> None:
+    owners = {
+        ("actors.actor", "actors.runtime"),
+        ("actors.walks", "actors.local"),
+        ("programs.loading.importer", "programs.loading.modules"),
+    }
+    needs = {}
+    for path in (*PACKAGE.glob("actors/*.py"), *PACKAGE.glob("programs/**/*.py")):
+        module = ".".join(path.relative_to(PACKAGE).with_suffix("").parts)
+        names = {one for _, name in imports_of(path) for one in (name, name.rpartition(".")[0])}
+        needs[module] = {name for name in names if (module, name) not in owners}
+    TopologicalSorter(needs).prepare()
+
+
 def test_proofs_for_every_n_read_the_core_language_alone() -> None:
     for path in sorted(PACKAGE.glob("every_n/**/*.py")):
         assert not re.search(r"^\s*(import ast\b|from ast )|\.syntax\b|\.tree\b", path.read_text(), re.M), path.name

@@ -68,7 +68,8 @@ def test_the_time_without_a_leader_is_that_of_the_expiry_and_refutes_a_lower_lim
     assert "crash" in [step.step.rule for step in result.outage.trace()]
 
     path = program(tmp_path, lock(f"EX {ttl}", 1, f"leader_within = {result.outage.seconds - 0.5}"))
-    assert "leader within" in swept(path, 15, n=2, crashes=1).violated
+    refuted = swept(path, 15, n=2, crashes=1, properties="leader within")
+    assert refuted.violated and refuted.outage.seconds == result.outage.seconds
     path = program(tmp_path, lock(f"EX {ttl}", 1, f"leader_within = {ttl + 1}"))
     assert not swept(path, 15, n=2, crashes=1).violated
 

@@ -12,7 +12,7 @@ from conclave.language.party import Parties
 
 if TYPE_CHECKING:
     from conclave.actors.runtime import Runtime
-    from conclave.actors.subject import ActorSubject
+    from conclave.runs.subject import Subject
 
 T = TypeVar("T")
 HANDLERS = ("on_start", "on_restart", "on_message", "on_timeout", "on_request", "run")
@@ -46,7 +46,7 @@ class Actor:
     """Whether the class exists only on the checker's virtual machine, so that it cannot be served."""
 
     @staticmethod
-    def __subject__() -> type[ActorSubject] | None:
+    def __subject__() -> type[Subject] | None:
         """Return the kind of subject that a configuration with this class is, unless it is plain actors."""
         return None
 

@@ -47,6 +47,7 @@ def model_class(cls: type[Actor]) -> type[Model]:
     attrs |= {prop.name: _property_method(k, prop) for k, prop in enumerate(properties, 1)}
     members = [cls, *(item.actor for item in declared.values() if isinstance(item, Parties))]
     subject = next(filter(None, (member.__subject__() for member in members)), ActorSubject)
+    assert issubclass(subject, ActorSubject)
     system = subject.system_for(cls)
 
     for name, attr in attrs.items():

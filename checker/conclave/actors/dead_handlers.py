@@ -5,39 +5,15 @@ from __future__ import annotations
 import difflib
 import inspect
 import re
-import warnings
 from collections.abc import Iterator
-from contextlib import contextmanager
-from typing import TYPE_CHECKING, Any
 
 from conclave.actors.actor import Actor
+from conclave.actors.local import Behavior
 from conclave.actors.predicates import PREDICATES
-from conclave.base.errors import Position
-from conclave.language.diagnostics.source_positions import class_position, is_checker_file, position_of
+from conclave.language.diagnostics.source_positions import class_position, position_of
 from conclave.language.diagnostics.warnings import ModelWarning
 
-if TYPE_CHECKING:
-    from conclave.actors.local import Behavior
-
-_NEVER_AWAITED = "coroutine '(.*)' was never awaited"
 _HOOKS = ("on_start", "on_restart", "on_message", "on_timeout", *PREDICATES)
-
-
-@contextmanager
-def record_dropped_coroutines(dropped: dict[str, Position | None]) -> Iterator[None]:
-    """Record the name of each coroutine that is never awaited, and the line that drops it."""
-    with warnings.catch_warnings():
-        show = warnings.showwarning
-
-        def note(message: Any, category: Any, filename: str, lineno: int, *rest: Any) -> None:
-            if match := re.match(_NEVER_AWAITED, str(message)):
-                dropped.setdefault(match[1], None if is_checker_file(filename) else Position(filename, lineno, 1))
-            else:
-                show(message, category, filename, lineno, *rest)
-
-        warnings.filterwarnings("always", _NEVER_AWAITED, RuntimeWarning)
-        warnings.showwarning = note  # type: ignore[assignment]
-        yield
 
 
 def handler_warnings(behavior: Behavior) -> Iterator[ModelWarning]:

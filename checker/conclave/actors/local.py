@@ -20,7 +20,7 @@ from typing import Any, ClassVar, NamedTuple
 
 from conclave.actors.actor import Actor, election_view, overrides, state_of
 from conclave.actors.config import ActorConfig
-from conclave.actors.dead_handlers import record_dropped_coroutines
+from conclave.actors.dropped_coroutines import record_dropped_coroutines
 from conclave.actors.formatting import format_message, format_state, format_value
 from conclave.actors.frames import UnreadableState, expose_pending_values
 from conclave.actors.line_tracer import LineTracer, SourceLine

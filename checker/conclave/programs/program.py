@@ -10,7 +10,7 @@ from conclave.actors.actor import Actor
 from conclave.language.party import Party
 
 if TYPE_CHECKING:
-    from conclave.actors.subject import ActorSubject
+    from conclave.runs.subject import Subject
 
 
 SHARED_PARTY = "shared_directory"
@@ -64,9 +64,9 @@ class Program(Actor):
         super().__init_subclass__(**keywords)
 
     @staticmethod
-    def __subject__() -> "type[ActorSubject]":
+    def __subject__() -> "type[Subject]":
         # The subject needs this class, and the whole virtual machine, which a model of rules should not wait for.
-        kind: type[ActorSubject] = import_module("conclave.programs.subject").ProgramSubject
+        kind: type[Subject] = import_module("conclave.programs.subject").ProgramSubject
         return kind
 
     def arguments(self) -> Iterable[object]:

@@ -4,25 +4,23 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from random import Random
-from typing import TYPE_CHECKING
 
-from conclave.actors.local import LocalState, MoveOutcome
+from conclave.actors.local import Behavior, LocalState, MoveOutcome
 from conclave.actors.process import ActorEvent, InternedMessage
 from conclave.actors.walks import ActorWalk
 from conclave.language.party import party_argument
+from conclave.programs.config import ProgramConfig
 from conclave.programs.machine.packets import Alarm, FileCall, FileResult, Reset, Segment
-
-if TYPE_CHECKING:
-    from conclave.programs.behavior import ProgramBehavior
 
 _STOPWATCH = object()
 """Stands among the timers of a process for the time since its last step."""
 
 
 class ProgramWalk(ActorWalk):
-    def __init__(self, behavior: ProgramBehavior, initial: Sequence[LocalState], random: Random) -> None:
+    def __init__(self, behavior: Behavior, initial: Sequence[LocalState], random: Random) -> None:
         super().__init__(behavior, initial, random)
         config = behavior.config
+        assert isinstance(config, ProgramConfig)
         self._has_absolute_time = config.has_absolute_time
         self._ticks |= {(local.me, _STOPWATCH): local.machine.span for local in initial}
 

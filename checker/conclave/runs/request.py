@@ -82,6 +82,8 @@ class Request:
     """Whether the question is about the bounded model alone, so that nothing looks beyond its horizon."""
     has_company: bool = False
     """Whether other concurrent requests already keep all cores busy."""
+    has_passed_plain_run: bool = False
+    """Whether a check of the same programs without faults has taken their long plain run, and all properties hold."""
     is_beside_explorer: bool = False
     """Whether the default engine asks. Then each verdict must be about this n."""
 

@@ -141,17 +141,17 @@ class RowCheck:
         self._partial_results: list[Run] = []
         self._has_news = False
 
-    def run(self, memory: int, threads: int) -> None:
+    def run(self, memory: int, threads: int, has_passed_plain_run: bool = False) -> None:
         try:
             with without_deadlines():
-                report = self._check(memory, threads)
+                report = self._check(memory, threads, has_passed_plain_run)
         except NoEffect as refusal:
             if refusal.parameter not in self._fault.values:
                 raise
             report = Report(no_effect=refusal.reason)
         self._channel.send(replace(report, is_last=True))
 
-    def _check(self, memory: int, threads: int) -> Report:
+    def _check(self, memory: int, threads: int, has_passed_plain_run: bool) -> Report:
         question = self._question
         if _needs_no_flag(question, self._fault):
             self._fault = replace(self._fault, name=f"{self._fault.name} with {' and '.join(self._fault.values)}")
@@ -174,6 +174,7 @@ class RowCheck:
             on_verdict=self._on_verdict,
             on_partial_result=self._on_partial_result,
             has_company=True,
+            has_passed_plain_run=has_passed_plain_run,
         )
         result = run_engine(self._request, self._engine)
 

@@ -18,6 +18,7 @@ from conclave.base.worker import Worker, wait_for_message
 from conclave.language.diagnostics.warnings import sorted_warnings
 from conclave.language.parameter_text import format_title, instantiate
 from conclave.runs.engine_names import AUTO, EXPLORER, SIMULATE
+from conclave.runs.limits import LimitKind
 from conclave.runs.property_selection import select_properties
 from conclave.runs.subject import subject_of
 from conclave.runs.verdict import Outcome
@@ -190,12 +191,21 @@ class FaultSchedule:
         threads = max(self._cores // rows, 1)
 
         def work(channel: Channel) -> None:
-            RowCheck(self._question, trial.fault, job.engine, channel).run(memory, threads)
+            RowCheck(self._question, trial.fault, job.engine, channel).run(
+                memory, threads, self._shares_plain_run(trial)
+            )
 
         job.worker = Worker(f"the row {job.name}", work, is_scheduled=True, is_quiet=False)
         job.worker.set_paused(False)
         if not job.seconds:  # its first turn is lengthened until it reports
             job.expected_seconds = 0
+
+    def _shares_plain_run(self, trial: Trial) -> bool:
+        """The first row holds up to the last tick only after that run. A parameter of the user's own may change it."""
+        first = self._first.row
+        has_last_tick = any(limit.kind is LimitKind.LAST_TICK for limits in first.limits.values() for limit in limits)
+        is_general = all(part.fault in faults.GENERAL for part in trial.parts or [trial])
+        return self._first.search.is_over and first.outcome is Outcome.HOLDS and has_last_tick and is_general
 
     def _listen(self) -> None:
         trials = self._open_trials()

@@ -74,7 +74,10 @@ class Trial:
 
     @property
     def is_decided(self) -> bool:
-        return self.seconds >= self.max_seconds
+        """A row that holds waits a little for its sweep, which tells the time without a leader."""
+        is_sweeping = self.swept is None and any(job.engine == SIMULATE and not job.is_over for job in self.jobs)
+        turns = _EXTRA_TURNS if is_sweeping and self.row.outcome is Outcome.HOLDS else 0
+        return self.seconds >= self.max_seconds + turns * FIRST_TURN_SECONDS
 
     @property
     def seconds(self) -> float:

@@ -84,6 +84,7 @@ def _take_runs(model: LiveSystem, request: Request, is_alone: bool, channel: Cha
 
     with without_deadlines():
         simulation = LiveSimulation(model, request.selection.states, SEED, MAX_LENGTH)
+        simulation.needs_plain_run = not request.has_passed_plain_run
         simulation.is_awaited = lambda: is_alone or channel.has_message()
         threading.Thread(target=keep_reporting, daemon=True).start()
         for finding in simulation.findings():

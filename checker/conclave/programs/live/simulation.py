@@ -18,6 +18,7 @@ from conclave.actors.sandbox import Retuned
 from conclave.base.errors import ModelMistake
 from conclave.base.numerals import plural
 from conclave.language.properties import Property
+from conclave.programs.leaderless import LEADER_WITHIN
 from conclave.programs.live.behavior import LiveBehavior
 from conclave.programs.live.binding import LiveSystem, live_behavior
 from conclave.programs.live.replay import Finding, Leaderless
@@ -89,6 +90,7 @@ class LiveSimulation:
         self.tally = Tally()
         self.is_awaited: Callable[[], bool] = bool
         """Whether a verdict waits for the long runs, which then come first."""
+        self.needs_plain_run = True
         self.leaderless: Leaderless | None = None
         """The run with the longest time without a leader."""
         self._sweep = Sweep(model._constants.world, max_length)
@@ -137,7 +139,8 @@ class LiveSimulation:
         self.tally = replace(self.tally, swept=self._sweep.coverage(), is_swept=True)
 
     def _long_runs(self, length: int) -> Iterator[Drive]:
-        yield from self._to_its_end(partial(run_plainly, length=length))
+        if self.needs_plain_run:
+            yield from self._to_its_end(partial(run_plainly, length=length))
         for fault in possible_faults(self._rules):
             steps = min(_LONG_FAULT, length // 2)
             yield from self._to_its_end(partial(run_with_long_fault, name=fault.name, length=steps))
@@ -147,7 +150,7 @@ class LiveSimulation:
         """Only the sweep waits for a leader. Any other run may end just after it has lost one."""
         world = run.rules.model._constants.world
         is_given_up = run is self._sweep.given_up
-        gap = run.open_gap if is_given_up else run.longest_gap
+        gap = run.open_gap if is_given_up or LEADER_WITHIN in run.violations else run.longest_gap
         if gap is None:
             return
 
