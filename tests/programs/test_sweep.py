@@ -14,7 +14,7 @@ from conclave.programs.live.run import LiveRun, Rules
 from conclave.programs.live.swarm import Swarm
 from conclave.runs.verdict import Outcome
 from tests.programs.test_live_runs import heartbeats, program
-from tests.random_cases import large
+from tests.random_cases import large, middle
 
 SEEDS = [0, *map(large, range(1, 8))]
 
@@ -91,6 +91,7 @@ def test_a_lease_that_ends_between_two_events_counts_from_its_end(tmp_path):
 def test_a_run_without_a_successor_goes_with_the_unknown(tmp_path):
     verdict = swept(program(tmp_path, lock("", 1)), 6, n=2, crashes=1).verdict("recovery")
     assert verdict.outcome is Outcome.UNKNOWN and "still has no leader" in verdict.reason
+    assert not verdict.is_final
     assert "crash" in [step.step.rule for step in verdict.trace]
 
 
@@ -122,7 +123,7 @@ FAULTS = [
 ]
 
 
-@pytest.mark.parametrize("seed", [0, 1, 2, 3, *map(large, range(4, 24))])
+@pytest.mark.parametrize("seed", [0, *map(middle, (1, 2, 3)), *map(large, range(4, 24))])
 def test_the_interpreter_takes_each_random_run_through_the_same_states(tmp_path, seed):
     class Compared(LiveRun):
         def take(self, step):

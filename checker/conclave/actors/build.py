@@ -5,7 +5,7 @@ from __future__ import annotations
 import inspect
 from collections.abc import Callable, Iterable, Iterator
 from functools import lru_cache
-from typing import Any, NamedTuple
+from typing import Any, NamedTuple, cast
 
 from conclave.actors.actor import Actor
 from conclave.actors.binding import new_model_class
@@ -46,8 +46,8 @@ def model_class(cls: type[Actor]) -> type[Model]:
     attrs: Any = {name: _without_position(d) if isinstance(d, Parties) else d for name, d in declared.items()}
     attrs |= {prop.name: _property_method(k, prop) for k, prop in enumerate(properties, 1)}
     members = [cls, *(item.actor for item in declared.values() if isinstance(item, Parties))]
-    subject = next(filter(None, (member.__subject__() for member in members)), ActorSubject)
-    assert issubclass(subject, ActorSubject)
+    kinds = filter(None, (member.__subject__() for member in members))
+    subject = cast("type[ActorSubject]", next(kinds, ActorSubject))
     system = subject.system_for(cls)
 
     for name, attr in attrs.items():

@@ -362,7 +362,7 @@ class _Verdicts:
             if not outage.is_stalled or verdict.property not in names or verdict.is_final or replay() is None:
                 return verdict
             reason = f"{outage.symptom}; leader_within in the class makes that a violation. No proof: {verdict.reason}"
-            return replace(verdict, trace=replay(), reason=reason, is_shortest=False)
+            return replace(verdict, trace=replay(), reason=reason, is_shortest=False, is_hint=True)
 
         return result if result.interrupted else replace(result, verdicts=tuple(map(shown, result.verdicts)))
 

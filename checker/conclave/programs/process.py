@@ -242,7 +242,8 @@ class ProgramProcess(VirtualProcess):
         if Machine.current is not self.machine:
             Machine.current = self.machine
             self.modules.switch(self, is_looking=True)
-            self.modules.was_observed = True
+            # To undo what a look has cached takes longer than many steps, and matters only if states are compared.
+            self.modules.was_observed |= self.is_readable or not self.modules.has_run
         return object.__getattribute__(actor, name)
 
     def read_view(self) -> tuple[Any, Any, bool]:

@@ -105,6 +105,8 @@ class Verdict:
     """Where a proof for every number of nodes fails, if a small instance shows it."""
     is_leaderless: bool = False
     """Whether the property is vacuous because no node ever leads."""
+    is_hint: bool = False
+    """Whether the trace of an unknown only suggests a violation, which more time may confirm or rule out."""
 
     def __post_init__(self) -> None:
         cause = None
@@ -145,7 +147,7 @@ class Verdict:
     @builtins.property
     def is_final(self) -> bool:
         """Whether more time or memory would change nothing. An unknown with a trace is due to the horizon."""
-        return self.outcome is not Outcome.UNKNOWN or self.trace is not None
+        return self.outcome is not Outcome.UNKNOWN or (self.trace is not None and not self.is_hint)
 
     def __bool__(self) -> NoReturn:
         """Raise, since ``assert run.verdict(name)`` would otherwise always pass."""
