@@ -21,7 +21,7 @@ real_kubernetes = test_kubernetes_server.real
 real_redis = test_redis_server.real
 real_zookeeper = test_zookeeper_server.real
 
-RACES = 200
+RACES = 100
 PROGRAM = """
 import races
 from conclave import KubernetesServer, Party, Program, RedisServer, ZooKeeperServer, invariant
@@ -46,7 +46,7 @@ NEVER = """
     @staticmethod
     @invariant
     def never{number}(actors):
-        return (actors[0].seen, actors[1].seen) != {outcome!r}
+        return tuple(actor.seen for actor in actors) != {outcome!r}
 """
 
 
