@@ -2,6 +2,7 @@
 
 import glob
 import os
+import re
 import shutil
 import socket
 import struct
@@ -62,7 +63,9 @@ def _cells(body, columns):
         size = int.from_bytes(body[:4], signed=True)
         text = None if size < 0 else body[4 : 4 + size].decode()
         body = body[4 + max(size, 0) :]
-        yield round(float(text), 9) if text and oid in (701, 1700) else text
+        if text and oid == 1186:  # the model does not tell a day from 24 hours
+            text = re.sub(r"(\d+) days? -?(\d+)", lambda part: str(24 * int(part[1]) + int(part[2])), text)
+        yield round(float(text), 9) if text and oid in (700, 701, 1700) else text
 
 
 class Client:

@@ -4,7 +4,6 @@ import re
 import select
 import sys
 import time
-from collections import defaultdict
 from functools import partial
 from pathlib import Path
 from random import Random
@@ -12,22 +11,15 @@ from socket import MSG_PEEK
 
 import pytest
 
-from conclave import PostgresServer, check
-from conclave.actors.sandbox import Retuned
+from conclave import check
 from conclave.base.errors import ModelMistake
-from conclave.programs.servers.postgres.database import Database
-from conclave.programs.world import World
-from tests.programs.real_postgres import LOG_IN, Client, answer, real_postgres, request
+from tests.programs.model_postgres import HOUR, SCHEMA, Model, retuned
+from tests.programs.real_postgres import Client, answer, real_postgres, request
 from tests.random_cases import cases, large
 
 pytest.importorskip("pglast")
 
 ROOT = Path(__file__).parents[2]
-HOUR = 3_600_000
-SCHEMA = """CREATE TABLE t (
-    id int PRIMARY KEY, holder varchar(2) UNIQUE, n smallint NOT NULL DEFAULT 0 CHECK (n < 4),
-    expires timestamptz DEFAULT now());
-CREATE TABLE log (number serial, entry text)"""
 ROWS = """BEGIN|BEGIN|BEGIN|BEGIN|BEGIN ISOLATION LEVEL READ COMMITTED|COMMIT|COMMIT|COMMIT|ROLLBACK
 INSERT INTO t (id, holder) VALUES (<id>, <who>)|INSERT INTO t VALUES (<id>, <who>, <n>, {time}) ON CONFLICT DO NOTHING
 INSERT INTO t (id, n) VALUES (<id>, DEFAULT), (<id>, <n>) ON CONFLICT (id) DO UPDATE SET n = t.n + 1 RETURNING id, n
@@ -48,9 +40,16 @@ LOCKS = """BEGIN|COMMIT|ROLLBACK|SELECT 1 / 0|SELECT pg_advisory_unlock_all()|SE
 SELECT pg_{try}advisory_{xact}lock{shared}({key})|SELECT pg_{try}advisory_{xact}lock{shared}({key}) AS got, 1
 SELECT pg_{try}advisory_lock{shared}({key})|SELECT pg_advisory_unlock{shared}({key})
 INSERT INTO t (id) VALUES (<id>) ON CONFLICT (id) DO UPDATE SET n = n + 1
+SELECT pg_try_advisory_lock({key}) OR pg_try_advisory_lock({key})|SELECT * FROM pg_{try}advisory_lock({key})
+SELECT CASE WHEN pg_try_advisory_lock({key}) THEN pg_advisory_lock({key})::text END|DISCARD ALL
+SELECT 1 WHERE <n> > 0 AND pg_try_advisory_lock({key})|SELECT pg_advisory_unlock({key})::int / 1
 SELECT pg_try_advisory_lock({key}), pg_advisory_unlock({key})
 SELECT classid::int8, objid::int8, objsubid, mode, granted, pid = pg_backend_pid() FROM pg_locks \
 WHERE locktype = 'advisory' ORDER BY 1, 2, 3, 4, 5, 6"""
+SAVEPOINTS = """BEGIN; SAVEPOINT a|SAVEPOINT a|SAVEPOINT b|ROLLBACK TO a|ROLLBACK TO a|ROLLBACK TO b|RELEASE a|COMMIT
+BEGIN; SAVEPOINT b|SELECT 1 / 0|SELECT pg_try_advisory_xact_lock(<id>)|SELECT id, n FROM t ORDER BY id
+INSERT INTO t (id) VALUES (<id>)|UPDATE t SET n = n + 1 WHERE id = <id>|DELETE FROM t WHERE id = <id>|SHOW lock_timeout
+SET lock_timeout = '<hours>0h'|SET LOCAL lock_timeout = '<hours>0h'|CREATE UNIQUE INDEX one ON t (n) WHERE n > 0"""
 PARTS = {
     "time": "now();now() + interval '<hours> hours';current_timestamp - make_interval(hours => <small>);'epoch';"
     "now() + <small> * interval '1 hour';now() + <span>;'infinity';clock_timestamp() + (<text> || ' h')::interval",
@@ -113,80 +112,6 @@ def generate(random, template):
     return re.sub(r"<([a-z]+)>", fill, template), tuple(arguments)
 
 
-class Model:
-    """The runtime of a ``PostgresServer``. Ties end as they do for a client that has waited."""
-
-    def __init__(self, world=None, schema=SCHEMA):
-        self.world = world or new_world()
-        self.disk = {}
-        self.time = 0
-        self.output = defaultdict(bytes)
-        self._class = type("Database", (PostgresServer,), {"schema": schema})
-        self.restart()
-
-    def restart(self):
-        self.server = self._class()
-        self.server._runtime = self
-        self.server.on_start()
-        self.server.on_elapsed(0)
-        self.open = set()
-        self.output.clear()
-
-    def write(self, connection, data):
-        if connection in self.open:
-            self.output[connection] += data
-
-    def hang_up(self, connection):
-        pass
-
-    def choose(self, options, at_random):
-        return 0
-
-    def send(self, client, sql, arguments=()):
-        """Return the answers that this statement causes, by client."""
-        if (client, 0) not in self.open:
-            self.server.on_data((client, 0), LOG_IN)
-            self.open.add((client, 0))
-        data = request(sql, arguments)
-        self.server.on_data((client, 0), data[:7])
-        self.server.on_data((client, 0), data[7:])
-        return self.answers()
-
-    def close(self, client):
-        self.open.discard((client, 0))
-        self.server.on_close((client, 0))
-        return self.answers()
-
-    def elapse(self, milliseconds):
-        if self.world.is_absolute:
-            self.time += milliseconds
-        self.server.on_elapsed(0 if self.world.is_absolute else milliseconds)
-        return self.answers()
-
-    def answers(self):
-        while 0 in self.server.deadlines():
-            self.server.on_deadline()
-        ready = [connection for connection, data in self.output.items() if answer(data)]
-        return {connection[0]: answer(self.output.pop(connection)) for connection in ready}
-
-    def sessions(self):
-        return {connection[0]: one for connection, one in Database(self.server._state).sessions.items()}
-
-
-def new_world():
-    return World(defaultdict(int, tick_ms=HOUR))
-
-
-def retuned(function):
-    """Call a function with a world until that has all that the function needs."""
-    world = new_world()
-    while True:
-        try:
-            return function(world)
-        except Retuned:
-            pass
-
-
 def is_racy(model):
     """Return whether the real outcome depends on which process wakes up first, or on the places of rows on disk."""
     jobs = [session.job for session in model.sessions().values() if session.job]
@@ -214,7 +139,7 @@ def script_of(seed, templates, world, length=60, crashes=()):
         else:
             sql, arguments = generate(random, random.choice(re.split(r"\||\n", templates)))
             if client in sessions and sessions[client].status == "E" and luck < 0.8:
-                sql, arguments = "ROLLBACK", ()
+                sql, arguments = "ROLLBACK TO a" if sessions[client].savepoints and luck < 0.6 else "ROLLBACK", ()
             before = dict(vars(model.server)), dict(model.disk), model.output.copy(), set(model.open)
             try:
                 answers = model.send(client, sql, arguments)
@@ -222,7 +147,7 @@ def script_of(seed, templates, world, length=60, crashes=()):
                     script.append((client, sql, arguments, answers))
                     continue
             except ModelMistake as refusal:
-                assert re.search("a deadlock|LOCK outside|an infinite", str(refusal))
+                assert re.search("a deadlock|an infinite", str(refusal))
             vars(model.server).update(before[0])
             model.disk, model.output, model.open = before[1:]
     return script
@@ -296,7 +221,9 @@ def unordered(result):
 
 
 @pytest.mark.parametrize("seed", range(cases(40)))
-@pytest.mark.parametrize("templates", [ROWS, f"{ROWS}|{TABLES}|{TABLES}", LOCKS], ids=["rows", "tables", "locks"])
+@pytest.mark.parametrize(
+    "templates", [ROWS, f"{ROWS}|{TABLES}|{TABLES}", LOCKS, SAVEPOINTS], ids=["rows", "tables", "locks", "savepoints"]
+)
 @pytest.mark.sample(4)
 def test_sessions_get_the_answers_of_postgresql_and_wait_when_they_do_there(real, templates, seed):
     replay(retuned(lambda world: script_of(seed, templates, world)), real)
@@ -428,7 +355,7 @@ def test_at_the_tick_of_its_expiry_a_lease_may_be_either_but_does_not_come_back(
         model.send(0, "INSERT INTO t (id, expires) VALUES (1, now() + interval '1 hour')")
         model.elapse(HOUR)
         choices = [1, 1, 0, 1]
-        model.choose = lambda options, at_random: choices.pop(0)
+        model.choose = lambda options, at_random: choices.pop(0) if "a clock" in str(options) else 0
         return [model.send(0, "SELECT expires < now() FROM t")[0]["rows"][0][0] for _ in range(4)]
 
     assert retuned(answers) == ["f", "f", "t", "t"]
@@ -441,9 +368,8 @@ def test_at_the_tick_of_its_expiry_a_lease_may_be_either_but_does_not_come_back(
         "SET default_transaction_isolation = 'repeatable read'",
         "SET SESSION CHARACTERISTICS AS TRANSACTION ISOLATION LEVEL REPEATABLE READ",
         "BEGIN READ ONLY",
-        "SET idle_in_transaction_session_timeout = 5",
+        "SET synchronous_commit = off",
         "SET TIME ZONE 'Europe/Rome'",
-        "SAVEPOINT a",
         "LISTEN news",
         "DROP TABLE t",
         "WITH a AS (SELECT 1) SELECT * FROM a",
@@ -455,24 +381,24 @@ def test_at_the_tick_of_its_expiry_a_lease_may_be_either_but_does_not_come_back(
         "SELECT * FROM t OFFSET 1",
         "SELECT * FROM pg_class",
         "SELECT random()",
-        "SELECT (SELECT)",
         "SELECT interval '99999999999 days'",
         "SELECT timestamptz '9999-12-31' + interval '2 days'",
         "SELECT now() + interval '1 month'",
-        "SELECT pg_try_advisory_lock(id) FROM t",
+        "SELECT id FROM t WHERE pg_try_advisory_lock(id)",
         "SELECT id FROM t WHERE EXISTS (SELECT 1 FROM log WHERE number = t.id)",
         "UPDATE t SET n = 1 FROM log",
         "UPDATE t SET (n, id) = (1, 2)",
         "CREATE TEMP TABLE u (a int)",
-        "CREATE TABLE u (a jsonb)",
+        "CREATE TABLE u (a point)",
         "CREATE TABLE u (a int REFERENCES t)",
         "CREATE TABLE u (a int UNIQUE DEFERRABLE)",
         "CREATE TABLE u (LIKE t)",
     ],
 )
 def test_other_sql_is_refused_with_the_statement(sql):
-    with pytest.raises(ModelMistake, match=f"PostgresServer does not support .*, in: {re.escape(sql)}"):
+    with pytest.raises(ModelMistake, match=f"PostgresServer does not support .*, in: {re.escape(sql)}") as refusal:
         Model().send(0, sql)
+    assert "clause" not in str(refusal.value)
 
 
 def test_a_deadlock_is_refused():
@@ -489,7 +415,7 @@ def test_an_error_in_the_schema_is_shown():
 
 
 def test_a_missing_package_is_named(monkeypatch):
-    for name in ("tuning", "backend", "commands", "execution", "plans"):
+    for name in ("tuning", "backend", "commands", "execution", "plans", "syntax"):
         monkeypatch.delitem(sys.modules, f"conclave.programs.servers.postgres.{name}", raising=False)
     monkeypatch.setitem(sys.modules, "pglast", None)
     with pytest.raises(ModelMistake, match="install the extra postgres"):
@@ -528,12 +454,3 @@ def test_timestamps_age_while_the_server_is_down():
     pytest.importorskip("pg8000")
     run = check(f"{ROOT}/tests/programs/samples/postgres_clients.py:Aging", n=1, engine="explorer")
     assert run.holds
-
-
-@pytest.mark.parametrize("name", ["psycopg2", large("psycopg"), large("asyncpg")])
-def test_the_refusal_of_a_compiled_client_names_pg8000(tmp_path, name):
-    (tmp_path / f"{name}.py").touch()
-    program = f"class Node(Program):\n    def main(self):\n        import {name}\n"
-    (tmp_path / "node.py").write_text(f"from conclave import Program\n{program}")
-    with pytest.raises(ModelMistake, match=f"(?s)node.py:4.*imports {name}.*use pg8000"):
-        check(tmp_path / "node.py", n=1, engine="explorer")

@@ -34,7 +34,7 @@ class Upserting(Client):
     def acquire(self, connection, cursor, name):
         if not connection.autocommit:
             connection.autocommit = True
-            cursor.execute(TABLE)
+            cursor.execute(f"SELECT pg_advisory_xact_lock(0); {TABLE}")  # IF NOT EXISTS alone fails in a race
         cursor.execute(
             """INSERT INTO lease VALUES ('job', %s, now() + make_interval(secs => %s)) ON CONFLICT (name) DO UPDATE
                SET holder = EXCLUDED.holder, at = EXCLUDED.at WHERE lease.holder = %s OR lease.at < now()
@@ -133,7 +133,7 @@ class Aging(Program):
     def ask(self, sql):
         try:
             return pg8000.native.Connection("app", ssl_context=False).run(sql)[0][0]
-        except (pg8000.native.InterfaceError, OSError):
+        except (pg8000.native.Error, OSError):
             return None
 
     @invariant

@@ -20,13 +20,12 @@ from conclave.actors.rewriting import HIDDEN
 from conclave.actors.sandbox import StepAborted, restart_watchdog
 from conclave.base.errors import ModelMistake
 from conclave.language.diagnostics.source_positions import LIBRARY_DIRS, is_checker_file
+from conclave.programs.drivers import hooks as drivers
 from conclave.programs.loading import kernel
 from conclave.programs.loading.code import is_installed
-from conclave.programs.machine.scheduler import Machine, caller, frames_of, refuse, using
+from conclave.programs.machine.scheduler import Machine, caller, frames_of, using
 
 _REMEDY = "use a library in Python, or replace the call in main"
-_POSTGRES_CLIENTS = ("asyncpg", "psycopg", "psycopg2")
-"""Their input and output is compiled code, or needs the real event loop."""
 _EVENT_LOOPS = ("uvloop.",)
 """They never only compute, so the user's own fallback is taken, too."""
 _OWN_DEPENDENCIES = ("greenlet", "numpy")
@@ -67,15 +66,6 @@ class CompiledPackages:
             # The user's own code is what is checked, and stays on the virtual machine.
             self.admitted.add(name.partition(".")[0] if is_installed(file) else name)
 
-    def refuse_client(self, name: str) -> None:
-        """Called before any module is loaded. Withhold or refuse a client of which another one works."""
-        if name in _POSTGRES_CLIENTS:
-            with kernel.guarded(None):
-                if _is_optional(frames_of(sys._getframe())):
-                    self._withhold(name)
-            remedy = "use pg8000 with PostgresServer: pg8000.dbapi.connect(...), or postgresql+pg8000:// in SQLAlchemy"
-            refuse(f"the program imports {name}, which is compiled: its input and output would be real", remedy)
-
     def _withhold(self, name: str) -> NoReturn:
         catcher = _catcher(frames_of(sys._getframe()), asks_user=True)
         library = str(catcher.f_globals.get("__name__")) if catcher else "the program"
@@ -88,7 +78,7 @@ class CompiledPackages:
         for name, library in self._withheld.items():
             top = name.partition(".")[0]
             note = f"{name} is compiled, so Conclave has withheld it from {library}, which catches the ImportError"
-            if top in _POSTGRES_CLIENTS or name.startswith((*_EVENT_LOOPS, "greenlet.")):
+            if top in drivers.REFUSED or name.startswith((*_EVENT_LOOPS, "greenlet.")):
                 yield note
             elif name not in self:
                 yield f'{note}; if it is needed and only computes, write harmless = ("{top}",)'
@@ -158,8 +148,9 @@ class CompiledPackages:
 
         machine = Machine.current
         if machine is not None and not machine.is_halted:
-            problem = f"the compiled package {package or self._named_by(frames[0])} {deed}"
-            machine.error = ModelMistake(problem, _REMEDY, caller())
+            package = package or self._named_by(frames[0])
+            remedy = drivers.REMEDY if package in drivers.REFUSED else _REMEDY
+            machine.error = ModelMistake(f"the compiled package {package} {deed}", remedy, caller())
             machine.is_halted = True
         return False
 

@@ -17,6 +17,7 @@ from typing import Any
 from conclave.actors.import_draws import is_stdlib
 from conclave.actors.rewriting import HIDDEN
 from conclave.base.annotations import ANNOTATION_READERS
+from conclave.programs.drivers import hooks as drivers
 from conclave.programs.loading.kazoo import KAZOO
 from conclave.programs.loading.packages import PACKAGES
 from conclave.programs.loading.pydantic import PYDANTIC
@@ -386,6 +387,7 @@ ADJUSTMENTS: dict[str, Callable[[Any], None]] = {
     "multiprocessing.pool": _refuse_subprocesses("Pool", "_setup_queues"),
     "multiprocessing.process": _refuse_subprocesses("BaseProcess", "start"),
     "subprocess": _refuse_subprocesses("Popen", "_get_handles"),
+    "psycopg.waiting": drivers.adjust_waiting,
     **PYDANTIC,
     "random": _adjust_random,
     "redis.backoff": lambda module: setattr(module, "random", SimpleNamespace(random=lambda: 1, uniform=max)),

@@ -18,6 +18,7 @@ from conclave.actors import rewriting
 from conclave.actors.import_draws import is_stdlib
 from conclave.actors.rewriting import HIDDEN
 from conclave.actors.sandbox import Retuned, restart_watchdog, without_collector
+from conclave.programs.drivers import hooks as drivers
 from conclave.programs.identity.journal import Change, Journal
 from conclave.programs.loading import kernel, library, stand_ins, versions
 from conclave.programs.loading.at_import import ImportMachine, answering
@@ -125,7 +126,9 @@ class Modules:
     def _load(self, original: Any, spec: Any) -> Any:
         """Load a module that the machinery has found: for all processes if possible."""
         name = spec.name
-        self.compiled.refuse_client(name)
+        if name in drivers.COMPILED_LAYERS:
+            raise NotVirtual(f"No module named {name!r}", name=name)
+        drivers.redirect(spec)
         is_own = self._is_own(spec)
         if is_own and self._is_sharing:
             raise Impure  # a library that imports a module of one process cannot be shared
@@ -268,6 +271,7 @@ class Modules:
 
     def _copy(self, real: ModuleType, name: str) -> ModuleType:
         module = stand_ins.copy_of(real, name)
+        drivers.forbid_connecting(name, module)
         if name in library.REBOUND:
             stand_ins.rebind(module, self._global_names())
         self.journal.leave_alone(value for value in vars(module).values() if value is not self.builtins)

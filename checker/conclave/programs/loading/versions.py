@@ -28,6 +28,7 @@ KNOWN = {
     "importlib_metadata": Versions("importlib_metadata", "8", "10"),
     "kazoo": Versions("kazoo", "2.10", "3"),
     "opentelemetry": Versions("opentelemetry-api", "1", "2"),
+    "psycopg": Versions("psycopg", "3.2", "4"),
     "pydantic": Versions("pydantic", "2", "3"),
     "redis": Versions("redis", "8", "9"),
     "requests": Versions("requests", "2", "3"),

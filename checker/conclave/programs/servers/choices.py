@@ -3,7 +3,7 @@
 from collections.abc import Sequence
 
 from conclave.programs.machine.orders import Item, choose_order
-from conclave.programs.machine.scheduler import Phrase
+from conclave.programs.machine.scheduler import Phrase, Unshown
 from conclave.programs.servers.server import Server
 
 
@@ -13,5 +13,5 @@ def in_any_order(server: Server, items: Sequence[Item], what: str) -> list[Item]
 
 
 def choose_among(server: Server, *options: str) -> int:
-    """Return the index of a chosen option, whose text follows "chooses" in a counterexample."""
-    return server._runtime.choose([*map(Phrase, options)], False)
+    """Return the index of a chosen option, whose text follows "chooses" in a counterexample unless it is empty."""
+    return server._runtime.choose([Phrase(text) if text else Unshown for text in options], False)

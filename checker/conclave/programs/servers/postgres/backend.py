@@ -8,21 +8,27 @@ from itertools import count
 from typing import Any, NamedTuple
 
 from conclave.base.errors import ModelMistake
-from conclave.programs.servers.postgres import commands, wire
+from conclave.programs.servers.postgres import binary, commands, login, settings, wire
+from conclave.programs.servers.postgres.choices import FRESH_PIDS, Choices
 from conclave.programs.servers.postgres.clock import Clock, Moment, Tie, Timing
 from conclave.programs.servers.postgres.database import Database, Job, Session, State, Wait, moments_in, with_moments
 from conclave.programs.servers.postgres.errors import SqlError, Unsupported
 from conclave.programs.servers.postgres.evaluation import Evaluator
-from conclave.programs.servers.postgres.execution import TIMEOUTS, Execution, plain, stored
-from conclave.programs.servers.postgres.plans import Plan, parse, plan_of, schema_of, split
-from conclave.programs.servers.postgres.values import OIDS, convert, to_text
+from conclave.programs.servers.postgres.execution import Execution, plain, stored
+from conclave.programs.servers.postgres.plans import Plan, plan_of
+from conclave.programs.servers.postgres.schemas import is_index, schema_of
+from conclave.programs.servers.postgres.syntax import parse, split
+from conclave.programs.servers.postgres.values import KINDS, OIDS, convert, to_text
 from conclave.programs.servers.server import Connection
 
 _PLANNED = ("SelectStmt", "InsertStmt", "UpdateStmt", "DeleteStmt")
-_KINDS = {0: "unknown", 705: "unknown"} | {oid: kind for kind, oid in OIDS.items()}
 _RUN = b"run"
 _YIELD = b"yield"
 """The messages into which a simple query is split, besides Sync."""
+_COMMIT = b"commit"
+_EXIT = b"exit"
+"""What is left of Sync and Terminate while other sessions run first."""
+_PAUSE = Job("", (), (), todo=())
 _REMEDY = "see the SQL that it has: conclave help postgres"
 
 
@@ -40,15 +46,18 @@ class Step(NamedTuple):
     durations: frozenset[int]
     longest_compared: int
     compared_numbers: frozenset[tuple[float, float]]
-    has_unordered_rows: bool
+    assumptions: frozenset[str]
 
 
 @lru_cache(maxsize=2**14)
-def step(state: State, timing: Timing, counts_locks: bool, event: str, *arguments: Any) -> Step | None:
+def step(
+    state: State, timing: Timing, features: frozenset[str], answers: tuple[Any, ...], event: str, *arguments: Any
+) -> Step | None:
     """Call the method ``event`` of ``Backend``. Return None if the outcome of a tie has to be chosen first."""
     clock = Clock(timing, list(moments_in(state)), state.late_at == timing.now)
+    choices = Choices(features, None if event == "set_up" else answers)
     with closing(Evaluator(clock)) as evaluator:
-        backend = Backend(Database(state), clock, evaluator, counts_locks)
+        backend = Backend(Database(state), clock, evaluator, choices)
         try:
             getattr(backend, event)(*arguments)
         except Tie:
@@ -60,8 +69,8 @@ def step(state: State, timing: Timing, counts_locks: bool, event: str, *argument
     if clock.is_late and not backend.elapsed and (timing.is_absolute or span is not None):
         state = state._replace(late_at=timing.now)
 
-    jobs = (session.job for session in Database(state).sessions.values())
-    deadlines = tuple(clock.left(job.deadline.value) for job in jobs if job and job.deadline)
+    moments = map(_deadline, Database(state).sessions.values())
+    deadlines = tuple(clock.left(moment.value) for moment in moments if moment)
     durable = state.durable()
     return Step(
         state=state,
@@ -75,8 +84,16 @@ def step(state: State, timing: Timing, counts_locks: bool, event: str, *argument
         durations=frozenset(clock.durations),
         longest_compared=clock.longest_compared,
         compared_numbers=frozenset(clock.compared_numbers),
-        has_unordered_rows=backend.has_unordered_rows,
+        assumptions=frozenset(choices.assumptions),
     )
+
+
+def _deadline(session: Session) -> Moment | None:
+    return session.job.deadline if session.job else session.idle_until
+
+
+def _idle_timeout(session: Session) -> str:
+    return "idle_session_timeout" if session.status == "I" else "idle_in_transaction_session_timeout"
 
 
 def _holders(state: State) -> dict[Any, list[int]]:
@@ -98,7 +115,9 @@ def _tables(state: State, clock: Clock) -> dict[str, list[dict[str, Any]]]:
             return clock.describe(value.value) or to_text(clock, value.value, kind)
         return bool(value) if kind == "bool" and value is not None else value
 
-    tables: dict[str, list[dict[str, Any]]] = {name: [] for name, _ in state.tables}
+    tables: dict[str, list[dict[str, Any]]] = {
+        name: [] for name, table in state.tables if not is_index(table.definition)
+    }
     for (name, _), row in state.rows:
         columns = schema_of(dict(state.tables)[name].definition).columns
         cells = zip(columns, row.committed or (), strict=True)
@@ -107,15 +126,14 @@ def _tables(state: State, clock: Clock) -> dict[str, list[dict[str, Any]]]:
 
 
 class Backend:
-    def __init__(self, database: Database, clock: Clock, evaluator: Evaluator, counts_locks: bool) -> None:
+    def __init__(self, database: Database, clock: Clock, evaluator: Evaluator, choices: Choices) -> None:
         self.database = database
         self.replies = defaultdict[Connection, bytes](bytes)
         self.closed: list[Connection] = []
         self.elapsed = 0
-        self.has_unordered_rows = False
         self._clock = clock
         self._evaluator = evaluator
-        self._counts_locks = counts_locks
+        self._choices = choices
         self._statement = ""
         """The statement that a refusal names."""
 
@@ -124,10 +142,14 @@ class Backend:
     def elapse(self, milliseconds: int) -> None:
         self.elapsed = milliseconds
 
+    def restart(self) -> None:
+        login.recover(self.database, self._choices)
+
     def receive(self, connection: Connection, data: bytes) -> None:
         session = self.database.sessions.setdefault(connection, Session())
         messages, session.unread = wire.split_messages(session.unread + data)
         session.inbox += tuple(messages)
+        session.idle_until = None
         if session.job is None:
             self._serve(connection)
             self._wake()
@@ -143,16 +165,23 @@ class Backend:
             self.receive(alias, wire.message(b"X"))
 
     def expire(self) -> None:
-        for connection in self.database.waiting:
-            session = self.database.sessions[connection]
-            job = session.job
-            if job and job.deadline and self._clock.left(job.deadline.value) == 0:
-                if job.timeout:
-                    message = f"canceling statement due to {job.timeout.replace('_', ' ')}"
-                    self._fail(connection, SqlError(TIMEOUTS[job.timeout], message))
-                self._serve(connection)
-                self._wake()
-                return
+        sessions = self.database.sessions
+        deadlines = {connection: _deadline(sessions[connection]) for connection in (*self.database.waiting, *sessions)}
+        due = [connection for connection, moment in deadlines.items() if moment and not self._clock.left(moment.value)]
+        if not due:
+            return
+        connection = self._any_of(due)
+        session = sessions[connection]
+        if session.job is None:
+            name = _idle_timeout(session)
+            reason = "idle-session" if session.status == "I" else "idle-in-transaction"
+            self._exit(connection, SqlError(settings.TIMEOUTS[name], f"terminating connection due to {reason} timeout"))
+        else:
+            if name := session.job.timeout:
+                message = f"canceling statement due to {name.replace('_', ' ')}"
+                self._fail(connection, SqlError(settings.TIMEOUTS[name], message))
+            self._serve(connection)
+        self._wake()
 
     def set_up(self, script: str) -> None:
         """Execute the statements of ``PostgresServer.schema``."""
@@ -173,7 +202,11 @@ class Backend:
     def _wake(self) -> None:
         database = self.database
         while ready := [c for c in database.waiting if database.awaited_by(c) and not database.waits_for(c)]:
-            self._serve(ready[0])
+            self._serve(self._any_of(ready))
+
+    def _any_of(self, connections: list[Connection]) -> Connection:
+        options = (f"to go on with connection {abs(number)} of node {node}" for node, number in connections)
+        return connections[self._choices.among(*options)]
 
     def _serve(self, connection: Connection) -> None:
         """Handle the messages of a session until it has to wait."""
@@ -199,10 +232,13 @@ class Backend:
         self.replies[connection] += wire.message(code, body)
 
     def _fail(self, connection: Connection, error: SqlError) -> None:
-        self._send(connection, b"E", f"SERROR\0VERROR\0C{error.code}\0M{error}\0\0".encode())
+        self._send(connection, b"E", error.response("ERROR"))
         self._stop_waiting(connection)
-        self.database.end_transaction(connection, commits=False)
         session = self.database.sessions[connection]
+        if session.savepoints:
+            self.database.roll_back(connection, session.savepoints[-1])
+        else:
+            self.database.end_transaction(connection, commits=False)
         session.job = None
         session.skips = True
         if session.status == "T":
@@ -214,64 +250,90 @@ class Backend:
 
     def _handle(self, connection: Connection, session: Session, code: bytes, body: bytes) -> None:
         self._statement = ""
-        if code == b"X" or session.is_open == (code == wire.STARTUP):  # a violation of the protocol ends a session
-            self.database.end_transaction(connection, commits=False)
-            self.database.release(connection, is_for_session=True)
-            del self.database.sessions[connection]
-            self.closed.append(connection)
+        if self._is_late(connection, session, code):
+            session.unsent = self.replies.pop(connection, b"")
+            session.inbox = (_COMMIT if code == b"S" else _EXIT, b""), *session.inbox
+            self._wait(connection, session, _PAUSE, Wait())
+        elif code in (b"X", _EXIT) or session.is_open == (code == wire.STARTUP):  # the latter violates the protocol
+            self._exit(connection)
         elif not session.is_open:
-            self._log_in(connection, session, body)
-        elif code == b"S":
-            if session.status == "I":
-                self.database.end_transaction(connection, commits=True)
-            session.skips = False
-            self._send(connection, b"Z", session.status.encode())
+            self._greet(connection, session, body)
+        elif code in (b"S", _COMMIT):
+            self._sync(connection, session)
         elif not session.skips and code != b"H":
             try:
                 self._request(connection, session, code, wire.Reader(body))
             except (ValueError, struct.error):
                 raise Unsupported(f"the malformed message {code + body!r}") from None
 
-    def _log_in(self, connection: Connection, session: Session, body: bytes) -> None:
+    def _is_late(self, connection: Connection, session: Session, code: bytes) -> bool:
+        """Choose whether others run before an implicit commit, or before the end of a session, if they could tell."""
+        if code == b"S" and session.status == "I":
+            own = self.database.savepoint(connection)
+            is_visible = own.rows or own.tables or any(len(key) > 1 for key, _ in own.locks)
+            return bool(is_visible) and self._choices.is_late("commit")
+        if code == b"X" and any(lock.holder == connection for lock in self.database.locks):
+            # Otherwise a client that reconnects without a pause would leave ever more sessions behind.
+            is_only = all(node != connection[0] or number > -2 for node, number in self.database.sessions)
+            return is_only and self._choices.is_late("end the session")
+        return False
+
+    def _sync(self, connection: Connection, session: Session) -> None:
+        if session.status == "I":
+            self.database.end_transaction(connection, commits=True)
+        self.replies[connection] += session.unsent
+        session.unsent = b""
+        session.skips = session.is_in_script = False
+        self._send(connection, b"Z", session.status.encode())
+        if not session.inbox and (milliseconds := settings.timeout(session, _idle_timeout(session))):
+            session.idle_until = Moment(self._clock.shift(self._clock.read(), milliseconds * 1000))
+
+    def _exit(self, connection: Connection, error: SqlError | None = None) -> None:
+        if unsent := self.database.sessions[connection].unsent:
+            self.replies[connection] += unsent
+        if error:
+            self._send(connection, b"E", error.response("FATAL"))
+        self.database.end_transaction(connection, commits=False)
+        self.database.unlock_all(connection)
+        del self.database.sessions[connection]
+        self.closed.append(connection)
+
+    def _greet(self, connection: Connection, session: Session, body: bytes) -> None:
         if body in wire.ASKS_FOR_ENCRYPTION:
             self.replies[connection] += b"N"
-            return
-        if not body.startswith(wire.VERSION_3):
-            raise Unsupported("a request to cancel, or another protocol than version 3.0")
+        elif body.startswith(wire.CANCEL):
+            self._exit(connection)
+            self._cancel(int.from_bytes(body[4:8]))
+        else:
+            try:
+                self.replies[connection] += login.log_in(self.database, connection, body, self._choices)
+                self._sync(connection, session)
+            except SqlError as error:
+                self._exit(connection, error)
 
-        words = body[4:].decode(errors="replace").split("\0")
-        options = {name: value for name, value in zip(words[::2], words[1::2], strict=False) if name}
-        user = options.pop("user", "")
-        name = options.pop("database", user)
-        if self.database.name not in ("", name):
-            raise Unsupported(f"two databases, {self.database.name} and {name}")
-        self.database.name = name
-        settings = (item for option in options.items() for item in commands.setting(*option).items())
-        timeouts = tuple(sorted(item for item in settings if item[1]))
-        session.settings = timeouts, timeouts, timeouts
-        session.is_open = True
-
-        self._send(connection, b"R", bytes(4))
-        for option, value in commands.REPORTED.items():
-            self._send(connection, b"S", f"{option}\0{value}\0".encode())
-        self._send(connection, b"K", bytes(8))
-        self._send(connection, b"Z", b"I")
+    def _cancel(self, pid: int) -> None:
+        for connection, session in self.database.sessions.items():
+            if session.pid == pid and session.job and session.job.statement:
+                self._fail(connection, SqlError("57014", "canceling statement due to user request"))
+                self._serve(connection)
+                return
 
     # Requests
 
     def _request(self, connection: Connection, session: Session, code: bytes, reader: wire.Reader) -> None:
         if code == b"Q":
             session.inbox = (b"S", b""), *session.inbox
-            self._forget(session, b"")
+            session.forget(b"")
             statements = split(reader.string().decode()) or ("",)
+            session.is_in_script = len(statements) > 1
             parts = [part for text in statements for part in ((_YIELD, b""), (_RUN, text.encode() + b"\0"))]
             session.inbox = *parts[1:], *session.inbox
         elif code == _YIELD:
-            self._wait(connection, session, Job("", (), (), todo=()), Wait())
+            self._wait(connection, session, _PAUSE, Wait())
         elif code == _RUN:
             job = Job(reader.string().decode(), (), ())
             self._describe(connection, job, has_no_data=False)
-            self._start(session, job)
+            self._start(connection, session, job)
         elif code == b"P":
             self._prepare(connection, session, reader)
         elif code == b"B":
@@ -281,9 +343,11 @@ class Backend:
             if reader.number(4):
                 raise Unsupported("fetching a part of a result")
             session.portal = None
-            self._start(session, job)
+            if any(later == b"E" for later, _ in session.inbox):  # a pipeline is not atomic
+                session.inbox = (_YIELD, b""), *session.inbox
+            self._start(connection, session, job)
         elif code == b"D" and reader.take(1) == b"S":
-            job = self._prepared(session, reader.string())
+            job = session.prepared(reader.string())
             oids = [OIDS[kind] for kind in self._parameters(connection, job)]
             self._send(connection, b"t", struct.pack(f"!h{len(oids)}i", len(oids), *oids))
             self._describe(connection, job)
@@ -291,18 +355,10 @@ class Backend:
             self._describe(connection, self._portal(session, reader.string()))
         elif code == b"C":
             if reader.take(1) == b"S":
-                self._forget(session, reader.string())
+                session.forget(reader.string())
             self._send(connection, b"3")
         else:
             raise Unsupported(f"messages of the type {code!r}")
-
-    def _forget(self, session: Session, name: bytes) -> None:
-        session.statements = tuple(item for item in session.statements if item[0] != name)
-
-    def _prepared(self, session: Session, name: bytes) -> Job:
-        if name not in dict(session.statements):
-            raise SqlError("26000", f'prepared statement "{name.decode()}" does not exist')
-        return dict(session.statements)[name]
 
     def _portal(self, session: Session, name: bytes) -> Job:
         if name:
@@ -316,8 +372,10 @@ class Backend:
         self._statement = job.statement
         if not job.statement:
             return None
-        if self.database.sessions[connection].status == "E" and not commands.ends_transaction(job.statement):
+        if self.database.sessions[connection].status == "E" and not commands.ends_failure(job.statement):
             raise SqlError("25P02", "current transaction is aborted, commands ignored until end of transaction block")
+        if login.shows_pids(job.statement):
+            self._choices.require(FRESH_PIDS)
         if parse(job.statement)[0] not in _PLANNED:
             return None
         return plan_of(job.statement, job.declared, self.database.definitions(connection))
@@ -339,21 +397,23 @@ class Backend:
         if plan and plan.outputs is not None:
             return [(output.name, output.term.kind) for output in plan.outputs]
         if job.statement and parse(job.statement)[0] == "VariableShowStmt":
-            return [(parse(job.statement)[1]["name"], "text")]
+            return [(settings.label(parse(job.statement)[1]["name"]), "text")]
         return None
 
     def _prepare(self, connection: Connection, session: Session, reader: wire.Reader) -> None:
         name = reader.string()
         self._statement = reader.string().decode()
-        self._forget(session, name)
+        if name and name in dict(session.statements):
+            raise SqlError("42P05", f'prepared statement "{name.decode()}" already exists')
+        session.forget(name)
         statements = split(self._statement) or ("",)
         oids = reader.numbers(4)
         if len(statements) > 1:
             raise SqlError("42601", "cannot insert multiple commands into a prepared statement")
-        if not set(oids) <= set(_KINDS):
+        if not set(oids) <= set(KINDS):
             raise Unsupported(f"parameters of the types with the OIDs {oids}")
 
-        job = Job(statements[0], tuple(_KINDS[oid] for oid in oids), ())
+        job = Job(statements[0], tuple(KINDS[oid] for oid in oids), ())
         self._parameters(connection, job)
         session.statements = tuple(sorted((*session.statements, (name, job))))
         self._send(connection, b"1")
@@ -361,38 +421,48 @@ class Backend:
     def _bind(self, connection: Connection, session: Session, reader: wire.Reader) -> None:
         if reader.string():
             raise Unsupported("cursors")
-        job = self._prepared(session, reader.string())
+        job = session.prepared(reader.string())
         kinds = self._parameters(connection, job)
         formats = reader.numbers(2)
         values = reader.values()
         if len(values) != len(kinds):
             raise SqlError("08P01", f"bind message supplies {len(values)} parameters, but {len(kinds)} are required")
-        if any(formats + reader.numbers(2)):
-            raise Unsupported("values in binary form")
 
-        arguments = (
-            None if data is None else stored(convert(self._clock, data.decode(), "unknown", kind), kind)
-            for data, kind in zip(values, kinds, strict=True)
-        )
-        session.portal = job._replace(arguments=tuple(arguments))
+        arguments = tuple(map(self._decoded, values, kinds, wire.formats(formats, len(values))))
+        session.portal = job._replace(arguments=arguments, formats=reader.numbers(2))
         self._send(connection, b"2")
+
+    def _decoded(self, data: bytes | None, kind: str, is_binary: int) -> Any:
+        if data is None:
+            return None
+        text = binary.as_text(data, kind) if is_binary else data.decode()
+        if "\0" in text:
+            raise SqlError("22021", 'invalid byte sequence for encoding "UTF8": 0x00')
+        return stored(convert(self._clock, text, "unknown", kind), kind)
 
     def _describe(self, connection: Connection, job: Job, has_no_data: bool = True) -> None:
         columns = self._columns(connection, job)
         if columns is not None:
-            fields = (name.encode() + struct.pack("!xihihih", 0, 0, OIDS[kind], -1, -1, 0) for name, kind in columns)
+            fields = (
+                name.encode() + struct.pack("!xihihih", 0, 0, OIDS[kind], -1, -1, form)
+                for (name, kind), form in zip(columns, wire.formats(job.formats, len(columns)), strict=True)
+            )
             self._send(connection, b"T", struct.pack("!h", len(columns)) + b"".join(fields))
         elif has_no_data:
             self._send(connection, b"n")
 
     # Jobs
 
-    def _start(self, session: Session, job: Job) -> None:
+    def _start(self, connection: Connection, session: Session, job: Job) -> None:
         session.job = job._replace(started=Moment(self._clock.read()))
-        session.now = session.now or session.job.started
+        if session.now is None:
+            session.now = session.job.started
+            plan = self._plan(connection, job)
+            if plan and plan.reads_clock and self._choices.is_late("go on from now()"):
+                self._wait(connection, session, session.job, Wait())
 
     def _work(self, connection: Connection, session: Session, job: Job) -> None:
-        execution = Execution(self.database, connection, job, self._evaluator, self._counts_locks)
+        execution = Execution(self.database, connection, job, self._evaluator, self._choices)
         plan = self._plan(connection, job)
         tag = ""
         try:
@@ -405,8 +475,6 @@ class Backend:
                 tag = commands.run_command(self.database, connection, execution)
         except Wait as wait:
             self._wait(connection, session, execution.job, wait)
-        finally:
-            self.has_unordered_rows |= execution.has_unordered_rows
 
         self._stop_waiting(connection)
         session.job = None
@@ -418,19 +486,23 @@ class Backend:
     def _finish(self, connection: Connection, job: Job, tag: str) -> None:
         columns = self._columns(connection, job)
         for row in job.results if columns is not None else ():
-            body = struct.pack("!h", len(row))
-            for value, (_, kind) in zip(row, columns or (), strict=True):
-                data = None if value is None else to_text(self._clock, plain(value), kind).encode()
-                body += struct.pack("!i", -1) if data is None else struct.pack("!i", len(data)) + data
-            self._send(connection, b"D", body)
+            cells = zip(row, columns or (), wire.formats(job.formats, len(row)), strict=True)
+            data = [self._encoded(plain(value), kind, form) for value, (_, kind), form in cells]
+            self._send(connection, b"D", wire.values(data))
         self._send(connection, b"C", tag.encode() + b"\0")
+
+    def _encoded(self, value: Any, kind: str, is_binary: int) -> bytes | None:
+        if value is None:
+            return None
+        return binary.encoded(self._clock, value, kind) if is_binary else to_text(self._clock, value, kind).encode()
 
     def _wait(self, connection: Connection, session: Session, job: Job, wait: Wait) -> None:
         now = self._clock.read()
         limits = [(now, "")] if wait.awaited is None else []
-        for name, milliseconds in session.settings[0] if wait.awaited else ():
+        for name in ("lock_timeout", "statement_timeout") if wait.awaited else ():
             start = job.started.value if job.started and name == "statement_timeout" else now
-            limits.append((self._clock.shift(start, milliseconds * 1000), name))
+            if milliseconds := settings.timeout(session, name):
+                limits.append((self._clock.shift(start, milliseconds * 1000), name))
         deadline, timeout = min(limits, default=(None, ""))
 
         # A session keeps its place in the queue of a row when the row passes to another one.

@@ -5,7 +5,7 @@ from dataclasses import dataclass
 from typing import Any, NamedTuple
 
 from conclave.programs.servers.postgres.clock import Moment
-from conclave.programs.servers.postgres.errors import Unsupported
+from conclave.programs.servers.postgres.errors import SqlError, Unsupported
 from conclave.programs.servers.server import Connection
 
 Values = tuple[Any, ...]
@@ -25,7 +25,7 @@ _CONFLICTS = {1: "8", 2: "78", 3: "5678", 4: "45678", 5: "34678", 6: "345678", 7
 
 
 class Table(NamedTuple):
-    """``creator`` is the only session that sees the table, until it commits."""
+    """A table or an index. ``creator`` is the only session that sees it, until it commits."""
 
     definition: str
     creator: Connection | None
@@ -62,7 +62,9 @@ class Job(NamedTuple):
     """A statement that has begun, with all that it needs to go on after a wait.
 
     todo: the rows that are left; None until the statement has taken its snapshot.
-    written: the rows that an INSERT has written, or the columns that a query of advisory locks has computed.
+    written: the rows that an INSERT has written.
+    calls: the place and the result of each call with an effect that the current row has made.
+    formats: for the columns of the result, 1 if binary; a single number applies to all.
     indexed: the table, the key and the values of each entry that an unfinished write has made in a unique index.
     awaited: a lock, or a session whose transaction has to end. None if the job only lets others run.
     seen: the number of each row that an UPDATE has matched, and its version in the snapshot.
@@ -81,9 +83,21 @@ class Job(NamedTuple):
     deadline: Moment | None = None
     seen: tuple[tuple[int, Values], ...] = ()
     timeout: str = ""
+    calls: tuple[tuple[int, Any], ...] = ()
+    formats: tuple[int, ...] = ()
 
 
-Settings = tuple[tuple[str, int], ...]
+Settings = tuple[tuple[str, str], ...]
+
+
+class Savepoint(NamedTuple):
+    """What a transaction had at some point: its rows, without their locker; its tables; its locks, by key and mode."""
+
+    name: str
+    settings: tuple[Settings, Settings, Settings]
+    rows: tuple[tuple[Slot, Row], ...] = ()
+    tables: frozenset[str] = frozenset()
+    locks: frozenset[tuple[Values, int]] = frozenset()
 
 
 @dataclass
@@ -91,6 +105,9 @@ class Session:
     """All fields are immutable values. ``status`` is that of the protocol: I, T in a transaction block, E if it failed.
 
     settings: those in force, those after a commit, and those after a rollback.
+    unsent: the replies that wait for a late commit.
+    idle_until: when a timeout ends the session, unless the client sends something.
+    is_in_script: whether it executes a query of several statements.
     """
 
     unread: bytes = b""
@@ -103,11 +120,29 @@ class Session:
     portal: Job | None = None
     job: Job | None = None
     skips: bool = False
+    pid: int = 0
+    first_settings: Settings = ()
+    savepoints: tuple[Savepoint, ...] = ()
+    unsent: bytes = b""
+    idle_until: Moment | None = None
+    is_in_script: bool = False
 
-    def change_settings(self, changes: dict[str, int], is_local: bool) -> None:
+    def prepared(self, name: bytes) -> Job:
+        if name not in dict(self.statements):
+            raise SqlError("26000", f'prepared statement "{name.decode()}" does not exist')
+        return dict(self.statements)[name]
+
+    def forget(self, name: bytes) -> None:
+        self.statements = tuple(item for item in self.statements if item[0] != name)
+
+    def reset_settings(self) -> None:
+        self.settings = self.first_settings, self.first_settings, self.settings[2]
+
+    def change_setting(self, name: str, value: str | None, is_local: bool) -> None:
         settings = list(self.settings)
         for k in range(1 if is_local else 2):
-            settings[k] = tuple(sorted(item for item in (dict(settings[k]) | changes).items() if item[1]))
+            others = [item for item in settings[k] if item[0] != name]
+            settings[k] = tuple(others if value is None else sorted([*others, (name, value)]))
         self.settings = settings[0], settings[1], settings[2]
 
 
@@ -121,12 +156,14 @@ class State(NamedTuple):
     locks: tuple[tuple[Lock, int], ...] = ()
     waiting: tuple[Connection, ...] = ()
     late_at: int | None = None
+    last_pids: tuple[tuple[int, int], ...] = ()
+    turned_away: frozenset[int] | None = None
 
     def durable(self) -> "State":
         """Return what survives a crash."""
         tables = tuple((name, table) for name, table in self.tables if table.creator is None)
         rows = tuple((slot, Row(row.committed, row.committed)) for slot, row in self.rows if row.committed is not None)
-        return State(self.name, tables, rows)
+        return State(self.name, tables, rows, last_pids=self.last_pids)
 
 
 class Wait(Exception):
@@ -147,12 +184,18 @@ class Database:
         """How often each lock has been taken."""
         self.waiting = list(state.waiting)
         """The sessions whose jobs wait, oldest first."""
+        self.last_pids = dict(state.last_pids)
+        """For each process, the pid of its latest session, if programs read pids."""
+        self.turned_away = state.turned_away
+        """While the server is starting, the processes that it has told so."""
 
     def frozen(self) -> State:
         sessions = {connection: tuple(vars(session).values()) for connection, session in self.sessions.items()}
-        tables: list[dict[Any, Any]] = [self.tables, self.rows, sessions, self.locks]
+        tables: list[dict[Any, Any]] = [self.tables, self.rows, sessions, self.locks, self.last_pids]
         items: list[Any] = [tuple(sorted(table.items(), key=lambda item: repr(item[0]))) for table in tables]
-        return State(self.name, items[0], items[1], items[2], items[3], tuple(self.waiting))
+        return State(
+            self.name, items[0], items[1], items[2], items[3], tuple(self.waiting), None, items[4], self.turned_away
+        )
 
     def definitions(self, connection: Connection) -> tuple[str, ...]:
         return tuple(table.definition for table in self.tables.values() if table.creator in (None, connection))
@@ -183,29 +226,41 @@ class Database:
         session = self.sessions[connection]
         session.now = None
         session.portal = None
+        session.savepoints = ()
+        if commits:
+            own = self.savepoint(connection)
+            self.rows |= {slot: Row(row.pending, row.pending, connection) for slot, row in own.rows}
+            self.tables |= {name: self.tables[name]._replace(creator=None) for name in own.tables}
         lasting = session.settings[1 if commits else 2]
-        session.settings = lasting, lasting, lasting
+        self.roll_back(connection, Savepoint("", (lasting, lasting, lasting)))
 
-        for slot, row in list(self.rows.items()):
-            if row.locker == connection:
-                values = row.pending if commits else row.committed
-                self.rows[slot] = Row(values, values)
-                if values is None:
-                    del self.rows[slot]
-        for name, table in list(self.tables.items()):
-            if table.creator == connection:
-                self.tables[name] = table._replace(creator=None)
-                if not commits:
-                    del self.tables[name]
-        self.release(connection, is_for_session=False)
+    def savepoint(self, connection: Connection, name: str = "") -> Savepoint:
+        rows = sorted((slot, row._replace(locker=None)) for slot, row in self.rows.items() if row.locker == connection)
+        tables = frozenset(key for key, table in self.tables.items() if table.creator == connection)
+        locks = frozenset((k.key, k.mode) for k in self.locks if k.holder == connection and not k.is_for_session)
+        return Savepoint(name, self.sessions[connection].settings, tuple(rows), tables, locks)
+
+    def roll_back(self, connection: Connection, kept: Savepoint) -> None:
+        """Give up what a transaction has gained since a savepoint."""
+        own = self.savepoint(connection)
+        self.sessions[connection].settings = kept.settings
+        for slot, row in own.rows:
+            self.rows[slot] = Row(row.committed, row.committed)
+            if row.committed is None:
+                del self.rows[slot]
+        self.rows |= {slot: row._replace(locker=connection) for slot, row in kept.rows}
+        for name in own.tables - kept.tables:
+            del self.tables[name]
+        for key, mode in own.locks - kept.locks:
+            del self.locks[Lock(key, mode, connection)]
 
         for other in self.sessions.values():
             if other.job and other.job.awaited == connection:
                 other.job = other.job._replace(awaited=ENDED)
 
-    def release(self, connection: Connection, is_for_session: bool) -> None:
+    def unlock_all(self, connection: Connection) -> None:
         for lock in list(self.locks):
-            if (lock.holder, lock.is_for_session) == (connection, is_for_session):
+            if lock.holder == connection and lock.is_for_session:
                 del self.locks[lock]
 
     # Waiting

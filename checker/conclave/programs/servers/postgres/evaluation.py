@@ -6,12 +6,15 @@ from functools import cmp_to_key, partial
 from typing import Any
 
 from conclave.programs.servers.postgres.clock import Clock
-from conclave.programs.servers.postgres.errors import SqlError, Unsupported
-from conclave.programs.servers.postgres.values import TIMESTAMPS, convert, hash_text
+from conclave.programs.servers.postgres.errors import Unsupported
+from conclave.programs.servers.postgres.functions import FUNCTIONS
+from conclave.programs.servers.postgres.values import TIMESTAMPS, convert, to_text
 
 
 class Evaluator:
     def __init__(self, clock: Clock) -> None:
+        self.session_functions: dict[str, Callable[..., Any]] = {}
+        """What ``in_session(name, ...)`` calls. The statement that is executed provides them."""
         self._clock = clock
         self._error: Exception | None = None
         self._sqlite: sqlite3.Connection | None = None
@@ -22,8 +25,8 @@ class Evaluator:
         self._error = None
         try:
             return self._sqlite.execute(f"SELECT {expression}", names).fetchone()[0]
-        except sqlite3.Error as error:
-            raise self._error or Unsupported(f"this expression ({error})") from None
+        except sqlite3.Error:
+            raise self._error or Unsupported("an expression of this statement") from None
 
     def close(self) -> None:
         if self._sqlite is not None:
@@ -46,6 +49,7 @@ class Evaluator:
         clock = self._clock
         strict: dict[str, Callable[..., Any]] = {
             "convert": partial(convert, clock),
+            "to_text": partial(to_text, clock),
             "compare": clock.compare,
             "compare_numbers": clock.compare_numbers,
             "shift": clock.shift,
@@ -53,14 +57,17 @@ class Evaluator:
             "exact": clock.exact,
             "dated": clock.dated,
             "clock_timestamp": clock.read,
-            "hashtext": hash_text,
-            "divisor": _divisor,
+            **FUNCTIONS,
         }
         connection = sqlite3.connect(":memory:")
         for name, function in strict.items():
             connection.create_function(name, -1, partial(self._call, function, True))
         connection.create_function("extreme", -1, partial(self._call, self.extreme, False))
+        connection.create_function("in_session", -1, self._in_session)
         return connection
+
+    def _in_session(self, name: str, *arguments: Any) -> Any:
+        return self._call(self.session_functions[name], False, *arguments)
 
     def _call(self, function: Callable[..., Any], is_strict: bool, *arguments: Any) -> Any:
         try:
@@ -68,10 +75,3 @@ class Evaluator:
         except Exception as error:
             self._error = error  # SQLite replaces it by one of its own
             raise
-
-
-def _divisor(dividend: float, number: float) -> float:
-    """The dividend is an argument because NULL may be divided by zero."""
-    if number == 0:
-        raise SqlError("22012", "division by zero")
-    return number

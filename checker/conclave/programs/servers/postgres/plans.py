@@ -1,70 +1,40 @@
 """From the text of a statement to its plan: the table that it uses, and its expressions for SQLite."""
 
-import json
 import re
+from collections.abc import Iterator
 from dataclasses import dataclass, field
 from functools import lru_cache
-from typing import Any, NamedTuple
-
-from pglast import parser
+from typing import NamedTuple
 
 from conclave.programs.servers.postgres.errors import SqlError, Unsupported
 from conclave.programs.servers.postgres.expressions import (
-    Node,
+    AGGREGATES,
+    Parameters,
     Term,
     Translator,
-    constant,
-    name_of,
-    only,
-    type_of,
-    unpack,
+    comparable,
+    has_call,
 )
+from conclave.programs.servers.postgres.schemas import (
+    CATALOGS,
+    Column,
+    Key,
+    Schema,
+    column_names,
+    require_distinct,
+    schemas_of,
+    table_name,
+)
+from conclave.programs.servers.postgres.syntax import Node, constant, name_of, only, parse, unpack
 
-_SERIALS = {"serial": "int4", "bigserial": "int8"}
-SET_CONFIG = "set_config"
-_ADVISORY = re.compile(r"pg_(try_)?advisory_(xact_)?lock(_shared)?|pg_advisory_unlock(_shared|_all)?")
-LOCKS_VIEW = "pg_locks"
-LOCKS_DEFINITION = """CREATE TABLE pg_locks (
-    locktype text, classid int8, objid int8, objsubid int2, pid int4, mode text, granted bool)"""
-
-
-class Column(NamedTuple):
-    """``default`` is an expression, or None for the next serial number."""
-
-    name: str
-    kind: str
-    length: int | None
-    default: str | None
-
-
-@dataclass
-class Schema:
-    """``keys`` has the positions of the columns of each unique constraint."""
-
-    name: str
-    columns: list[Column] = field(default_factory=list)
-    required: set[int] = field(default_factory=set)
-    keys: list[tuple[int, ...]] = field(default_factory=list)
-    checks: list[str] = field(default_factory=list)
-
-    def position(self, name: str) -> int:
-        for position, column in enumerate(self.columns):
-            if column.name == name:
-                return position
-        raise SqlError("42703", f'column "{name}" of relation "{self.name}" does not exist')
-
-    def scope(self, alias: str, prefix: str = "c") -> dict[str, Term | None]:
-        terms = {column.name: Term(f":{prefix}{k}", column.kind) for k, column in enumerate(self.columns)}
-        return {qualifier + name: term for name, term in terms.items() for qualifier in ("", f"{alias}.")}
+_DEFAULT = Term("", "default")
+_FILTERS = {"pg_locks": ("advisory", "objid"), "pg_database": ("current_database",), "pg_type": ("to_regtype",)}
+"""The model has only some rows of each catalog. A statement has to ask for them with one of these words."""
 
 
 class Output(NamedTuple):
-    """A column of the result. ``keys`` are the arguments of ``set_config`` or of an advisory lock."""
-
     name: str
     term: Term
-    function: str = ""
-    keys: tuple[str, ...] = ()
 
 
 @dataclass
@@ -72,10 +42,12 @@ class Plan:
     """``verb`` is SELECT, INSERT, UPDATE or DELETE. The columns of a row are :c0, :c1, ..., those of ``excluded`` :x0.
 
     source: for an INSERT, a query for each row of VALUES, or the one that it has.
-    changes: the expression for each position that SET assigns; for a source, that its outputs fill.
+    changes: the expression for each position that SET assigns; for a source, for all positions.
     arbiters: the keys of ON CONFLICT.
     order: for each key of ORDER BY, its term, whether it descends, and whether NULL comes first.
     locking: what a statement does about a locked row; empty if it locks none.
+    has_calls: whether it calls a function with an effect.
+    reads_clock: whether it uses both a table and the time at which it, or its transaction, began.
     """
 
     verb: str
@@ -84,112 +56,74 @@ class Plan:
     outputs: list[Output] | None = None
     source: list["Plan"] = field(default_factory=list)
     changes: dict[int, str | None] = field(default_factory=dict)
-    arbiters: list[tuple[int, ...]] = field(default_factory=list)
+    arbiters: list[Key] = field(default_factory=list)
     order: list[tuple[Term, bool, bool]] = field(default_factory=list)
     limit: str = "NULL"
     locking: str = ""
     aggregates: list[tuple[str, Term]] = field(default_factory=list)
     subqueries: list[tuple[str, "Plan"]] = field(default_factory=list)
     parameters: dict[int, str] = field(default_factory=dict)
+    has_calls: bool = False
+    reads_clock: bool = False
 
+    def results(self) -> list[str]:
+        return [output.term.sql for output in self.outputs or []]
 
-@lru_cache(maxsize=1024)
-def split(text: str) -> tuple[str, ...]:
-    try:
-        return tuple(parser.split(text))
-    except parser.ParseError as error:
-        raise SqlError("42601", error.args[0]) from None
-
-
-@lru_cache(maxsize=1024)
-def parse(statement: str) -> tuple[str, Node]:
-    return unpack(json.loads(parser.parse_sql_json(statement))["stmts"][0]["stmt"])
-
-
-def table_name(relation: Node) -> str:
-    only(relation, "relname schemaname inh relpersistence alias")
-    if relation["relpersistence"] != "p" or relation.get("schemaname", "public") not in ("public", "pg_catalog"):
-        raise Unsupported("a table that is temporary, unlogged or in another schema than public")
-    if relation["relname"].startswith("pg_") and relation["relname"] != LOCKS_VIEW:
-        raise Unsupported(f"the catalog {relation['relname']}")
-    return str(relation["relname"])
-
-
-def _no_subquery(name: str, fields: Node) -> Term:
-    raise Unsupported("a subquery or an aggregate in this place")
-
-
-@lru_cache(maxsize=256)
-def schema_of(definition: str) -> Schema:
-    fields = parse(definition)[1]
-    only(fields, "relation tableElts oncommit if_not_exists")
-    schema = Schema(table_name(fields["relation"]))
-    translator = Translator({}, _no_subquery)
-
-    constraints = []
-    for kind, element in map(unpack, fields.get("tableElts", [])):
-        if kind == "ColumnDef":
-            schema.columns.append(_column(element, translator))
-            constraints += [(node["Constraint"], [element["colname"]]) for node in element.get("constraints", [])]
-        else:
-            constraints.append((element, [name_of([key]) for key in element.get("keys", [])]))
-
-    translator.columns = schema.scope(schema.name)
-    for constraint, names in constraints:
-        only(constraint, "contype conname keys raw_expr is_enforced initially_valid")
-        kind = constraint["contype"].removeprefix("CONSTR_")
-        positions = tuple(map(schema.position, names))
-        if kind in ("PRIMARY", "NOTNULL"):
-            schema.required.update(positions)
-        if kind in ("PRIMARY", "UNIQUE"):
-            schema.keys.insert(0 if kind == "PRIMARY" else len(schema.keys), positions)
-        elif kind == "CHECK":
-            schema.checks.append(translator.typed(constraint["raw_expr"], "bool"))
-        elif kind not in ("NOTNULL", "NULL", "DEFAULT"):
-            raise Unsupported(f"a constraint of the kind {kind}")
-    return schema
-
-
-def _column(fields: Node, translator: Translator) -> Column:
-    only(fields, "colname typeName is_local constraints")
-    if serial := _SERIALS.get(name_of(fields["typeName"]["names"])):
-        return Column(fields["colname"], serial, None, None)
-
-    kind, length = type_of(fields["typeName"])
-    if kind == "numeric":
-        raise Unsupported("a column of type numeric")
-    default = "NULL"
-    for constraint in (node["Constraint"] for node in fields.get("constraints", [])):
-        if constraint["contype"] == "CONSTR_DEFAULT":
-            default = translator.cast(translator.term(constraint["raw_expr"]), kind, "assignment").sql
-    return Column(fields["colname"], kind, length, default)
+    def expressions(self) -> list[str]:
+        """Return all expressions, also those of nested queries, except for ``where`` and the results of this one."""
+        found = [self.limit, *filter(None, self.changes.values())]
+        found += (term.sql for term, _, _ in self.order)
+        found += (term.sql for _, term in self.aggregates)
+        for query in (*self.source, *(query for _, query in self.subqueries)):
+            found += query.where, *query.results(), *query.expressions()
+        return found
 
 
 @lru_cache(maxsize=1024)
 def plan_of(statement: str, declared: tuple[str, ...], definitions: tuple[str, ...]) -> Plan:
     """Plan a statement, given the types that the client names for parameters, and the tables that it sees."""
     kind, fields = parse(statement)
-    if LOCKS_VIEW in statement.lower() and not re.search("advisory|objid", statement.lower()):
-        raise Unsupported("pg_locks without locktype = 'advisory'")
-
     planner = _Planner(declared, definitions)
     methods = {"Select": planner.select, "Insert": planner.insert, "Update": planner.update, "Delete": planner.update}
     plan = methods[kind.removesuffix("Stmt")](fields)
     plan.subqueries = planner.subqueries
-    plan.parameters = planner.parameters
+    plan.parameters = planner.parameters.kinds
+    for number in sorted(planner.parameters.untyped):
+        if plan.parameters[number] != "unknown":
+            raise SqlError("42P08", f"could not determine data type of parameter ${number}")
+    for name in sorted(planner.tables.intersection(CATALOGS)):
+        if not any(word in statement.lower() for word in _FILTERS[name]):
+            raise Unsupported(f"a query of {name} that does not ask for {' or '.join(_FILTERS[name])}")
 
-    calls_lock = any(output.function for output in plan.outputs or [])
-    is_nested = any(out.function for _, query in plan.subqueries for out in query.outputs or [])
-    if is_nested or (calls_lock and (plan.schema or plan.aggregates)):
-        raise Unsupported("an advisory lock or set_config in a subquery, or in a statement with a table")
+    everything = " ".join([plan.where, *plan.results(), *plan.expressions()])
+    plan.reads_clock = bool(planner.tables and re.search(r":(now|started)\b", everything))
+    plan.has_calls = has_call(everything)
+    if plan.has_calls:
+        _check_calls(plan, statement)
     return plan
 
 
+def _check_calls(plan: Plan, statement: str) -> None:
+    """Refuse a function with an effect if PostgreSQL's planner decides how often, or when, it is called."""
+    what = "an advisory lock or set_config"
+    if plan.verb != "SELECT":
+        raise Unsupported(f"{what} in {plan.verb}")
+    if plan.aggregates or any(map(has_call, plan.expressions())):
+        raise Unsupported(f"{what} in a subquery or in ORDER BY, or beside an aggregate")
+    if plan.schema and (has_call(plan.where) or plan.locking or plan.limit != "NULL"):
+        raise Unsupported(f"{what} in the WHERE of a table, or with LIMIT or FOR UPDATE")
+    if plan.subqueries and re.search(r"(?is)advisory_\w*lock.*pg_locks", statement):
+        raise Unsupported("a subquery of pg_locks after an advisory lock")
+
+
 class _Planner:
+    """It translates clauses in PostgreSQL's order, on which the types of parameters depend."""
+
     def __init__(self, declared: tuple[str, ...], definitions: tuple[str, ...]) -> None:
-        self.parameters = {number: kind for number, kind in enumerate(declared, 1) if kind != "unknown"}
+        self.parameters = Parameters({number: kind for number, kind in enumerate(declared, 1) if kind != "unknown"})
         self.subqueries: list[tuple[str, Plan]] = []
-        self._schemas = {schema.name: schema for schema in map(schema_of, (*definitions, LOCKS_DEFINITION))}
+        self.tables: set[str] = set()
+        self._schemas = schemas_of(definitions)
 
     def _begin(self, verb: str, relation: Node | None) -> tuple[Plan, Translator]:
         plan = Plan(verb)
@@ -199,49 +133,56 @@ class _Planner:
             if name not in self._schemas:
                 raise SqlError("42P01", f'relation "{name}" does not exist')
             plan.schema = self._schemas[name]
+            self.tables.add(name)
             translator.columns = plan.schema.scope(relation.get("alias", {}).get("aliasname", name))
         return plan, translator
 
     def _nested(self, plan: Plan, translator: Translator, name: str, fields: Node) -> Term:
-        if name in ("count", "min", "max") and plan.verb == "SELECT":
-            term = translator.resolved(fields["args"][0]) if "args" in fields else Term("1", "int4")
-            plan.aggregates.append((name, term))
-            kind = "int8" if name == "count" else term.kind.replace("varchar", "text")
-            return Term(f":a{len(plan.aggregates) - 1}", kind)
+        if name in AGGREGATES:
+            return _aggregate(name, fields, plan, translator)
         if name not in ("EXISTS_SUBLINK", "EXPR_SUBLINK") or "lockingClause" in fields:
             raise Unsupported("a subquery that locks, or is neither EXISTS nor a single value")
 
         query = self.select(fields)
         self.subqueries.append((name, query))
-        if not query.outputs or (name == "EXPR_SUBLINK" and len(query.outputs) > 1):
-            raise Unsupported("a subquery with this number of columns")
-        return Term(f":s{len(self.subqueries) - 1}", "bool" if name == "EXISTS_SUBLINK" else query.outputs[0].term.kind)
+        sql = f":s{len(self.subqueries) - 1}"
+        if name == "EXISTS_SUBLINK":
+            return Term(sql, "bool")
+        if not query.outputs or len(query.outputs) > 1:
+            raise SqlError("42601", "subquery must return only one column")
+        return Term(sql, query.outputs[0].term.kind)
 
-    def select(self, fields: Node, into: list[Column] | None = None) -> Plan:
+    def select(self, fields: Node, is_source: bool = False) -> Plan:
+        """The source of an INSERT leaves the types of literals and parameters to the columns."""
         only(fields, "targetList fromClause whereClause sortClause limitCount limitOption lockingClause op")
-        tables = fields.get("fromClause", [{"RangeVar": None}])
-        if len(tables) > 1 or "RangeVar" not in tables[0] or fields.get("limitOption") == "LIMIT_OPTION_WITH_TIES":
-            raise Unsupported("a query of anything but one table")
+        table, *others = fields.get("fromClause", [{"RangeVar": None}])
+        if others or not table.keys() & {"RangeVar", "RangeFunction"}:
+            raise Unsupported("a JOIN, or a subquery in FROM")
+        if fields.get("limitOption") == "LIMIT_OPTION_WITH_TIES":
+            raise Unsupported("WITH TIES")
 
-        plan, translator = self._begin("SELECT", tables[0]["RangeVar"])
-        plan.outputs = _outputs(fields.get("targetList", []), plan, translator, into)
-        if plan.aggregates and any(re.search(r":c\d", output.term.sql) for output in plan.outputs):
-            raise Unsupported("a column beside an aggregate")
+        plan, translator = self._begin("SELECT", table.get("RangeVar"))
+        call = _from_function(table["RangeFunction"], translator) if "RangeFunction" in table else None
+        plan.outputs = _outputs(fields.get("targetList", []), translator)
         _where(fields, plan, translator)
+        if call:  # it is called first, even if nothing uses its column
+            plan.where = f"(CASE WHEN {call.sql} THEN {plan.where} ELSE {plan.where} END)"
+        plan.order = [_sort_key(node["SortBy"], plan.outputs, translator) for node in fields.get("sortClause", [])]
         if "limitCount" in fields:
             plan.limit = translator.typed(fields["limitCount"], "int8")
-
-        for key in (node["SortBy"] for node in fields.get("sortClause", [])):
-            only(key, "node sortby_dir sortby_nulls")
-            name = constant(key["node"]) or name_of(key["node"].get("ColumnRef", {}).get("fields", []))
-            named = (out.term for number, out in enumerate(plan.outputs, 1) if name in (number, out.name))
-            descends = key["sortby_dir"] == "SORTBY_DESC"
-            is_null_first = key["sortby_nulls"].endswith(("FIRST", "DEFAULT") if descends else "FIRST")
-            plan.order.append((next(named, None) or translator.resolved(key["node"]), descends, is_null_first))
+        if not is_source:
+            plan.outputs = [Output(name, translator.resolved(term)) for name, term in plan.outputs]
+        if plan.aggregates:
+            if any(re.search(r":c\d", sql) for sql in (*plan.results(), *(key[0].sql for key in plan.order))):
+                raise SqlError("42803", "column must appear in the GROUP BY clause or be used in an aggregate function")
+            plan.order = []
 
         for clause in (node["LockingClause"] for node in fields.get("lockingClause", [])):
             if not clause["strength"].endswith("UPDATE") or plan.aggregates:
-                raise Unsupported("a shared lock on rows, or a lock in a query with an aggregate")
+                raise Unsupported("FOR SHARE, or FOR UPDATE with an aggregate")
+            for name in (node["RangeVar"]["relname"] for node in clause.get("lockedRels", [])):
+                if not any(column.startswith(f"{name}.") for column in translator.columns):
+                    raise SqlError("42P01", f'relation "{name}" in FOR UPDATE clause not found in FROM clause')
             plan.locking = clause["waitPolicy"] if plan.schema else ""
         return plan
 
@@ -259,34 +200,97 @@ class _Planner:
         plan, translator = self._begin("INSERT", fields["relation"])
         schema = plan.schema
         assert schema is not None
-        named = [schema.position(node["ResTarget"]["name"]) for node in fields.get("cols", [])]
+        if fields["override"] != "OVERRIDING_NOT_SET":
+            raise Unsupported("OVERRIDING")
+        named = _targets(fields.get("cols", []), schema)
+        require_distinct([schema.columns[position].name for position in named])
         positions = named or range(len(schema.columns))
 
-        query = fields.get("selectStmt", {"SelectStmt": {}})["SelectStmt"]
-        queries = [query]
-        if "valuesLists" in query:
-            only(query, "valuesLists limitOption op")
-            rows = (row["List"]["items"] for row in query["valuesLists"])
-            queries = [{"targetList": [{"ResTarget": {"val": item}} for item in row]} for row in rows]
-        for query in queries:
-            source = self.select(query, [schema.columns[position] for position in positions])
-            outputs = source.outputs or []
-            if len(outputs) < len(named):
+        for source in self._sources(fields.get("selectStmt", {"SelectStmt": {}})["SelectStmt"]):
+            terms = [output.term for output in source.outputs or []]
+            if len(terms) < len(named):
                 raise SqlError("42601", "INSERT has more target columns than expressions")
-            if source.locking or any(output.function for output in outputs):
-                raise Unsupported("a lock in the source of an INSERT")
-            source.changes = {at: out.term.sql or None for at, out in zip(positions, outputs, strict=False)}
+            if len(terms) > len(positions):
+                raise SqlError("42601", "INSERT has more expressions than target columns")
+            if source.locking:
+                raise Unsupported("FOR UPDATE in the source of an INSERT")
+            source.changes = {position: column.default for position, column in enumerate(schema.columns)}
+            for position, term in zip(positions, terms, strict=False):
+                source.changes[position] = _assigned(term, schema.columns[position], translator)
             plan.source.append(source)
 
         columns = translator.columns
         if conflict := fields.get("onConflictClause"):
-            plan.arbiters = _arbiters(conflict, schema)
+            plan.arbiters = _arbiters(conflict, schema, translator)
             translator.columns = columns | schema.scope("excluded", "x") | {name: None for name, *_ in schema.columns}
             _assign(conflict, plan, translator)
             _where(conflict, plan, translator)
         translator.columns = columns
         _returning(fields, plan, translator)
         return plan
+
+    def _sources(self, query: Node) -> Iterator[Plan]:
+        if "valuesLists" not in query:
+            yield self.select(query, is_source=True)
+            return
+        only(query, "valuesLists limitOption op")
+        rows = [row["List"]["items"] for row in query["valuesLists"]]
+        if len(set(map(len, rows))) > 1:
+            raise SqlError("42601", "VALUES lists must all be the same length")
+        for row in rows:
+            plan, translator = self._begin("VALUES", None)
+            plan.outputs = [Output("", _value(node, translator)) for node in row]
+            yield plan
+
+
+def _aggregate(name: str, fields: Node, plan: Plan, translator: Translator) -> Term:
+    term = translator.of_any_type(fields["args"][0]) if "args" in fields else Term("1", "int4")
+    if plan.verb != "SELECT" or re.search(r":a\d", term.sql):
+        raise SqlError("42803", "aggregate functions are not allowed here")
+    if name.startswith("bool_"):
+        term = translator.cast(term, "bool")
+        name = "min" if name == "bool_and" else "max"
+    elif name != "count":
+        if term.kind in ("bool", "uuid", "bytea", "bit", "json", "jsonb"):
+            raise SqlError("42883", f"function {name}({term.kind}) does not exist")
+        if term.kind == "unknown":
+            raise Unsupported(f"{name} of a value without a type")
+        comparable(term)
+    plan.aggregates.append((name, term))
+    return Term(f":a{len(plan.aggregates) - 1}", "int8" if name == "count" else term.kind.replace("varchar", "text"))
+
+
+def _from_function(fields: Node, translator: Translator) -> Term:
+    """Bring the one column of ``FROM function(...)`` into scope."""
+    only(fields, "functions alias")
+    node = fields["functions"][0]["List"]["items"][0]
+    alias = fields.get("alias", {"aliasname": _label(node)})
+    only(alias, "aliasname")
+    name = alias["aliasname"]
+    term = translator.term(node)
+    translator.columns = {name: term, f"{name}.{name}": term}
+    return term
+
+
+def _sort_key(key: Node, outputs: list[Output], translator: Translator) -> tuple[Term, bool, bool]:
+    only(key, "node sortby_dir sortby_nulls")
+    node = key["node"]
+    if "A_Const" in node:
+        position = constant(node)
+        if type(position) is not int:
+            raise SqlError("42601", "non-integer constant in ORDER BY")
+        if not 1 <= position <= len(outputs):
+            raise SqlError("42P10", f"ORDER BY position {position} is not in select list")
+        terms = {outputs[position - 1].term}
+    else:
+        name = name_of(node.get("ColumnRef", {}).get("fields", []))
+        terms = {output.term for output in outputs if output.name == name} or {translator.term(node)}
+        if len(terms) > 1:
+            raise SqlError("42702", f'ORDER BY "{name}" is ambiguous')
+
+    descends = key["sortby_dir"] == "SORTBY_DESC"
+    is_null_first = key["sortby_nulls"].endswith(("FIRST", "DEFAULT") if descends else "FIRST")
+    return comparable(translator.resolved(terms.pop())), descends, is_null_first
 
 
 def _where(fields: Node, plan: Plan, translator: Translator) -> None:
@@ -299,72 +303,73 @@ def _where(fields: Node, plan: Plan, translator: Translator) -> None:
 def _returning(fields: Node, plan: Plan, translator: Translator) -> None:
     if "returningClause" in fields:
         only(fields["returningClause"], "exprs")
-        plan.outputs = _outputs(fields["returningClause"]["exprs"], plan, translator)
+        outputs = _outputs(fields["returningClause"]["exprs"], translator)
+        plan.outputs = [Output(name, translator.resolved(term)) for name, term in outputs]
+
+
+def _targets(nodes: list[Node], schema: Schema) -> list[int]:
+    positions = [schema.position(node["ResTarget"]["name"]) for node in nodes]
+    for node in nodes:
+        only(node["ResTarget"], "name val")
+    return positions
 
 
 def _assign(fields: Node, plan: Plan, translator: Translator) -> None:
     assert plan.schema is not None
-    for target in (node["ResTarget"] for node in fields.get("targetList", [])):
-        only(target, "name val")
-        position = plan.schema.position(target["name"])
-        plan.changes[position] = _assigned(target["val"], plan.schema.columns[position], translator)
+    nodes = fields.get("targetList", [])
+    terms = [_value(node["ResTarget"]["val"], translator) for node in nodes]
+    for position, term in zip(_targets(nodes, plan.schema), terms, strict=True):
+        plan.changes[position] = _assigned(term, plan.schema.columns[position], translator)
+    if len(plan.changes) < len(terms):
+        raise SqlError("42601", "multiple assignments to same column")
 
 
-def _assigned(node: Node, column: Column, translator: Translator) -> str | None:
-    if "SetToDefault" in node:
+def _value(node: Node, translator: Translator) -> Term:
+    return _DEFAULT if "SetToDefault" in node else translator.term(node)
+
+
+def _assigned(term: Term, column: Column, translator: Translator) -> str | None:
+    if term == _DEFAULT:
         return column.default
-    return translator.cast(translator.term(node), column.kind, "assignment").sql
+    if column.is_always_generated:
+        raise SqlError("428C9", f'column "{column.name}" can only be set to DEFAULT')
+    return translator.cast(term, column.kind, "assignment").sql
 
 
-def _arbiters(conflict: Node, schema: Schema) -> list[tuple[int, ...]]:
+def _arbiters(conflict: Node, schema: Schema, translator: Translator) -> list[Key]:
     if "infer" not in conflict:
         if "targetList" in conflict:
             raise SqlError("42601", "ON CONFLICT DO UPDATE requires inference specification or constraint name")
         return schema.keys
 
     infer = conflict["infer"]
-    if infer.get("conname") == f"{schema.name}_pkey":
-        return schema.keys[:1]
-    only(infer, "indexElems")
-    positions = {schema.position(node["IndexElem"].get("name", "")) for node in infer["indexElems"]}
-    keys = [key for key in schema.keys if set(key) == positions]
+    if name := infer.get("conname"):
+        keys = [key for key in schema.keys if key.name == name and key.is_constraint]
+        if not keys:
+            raise SqlError("42704", f'constraint "{name}" for table "{schema.name}" does not exist')
+        return keys
+
+    positions = set(map(schema.position, column_names(infer["indexElems"])))
+    where = translator.typed(infer["whereClause"], "bool") if "whereClause" in infer else ""
+    keys = [key for key in schema.keys if set(key.positions) == positions and (where or not key.where)]
+    if any(key.where not in ("", where) for key in keys):
+        raise Unsupported("ON CONFLICT with another WHERE than that of the index")
     if not keys:
         raise SqlError("42P10", "there is no unique or exclusion constraint matching the ON CONFLICT specification")
     return keys
 
 
-def _outputs(targets: list[Node], plan: Plan, translator: Translator, into: list[Column] | None = None) -> list[Output]:
-    nodes: list[tuple[str, Any]] = []
-    for target in (node["ResTarget"] for node in targets):
-        if plan.schema and _label(target["val"]) == "*":
-            names = (column.name for column in plan.schema.columns)
-            nodes += [(name, {"ColumnRef": {"fields": [{"String": {"sval": name}}]}}) for name in names]
-        else:
-            nodes.append((target.get("name") or _label(target["val"]), target["val"]))
-    if into is not None and len(nodes) > len(into):
-        raise SqlError("42601", "INSERT has more expressions than target columns")
-
+def _outputs(targets: list[Node], translator: Translator) -> list[Output]:
     outputs = []
-    for position, (name, node) in enumerate(nodes):
-        if "FuncCall" in node and _ADVISORY.fullmatch(function := _label(node)):
-            outputs.append(_advisory(name, function, node["FuncCall"].get("args", []), translator))
-        elif "FuncCall" in node and _label(node) == SET_CONFIG and len(node["FuncCall"].get("args", [])) == 3:
-            keys = tuple(map(translator.typed, node["FuncCall"]["args"], ("text", "text", "bool")))
-            outputs.append(Output(name, Term("NULL", "text"), SET_CONFIG, keys))
-        elif into is None:
-            outputs.append(Output(name, translator.resolved(node)))
+    for target in (node["ResTarget"] for node in targets):
+        node = target["val"]
+        if "ColumnRef" in node and _label(node) == "*" and translator.columns:
+            for name in [name for name in translator.columns if "." not in name]:
+                parts = [*node["ColumnRef"]["fields"][:-1], {"String": {"sval": name}}]
+                outputs.append(Output(name, translator.term({"ColumnRef": {"fields": parts}})))
         else:
-            column = into[position]
-            outputs.append(Output(name, Term(_assigned(node, column, translator) or "", column.kind)))
+            outputs.append(Output(target.get("name") or _label(node), translator.term(node)))
     return outputs
-
-
-def _advisory(name: str, function: str, arguments: list[Node], translator: Translator) -> Output:
-    if len(arguments) not in ((0,) if function.endswith("_all") else (1, 2)):
-        raise Unsupported(f"this call of {function}")
-    keys = tuple(translator.typed(node, "int8" if len(arguments) == 1 else "int4") for node in arguments)
-    kind = "bool" if re.search("_try_|unlock(?!_all)", function) else "void"
-    return Output(name, Term("NULL", kind), function, keys)
 
 
 def _label(node: Node) -> str:
@@ -373,7 +378,13 @@ def _label(node: Node) -> str:
     if kind in ("ColumnRef", "FuncCall"):
         return name_of((fields.get("fields") or fields["funcname"])[-1:])
     if kind == "TypeCast":
-        return _label(fields["arg"]).replace("?column?", name_of(fields["typeName"]["names"]))
+        while "TypeCast" in node:
+            node = node["TypeCast"]["arg"]
+        return name_of(fields["typeName"]["names"]) if _label(node) in ("?column?", "case") else _label(node)
+    if kind == "CaseExpr" and fields.get("defresult", {}).keys() & {"ColumnRef", "FuncCall"}:
+        return _label(fields["defresult"])
+    if fields.get("kind") == "AEXPR_NULLIF":
+        return "nullif"
     if kind in ("SQLValueFunction", "MinMaxExpr"):
         return str(fields["op"].partition("_")[2].lower())
     if kind == "SubLink" and fields["subLinkType"] == "EXPR_SUBLINK":

@@ -35,6 +35,8 @@ class PostgresServer(Server):
         self._state: Any = self.disk.get("_committed")
         if self._state is None:
             self._step("set_up", self.schema)
+        else:
+            self._step("restart")
 
     def on_data(self, connection: Connection, data: bytes) -> None:
         self._step("receive", connection, data)
@@ -61,7 +63,7 @@ class PostgresServer(Server):
             remedy = "install the extra postgres, or pip install 'pglast>=8,<9'"
             raise ModelMistake(f"PostgresServer needs pglast and sqlite3: {error}", remedy) from None
 
-        step = tuning.take_step(self._runtime, self._state, event)
+        step = tuning.take_step(self, self._state, event)
         self._state = step.state
         self._deadlines = step.deadlines
         self.disk["_committed"] = step.durable

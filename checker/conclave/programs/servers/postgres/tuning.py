@@ -4,37 +4,49 @@ from typing import Any
 
 from conclave.programs.compared import STORE
 from conclave.programs.machine.clock import WALL
-from conclave.programs.machine.scheduler import Phrase
+from conclave.programs.servers.choices import choose_among, in_any_order
 from conclave.programs.servers.postgres.backend import Step, step
+from conclave.programs.servers.postgres.choices import FEATURES, Undecided, Unordered, Untracked
 from conclave.programs.servers.postgres.clock import Forgotten, Timing
 from conclave.programs.servers.postgres.database import State
-from conclave.programs.servers.postgres.execution import Uncounted
+from conclave.programs.servers.server import Server
 from conclave.programs.world import World
 
-_COUNTS_LOCKS = "counts of advisory locks"
 _MAX_AGE = 16
 """If an exact age is needed beyond so many ticks, time becomes absolute."""
-_TIES = [Phrase("a clock that has just passed a timestamp"), Phrase("a clock that has not quite reached a timestamp")]
+_TIES = "a clock that has just passed a timestamp", "a clock that has not quite reached a timestamp"
 
 
-def take_step(process: Any, state: State | None, event: tuple[Any, ...]) -> Step:
+def _decided(server: Server, state: State, timing: Timing, features: frozenset[str], event: tuple[Any, ...]) -> Step:
+    """Take the step again with one more answer, until it needs no other."""
+    answers: tuple[Any, ...] = ()
+    while True:
+        try:
+            if result := step(state, timing, features, answers, *event):
+                return result
+            timing = timing._replace(is_early=bool(choose_among(server, *_TIES)))
+        except Undecided as choice:
+            answers += (choose_among(server, *choice.args),)
+        except Unordered as choice:
+            count, what = choice.args
+            numbers = in_any_order(server, range(1, count + 1), what)
+            answers += (tuple(number - 1 for number in numbers),)
+
+
+def take_step(server: Server, state: State | None, event: tuple[Any, ...]) -> Step:
+    process: Any = server._runtime
     world: World = process.world
     timing = Timing(WALL * 1000 + process.time, world.tick, world.memory, world.is_absolute)
-    counts_locks = _COUNTS_LOCKS in world.features
     try:
-        result = step(state or State(), timing, counts_locks, *event)
-        if result is None:
-            timing = timing._replace(is_early=bool(process.choose(_TIES, False)))
-            result = step(state or State(), timing, counts_locks, *event)
-    except Uncounted:
-        world.use(_COUNTS_LOCKS)
+        result = _decided(server, state or State(), timing, FEATURES & world.features, event)
+    except Untracked as need:
+        world.use(*need.args)
         raise
     except Forgotten as need:
         if need.more is None or (need.more == 0 and world.memory >= _MAX_AGE * world.tick):
             world.make_absolute(None)
         world.remember(need.more or max(world.memory, world.tick), None)
 
-    assert result is not None
     for duration in sorted(result.durations - {0}, reverse=True):
         world.duration(duration)
     world.compared.note(STORE, result.longest_compared / 1000)
@@ -44,7 +56,6 @@ def take_step(process: Any, state: State | None, event: tuple[Any, ...]) -> Step
     # One more tick tells the server that a timestamp is older than the memory.
     process.lasting_span = 0 if result.span is None else -(-result.span // world.tick) + 1
 
-    world.assumptions.add("PostgreSQL is one server, whose statements are atomic except where they wait or nest")
-    if result.has_unordered_rows:
-        world.assumptions.add("without ORDER BY, PostgreSQL visits rows in one fixed order")
+    world.assumptions.add("PostgreSQL is one server, on which a statement and its commit take no time unless they wait")
+    world.assumptions.update(result.assumptions)
     return result

@@ -1,10 +1,13 @@
 """The types of SQL, their text forms, and the casts between them. Values are what SQLite holds: numbers and strings."""
 
+import json
 import math
 import re
 import struct
 from contextlib import suppress
 from datetime import UTC, datetime, timedelta
+from decimal import ROUND_HALF_UP, Decimal
+from ipaddress import ip_address
 from typing import Any
 from uuid import UUID
 
@@ -25,11 +28,26 @@ OIDS = {
     "numeric": 1700,
     "void": 2278,
     "uuid": 2950,
+    "bytea": 17,
+    "name": 19,
+    "oid": 26,
+    "json": 114,
+    "float4": 700,
+    "inet": 869,
+    "text[]": 1009,
+    "bpchar": 1042,
+    "date": 1082,
+    "bit": 1560,
+    "regtype": 2206,
+    "jsonb": 3802,
 }
+KINDS = {0: "unknown", 705: "unknown"} | {oid: kind for kind, oid in OIDS.items()}
+INCOMPARABLE = ("json", "jsonb", "inet", "text[]", "regtype", "void")
+"""The model only stores and returns values of these types."""
 INTEGERS = {"int2": 16, "int4": 32, "int8": 64}
-NUMBERS = (*INTEGERS, "numeric", "float8")
+NUMBERS = (*INTEGERS, "numeric", "float4", "float8")
 TIMESTAMPS = ("timestamp", "timestamptz")
-TEXTS = ("varchar", "text")
+TEXTS = ("bpchar", "varchar", "name", "text")
 """In each of these groups, a type is converted to the later ones implicitly."""
 
 _EPOCH = datetime(1970, 1, 1, tzinfo=UTC)
@@ -45,9 +63,10 @@ _UNITS = {
     "w|weeks?": 7 * 86_400 * 10**6,
 }
 _QUANTITY = r"\s*([+-]?(?:\d+\.?\d*|\.\d+))\s*([a-z]*)\s*"
-_TRUTHS = dict.fromkeys(("t", "true", "y", "yes", "on", "1"), 1) | dict.fromkeys(
-    ("f", "false", "n", "no", "off", "0"), 0
-)
+_TRUTHS = {
+    **dict.fromkeys(("t", "tr", "tru", "true", "y", "ye", "yes", "on", "1"), 1),
+    **dict.fromkeys(("f", "fa", "fal", "fals", "false", "n", "no", "of", "off", "0"), 0),
+}
 
 
 def group_of(kind: str) -> tuple[str, ...]:
@@ -57,11 +76,31 @@ def group_of(kind: str) -> tuple[str, ...]:
 def convert(clock: Clock, value: Any, source: str, target: str) -> Any:
     if value is None:
         return None
-    if source in (*TEXTS, "unknown"):
-        value = _parse(clock, value, target)
+    if target == "regtype" or source == "inet":
+        raise Unsupported(f"a cast from {source} to {target}")
+    if source in (*TEXTS, "unknown", "json", "jsonb", "date"):
+        value = from_text(value.rstrip(" ") if source == "bpchar" else value, target)
+        if target in TIMESTAMPS:
+            return clock.dated(value)
     elif target in TEXTS:
         return ("false", "true")[value] if source == "bool" else to_text(clock, value, source)
+    elif target == "date":
+        return to_text(clock, value, source).partition(" ")[0]
+    elif target == "bool":
+        return int(value != 0)
+    elif source == "bit":
+        if len(value) > INTEGERS[target]:
+            raise SqlError("22003", "integer out of range")
+        return signed(int(value, 2), INTEGERS[target])
+    elif source == "oid":
+        return signed(value, INTEGERS[target])
 
+    if target == "oid":
+        if not (0 if source == "int8" else -(2**31)) <= value < 2**32:
+            raise SqlError("22003", "OID out of range")
+        return value % 2**32
+    if target == "float4":
+        return _single(value)
     if target in INTEGERS:
         if source == "numeric":  # its halves round away from zero, and those of a float to the even number
             value = math.copysign(math.floor(abs(value) + 0.5), value)
@@ -73,34 +112,100 @@ def convert(clock: Clock, value: Any, source: str, target: str) -> Any:
     return value
 
 
-def _parse(clock: Clock, text: str, kind: str) -> Any:
+def signed(number: int, bits: int) -> int:
+    half = 1 << bits - 1
+    return (number + half) % (2 * half) - half
+
+
+def _single(number: float) -> float:
+    return float(struct.unpack("!f", struct.pack("!f", number))[0])
+
+
+def fitted(value: Any, kind: str, modifiers: tuple[int, ...], is_cast: bool = False) -> Any:
+    """Return a value with the length or precision of its type. Only a cast cuts off text."""
+    if value is None or not modifiers or kind in TIMESTAMPS:
+        return value
+    size, scale, *_ = *modifiers, 0
+    if kind == "numeric":
+        whole = Decimal(repr(value)).scaleb(scale).to_integral_value(ROUND_HALF_UP)
+        if abs(whole) >= 10**size:
+            raise SqlError("22003", "numeric field overflow")
+        return float(whole.scaleb(-scale))
+    if value[size:].strip(" ") and not is_cast:
+        raise SqlError("22001", f"value too long for type character{' varying' * (kind == 'varchar')}({size})")
+    return value[:size] if kind == "varchar" else value[:size].ljust(size, "0" if kind == "bit" else " ")
+
+
+def from_text(text: str, kind: str) -> Any:
     word = text.strip().lower()
     if kind in TEXTS:
         return text
     if kind == "interval":
-        return parse_interval(word)
+        return _parse_interval(text[2:].lower() if re.fullmatch(r"PT(\d+[HMS])+", text) else word)
     if kind in TIMESTAMPS:
-        return clock.dated(_parse_timestamp(word, kind))
+        return _parse_timestamp(word, kind)
+    if kind not in (*NUMBERS, "oid", "bool", "uuid", "json", "jsonb"):
+        return _canonical(text, kind)
 
     with suppress(ValueError, KeyError):
         if kind == "bool":
             return _TRUTHS[word]
+        if kind in ("json", "jsonb"):
+            document = json.loads(text, parse_float=Decimal, parse_constant=int)  # int rejects NaN and Infinity
+            return text if kind == "json" else _jsonb(document)
         if kind == "uuid":
-            return str(UUID(word))
-        if kind in INTEGERS:
-            return int(word)
-        if not math.isfinite(float(word)):
-            raise Unsupported(f"the number {text}")
-        return float(word)
+            if re.fullmatch(r"(\{)?([\da-f]{4}-?){7}[\da-f]{4}(?(1)\})", text.lower()):
+                return str(UUID(word))
+        elif word.isascii() and "_" not in word:
+            return int(word) if kind in (*INTEGERS, "oid") else _fraction(word, kind)
     raise SqlError("22P02", f'invalid input syntax for type {kind}: "{text}"')
 
 
-def parse_interval(text: str) -> int:
-    if time := re.fullmatch(r"(\d+):(\d\d)(?::(\d\d(?:\.\d+)?))?", text):
-        text = f"{time[1]} h {time[2]} min {time[3] or 0} s"
+def _fraction(text: str, kind: str) -> float:
+    number = float(text)
+    if not math.isfinite(number) or (kind == "numeric" and Decimal(repr(number)) != Decimal(text)):
+        raise Unsupported(f"the number {text}")
+    return number
+
+
+def _canonical(text: str, kind: str) -> str:
+    """Return a value as PostgreSQL writes it. The model reads only the usual spellings of these types."""
+    with suppress(ValueError):
+        if kind == "bytea" and text.startswith(r"\x"):
+            return rf"\x{bytes.fromhex(text[2:]).hex()}"
+        if kind == "bytea" and "\\" not in text:
+            return rf"\x{text.encode().hex()}"
+        if kind == "date" and re.match(r"\d{4}-\d\d-\d\d", text):
+            return str(datetime.fromisoformat(text).date())
+        if kind == "inet":
+            return str(ip_address(text))
+        if kind == "bit" and text.startswith("x"):
+            return "".join(f"{int(digit, 16):04b}" for digit in text[1:])
+        if kind == "text[]" and re.fullmatch(r"\{([\w.:-]+(,[\w.:-]+)*)?\}", text):
+            return text
+    raise Unsupported(f"the {kind} '{text}'")
+
+
+def _jsonb(value: Any) -> str:
+    if isinstance(value, dict):
+        keys = sorted(value, key=lambda key: (len(key.encode()), key))
+        return "{" + ", ".join(f"{_jsonb(key)}: {_jsonb(value[key])}" for key in keys) + "}"
+    if isinstance(value, list):
+        return f"[{', '.join(map(_jsonb, value))}]"
+    if isinstance(value, str) and "\0" in value:
+        raise SqlError("22P05", "unsupported Unicode escape sequence")
+    return f"{value:f}" if isinstance(value, Decimal) else json.dumps(value, ensure_ascii=False)
+
+
+def _parse_interval(text: str) -> int:
+    if time := re.fullmatch(r"(.* )?([+-]?)(\d+):([0-5]\d)(?::([0-5]\d(?:\.\d+)?))?", text):
+        days, sign, hours, minutes, seconds = time.groups("")
+        text = f"{days}{sign}{hours} h {sign}{minutes} min {sign}{seconds or 0} s"
     quantities = re.findall(_QUANTITY, text)
     parts = [float(n) * size for n, unit in quantities for names, size in _UNITS.items() if re.fullmatch(names, unit)]
-    if not parts or len(parts) != len(quantities) or re.sub(_QUANTITY, "", text) or abs(sum(parts)) > 1e17:
+    units = {names for _, unit in quantities for names in _UNITS if re.fullmatch(names, unit)}
+    is_clear = len(units) == len(quantities) and all(unit for _, unit in quantities[:-1])
+    if not parts or not is_clear or re.sub(_QUANTITY, "", text) or abs(sum(parts)) > 1e17:
         raise Unsupported(f"the interval '{text}'")
     return round(sum(parts))
 
@@ -120,7 +225,9 @@ def _parse_timestamp(text: str, kind: str) -> int:
 def to_text(clock: Clock, value: Any, kind: str) -> str:
     if kind == "bool":
         return "ft"[value]
-    if kind in ("float8", "numeric"):
+    if kind == "float4":
+        value = next(short for digits in range(9) if _single(short := float(f"{value:.{digits}e}")) == value)
+    if kind in ("float4", "float8", "numeric"):
         return repr(float(value)).removesuffix(".0")
     if kind == "interval":
         return _interval_text(clock.exact(value))
@@ -140,28 +247,3 @@ def _interval_text(value: int) -> str:
     minutes, seconds = divmod(span.seconds, 60)
     time = f"{sign}{minutes // 60:02}:{minutes % 60:02}:{seconds:02}.{span.microseconds:06}".rstrip("0").rstrip(".")
     return f"{sign}{span.days} days {time}" if span.days else time
-
-
-def hash_text(text: str) -> int:
-    """Return ``hashtext``, with which programs turn names into keys of locks: Bob Jenkins's lookup3, little-endian."""
-    data = text.encode()
-    state = [0x9E3779B9 + len(data) + 3923095] * 3
-
-    def rotated(k: int, bits: int) -> int:
-        word = state[k % 3] % 2**32
-        return word << bits | word >> (32 - bits)
-
-    def add(block: bytes) -> None:
-        state[:] = map(sum, zip(state, struct.unpack("<3I", block), strict=True))
-
-    while len(data) >= 12:
-        add(data[:12])
-        data = data[12:]
-        for k, bits in enumerate((4, 6, 8, 16, 19, 4)):
-            state[k % 3] = (state[k % 3] - state[(k + 2) % 3]) ^ rotated(k + 2, bits)
-            state[(k + 2) % 3] += state[(k + 1) % 3]
-
-    add(data[:8].ljust(9, b"\0") + data[8:].ljust(3, b"\0"))
-    for k, bits in enumerate((14, 11, 25, 16, 4, 14, 24), 2):
-        state[k % 3] = (state[k % 3] ^ state[(k + 2) % 3]) - rotated(k + 2, bits)
-    return (state[2] + 2**31) % 2**32 - 2**31

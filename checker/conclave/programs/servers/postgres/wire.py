@@ -2,16 +2,34 @@
 
 import re
 import struct
+from collections.abc import Sequence
 from contextlib import suppress
+
+from conclave.programs.servers.postgres import binary
+from conclave.programs.servers.postgres.errors import Unsupported
+from conclave.programs.servers.postgres.values import KINDS
 
 STARTUP = b""
 """The code of a client's first message, which has none."""
 VERSION_3 = struct.pack("!i", 3 << 16)
+CANCEL = struct.pack("!i", 80877102)
 ASKS_FOR_ENCRYPTION = (struct.pack("!i", 80877103), struct.pack("!i", 80877104))
 
 
 def message(code: bytes, body: bytes = b"") -> bytes:
     return code + struct.pack("!i", len(body) + 4) + body
+
+
+def values(cells: Sequence[bytes | None]) -> bytes:
+    fields = (struct.pack("!i", -1) if data is None else struct.pack("!i", len(data)) + data for data in cells)
+    return struct.pack("!h", len(cells)) + b"".join(fields)
+
+
+def formats(codes: tuple[int, ...], count: int) -> tuple[int, ...]:
+    """Return 0 for each value that is text, and 1 for each that is binary."""
+    if len(codes) not in (0, 1, count):
+        raise ValueError("the number of formats is not that of the values")
+    return codes if len(codes) == count else (codes or (0,)) * count
 
 
 def split_messages(data: bytes) -> tuple[list[tuple[bytes, bytes]], bytes]:
@@ -63,6 +81,7 @@ class Conversation:
 
     def __init__(self) -> None:
         self._statements: dict[bytes, str] = {}
+        self._oids: dict[bytes, tuple[int, ...]] = {}
         self.only_prepares = False
         """Whether the last request runs no statement, but prepares, describes or closes one."""
 
@@ -89,6 +108,8 @@ class Conversation:
 
     def _request(self, code: bytes, body: bytes) -> str:
         reader = Reader(body)
+        if code == STARTUP and body.startswith(CANCEL):
+            return "cancel"
         if code == STARTUP and body not in ASKS_FOR_ENCRYPTION and not body.startswith(VERSION_3):
             raise ValueError("another protocol")
         if code == STARTUP:
@@ -100,14 +121,18 @@ class Conversation:
         if code == b"P":
             name = reader.string()
             self._statements[name] = _text(reader.string())
+            self._oids[name] = reader.numbers(4)
             return f"prepare {self._statements[name]}"
         if code != b"B":
             return ""
 
         reader.string()  # the portal
-        statement = self._statements.get(reader.string())
-        reader.numbers(2)
-        values = [_literal(value) for value in reader.values()]
+        name = reader.string()
+        statement = self._statements.get(name)
+        codes = reader.numbers(2)
+        cells = reader.values()
+        oids = self._oids.get(name, ()) + (0,) * len(cells)
+        values = list(map(_literal, cells, formats(codes, len(cells)), oids))
         if statement is None:
             return f"execute ({', '.join(values)})"
         arguments = {f"${k}": value for k, value in enumerate(values, 1)}
@@ -133,8 +158,12 @@ def _text(data: bytes) -> str:
     return " ".join(data.decode(errors="backslashreplace").split())
 
 
-def _literal(value: bytes | None) -> str:
+def _literal(value: bytes | None, is_binary: int, oid: int) -> str:
     if value is None:
         return "NULL"
     text = _text(value)
+    if is_binary:
+        text = rf"\x{value.hex()}"
+        with suppress(Unsupported, struct.error, OverflowError):
+            text = binary.as_text(value, KINDS.get(oid, "unknown"))
     return text if re.fullmatch(r"-?[\d.]+", text) else f"'{text}'"
