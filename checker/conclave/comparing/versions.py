@@ -47,8 +47,8 @@ _PROOF_SECONDS = 60.0
 _SEARCH_SECONDS = 10.0
 _SLOWDOWN = 4
 _VERDICT_SECONDS = 30.0
-_GLANCE_SECONDS = 5.0
-"""For the verdicts of each version if a run has told them apart."""
+_GLANCE_SECONDS = 6.0
+"""For the verdicts of the new version if a run has told the versions apart."""
 
 
 def compare_versions(
@@ -143,16 +143,11 @@ class _Comparison:
         if self._proof:
             return self._proved()
 
-        seconds = _VERDICT_SECONDS if self._found is None else _GLANCE_SECONDS
-        after = self._check(replace(self._new, deadline=self._limit(seconds, 1 / 2)), self._in_new)
-        names: list[str] = []
-        if self._found is not None:  # the time is short, and a verdict is worth most next to its counterpart
-            with self._in_old():
-                names = [v.property for v in after.verdicts if v.is_final and v.property in self._old.selection.names]
-        before = self._check(replace(self._old, properties=names, deadline=self._limit(seconds, 1)), self._in_old)
         if self._rules is not None and self._found is not None:
-            return self._change(before, after, self._rules.with_lines(self._found), is_exhaustive=False)
+            return self._with_quick_verdicts(self._rules.with_lines(self._found))
 
+        after = self._check(replace(self._new, deadline=self._limit(_VERDICT_SECONDS, 1 / 3)), self._in_new)
+        before = self._check(replace(self._old, deadline=self._limit(_VERDICT_SECONDS, 1 / 2)), self._in_old)
         if before.sizes:
             self._resize(before.model)
             self._sizes_suffice = True
@@ -164,6 +159,17 @@ class _Comparison:
         if _count_states(before, after) > MANY_STATES:
             return change
         return self._if_states_fit(MANY_STATES) or change
+
+    def _with_quick_verdicts(self, difference: BehaviorDifference) -> VersionChange:
+        """The answer is known, so the time is short. The old version is asked only what the new one has decided."""
+        after = self._check(replace(self._new, deadline=self._limit(_GLANCE_SECONDS, 1 / 2)), self._in_new)
+        with self._in_old():
+            names = [v.property for v in after.verdicts if v.is_final and v.property in self._old.selection.names]
+        before = _unchecked(self._old)
+        if names:
+            deadline = self._limit(_GLANCE_SECONDS / 2, 1)
+            before = self._check(replace(self._old, properties=names, deadline=deadline), self._in_old)
+        return self._change(before, after, difference, is_exhaustive=False)
 
     @property
     def _found(self) -> BehaviorDifference | None:
@@ -179,7 +185,7 @@ class _Comparison:
 
     def _proved(self) -> VersionChange:
         assert self._rules is not None
-        before, after = (Run(request.model, request.name, {}, ()) for request in (self._old, self._new))
+        before, after = map(_unchecked, (self._old, self._new))
         limits = list(self._rules.horizon)
         if limits_duplicates(self._old.model):
             limits.append(ROOM_FOR_DUPLICATES)
@@ -233,6 +239,10 @@ class _Comparison:
     def _limit(self, seconds: float, share: float) -> Deadline:
         remaining = 0 if self._deadline.is_interrupted else self._deadline.remaining
         return Deadline(seconds if remaining is None else share * remaining)
+
+
+def _unchecked(request: Request) -> Run:
+    return Run(request.model, request.name, {}, ())
 
 
 def _is_complete(result: Run) -> bool:
