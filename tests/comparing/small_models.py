@@ -33,7 +33,7 @@ class Relay(Model):
         within(self.sent < 2)
         self.sent += 1
         self.is_open = True
-        self.net.send(0, 1, self.sent)
+        self.net.send(0, 1, max(self.sent, self.best))
 
     @receive(net)
     def take(self, i: int, sender: int, number: int) -> None:
