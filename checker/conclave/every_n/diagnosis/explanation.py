@@ -12,16 +12,17 @@ from conclave.base.errors import ModelFault, ModelMistake, Position, UsageError
 from conclave.every_n.diagnosis.facts import Fact, InTransit, TooLarge, parts_of, state_of, term_of, values_of
 from conclave.every_n.diagnosis.features import Feature, ReachableFacts
 from conclave.every_n.diagnosis.search import Narrowing, plausible_state
+from conclave.every_n.guessing.instance import SamplingInstance
 from conclave.every_n.invariants.goals import translate_goal, translate_lemmas
 from conclave.every_n.invariants.lemma_selection import MAX_CASES
-from conclave.every_n.invariants.lemma_text import describe_state
 from conclave.every_n.invariants.lemmas import Lemma
 from conclave.every_n.invariants.proof import ProofGap
 from conclave.every_n.invariants.small_instance import COUNTER_VALUES, SmallInstance
 from conclave.every_n.invariants.structures import numbers_of
+from conclave.every_n.invariants.wording import Wording
 from conclave.every_n.translation.formulas import symbols_in
 from conclave.every_n.translation.records import constants_of
-from conclave.every_n.translation.signature import BOOL, TRUE, Term
+from conclave.every_n.translation.signature import BOOL, Term
 from conclave.every_n.translation.transitions import TranslatedRules, is_built_in
 from conclave.every_n.validation.compiled_instance import InstanceSize, with_size
 from conclave.language.data.lifted_bounds import LIFTED
@@ -77,7 +78,7 @@ def explain(model: Model, prop: Property | TemporalProperty, first: ProofGap) ->
     obligations.sort(key=lambda gap: (gap.lemma.description != first.lemma.description, gap.step is not first.step))
 
     for nodes in range(max(2, rules.vocabulary.min_nodes), MAX_NODES + 1):
-        instance = SmallInstance(rules, nodes)
+        instance = (SmallInstance if rules.vocabulary.detail is None else SamplingInstance)(rules, nodes)
         if nodes > SAMPLED_NODES and sum(instance.count_cases(lemma.closed) for lemma in assumed) > MAX_CASES:
             break
 
@@ -217,7 +218,7 @@ class _Example:
             places = [leaf(*keys) for keys in product(*(self._instance.values(kind.sort, kind) for kind in leaf.keys))]
             query.prefer([not_(place) for place in places])
             for place in filter(query.is_true, places):
-                yield "history", describe_state([(place, TRUE)], leaves, self._instance.parties)
+                yield "history", Wording(self._rules).literal(place)
 
 
 def _sampled_model(model: Model, nodes: int) -> Model:
