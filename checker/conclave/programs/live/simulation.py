@@ -41,7 +41,7 @@ _STATES_PER_MODEL = 20_000
 """The tables of a model keep every state. After so many, the runs go on with a new model."""
 _FIRST_RUN = 60
 """The steps of the first run, for which the programs share one import of their libraries."""
-_RANDOM_SHARE = 0.25
+_RANDOM_SHARE = 1 / 3
 """Beside a sweep, random runs get this share of the steps: they combine faults, and vary the order of events."""
 
 
@@ -118,7 +118,7 @@ class LiveSimulation:
         long_runs = self._long_runs(length)
         short_runs = self._short_runs(LONG_RUN if possible_faults(self._rules) else 0)
         for drive in chain(self._swept_runs(), short_runs):
-            if self.is_awaited():
+            if self.is_awaited() or self.tally.steps > MAX_LENGTH:  # a large sweep must not keep them back
                 yield from long_runs
             yield drive
         yield from long_runs
