@@ -27,7 +27,7 @@ from conclave.comparing.observations import check_observed
 from conclave.compiler.size_limits import too_many_initial
 from conclave.language.data.sizes import describe_sizes, open_sizes, resized, size_overrides
 from conclave.language.model import Model
-from conclave.runs.engine_names import AUTO
+from conclave.runs.engine_names import AUTO, SIMULATE
 from conclave.runs.limits import ROOM_FOR_DUPLICATES, Limit, describe_bounds
 from conclave.runs.request import Request
 from conclave.runs.subject import subject_of
@@ -41,6 +41,7 @@ SMALL_SYSTEM = 20_000
 
 _FIRST_STEPS = 300
 _LATER_STEPS = 20_000
+_GLANCE_RUNS = 2000
 
 # Without a time limit, each method has its own. With one, it has a share of the time that is left.
 _PROOF_SECONDS = 60.0
@@ -107,9 +108,9 @@ class _Comparison:
     def _explore(self, request: Request, entered: EnterTree) -> Run:
         return self._check(replace(request, options={"exhaustive": True, "bounds": True}), entered)
 
-    def _check(self, request: Request, entered: EnterTree) -> Run:
+    def _check(self, request: Request, entered: EnterTree, engine: str = AUTO) -> Run:
         with entered():
-            result = simplify_traces(run_engine(request, AUTO))
+            result = simplify_traces(run_engine(request, engine))
         self._deadline.is_interrupted |= result.interrupted and request.deadline.remaining != 0
         return result
 
@@ -162,7 +163,11 @@ class _Comparison:
 
     def _with_quick_verdicts(self, difference: BehaviorDifference) -> VersionChange:
         """The answer is known, so the time is short. The old version is asked only what the new one has decided."""
-        after = self._check(replace(self._new, deadline=self._limit(_GLANCE_SECONDS, 1 / 2)), self._in_new)
+        new = replace(self._new, deadline=self._limit(_GLANCE_SECONDS, 1 / 2))
+        # In so short a time, the default engine would not get to its random runs.
+        refuted = self._check(replace(new, options={"runs": _GLANCE_RUNS}), self._in_new, SIMULATE).violated
+        after = self._check(new, self._in_new)
+        after = replace(after, verdicts=tuple(v if v.is_final else refuted.get(v.property, v) for v in after.verdicts))
         with self._in_old():
             names = [v.property for v in after.verdicts if v.is_final and v.property in self._old.selection.names]
         before = _unchecked(self._old)
