@@ -207,9 +207,10 @@ def test_a_client_has_two_leaders_only_with_its_mistake(style, wrong):
 
 
 @pytest.mark.full
-def test_live_runs_find_the_mistake_of_a_client_with_sqlalchemy():
+@pytest.mark.parametrize("style", ["Alchemy", "AsyncAlchemy"])
+def test_live_runs_find_the_mistake_of_a_client_with_sqlalchemy(style):
     pytest.importorskip("sqlalchemy")
-    assert list(check(f"{CLIENTS}:Alchemy", n=2, wrong=True, engine="simulate").violated) == ["uniqueness"]
+    assert list(check(f"{CLIENTS}:{style}", n=2, wrong=True, engine="simulate").violated) == ["uniqueness"]
 
 
 @pytest.mark.full

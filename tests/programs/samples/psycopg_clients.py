@@ -100,3 +100,24 @@ class Alchemy(Plain):
             connection.commit()
             if is_taken:
                 self.lead()
+
+
+class AsyncAlchemy(Plain):
+    def main(self):
+        import asyncio
+        from contextlib import suppress
+
+        import sqlalchemy as sa
+        from sqlalchemy.ext.asyncio import create_async_engine
+
+        async def elect():
+            async with create_async_engine("postgresql+psycopg://app@localhost/app").connect() as connection:
+                with suppress(sa.exc.DataError):
+                    async with connection.begin_nested():
+                        await connection.execute(sa.text("SELECT 1 / 0"))
+                is_taken = await connection.scalar(sa.text(self.query(":key")), {"key": 42})
+                await connection.commit()
+                if is_taken:
+                    self.lead()
+
+        asyncio.run(elect())

@@ -21,8 +21,21 @@ def redirect(spec: Any) -> None:
 def adjust_waiting(waiting: Any) -> None:
     """A version without ``_WaitTimeout`` needs its polling to notice a timeout, and keeps it."""
     if hasattr(waiting.e, "_WaitTimeout"):
-        loader = type(waiting.__loader__)(waiting.__name__, str(Path(__file__).with_name("waiting.py")))
-        loader.exec_module(waiting)
+        _execute_within(waiting, "waiting.py")
+
+
+def adjust_concurrency(concurrency: Any) -> None:
+    """SQLAlchemy 2.0 has no such shim, and runs only without asyncio."""
+    if shim := getattr(concurrency, "_concurrency_shim", None):
+        _execute_within(concurrency, "greenlets.py")
+        concurrency.greenlet = shim.greenlet = shim._AsyncIoGreenlet = concurrency._Greenlet
+        shim.getcurrent = concurrency._current_greenlet
+        shim._has_greenlet = True
+
+
+def _execute_within(module: Any, file: str) -> None:
+    loader = type(module.__loader__)(module.__name__, str(Path(__file__).with_name(file)))
+    loader.exec_module(module)
 
 
 def forbid_connecting(name: str, module: ModuleType) -> None:

@@ -388,6 +388,7 @@ ADJUSTMENTS: dict[str, Callable[[Any], None]] = {
     "multiprocessing.process": _refuse_subprocesses("BaseProcess", "start"),
     "subprocess": _refuse_subprocesses("Popen", "_get_handles"),
     "psycopg.waiting": drivers.adjust_waiting,
+    "sqlalchemy.util.concurrency": drivers.adjust_concurrency,
     **PYDANTIC,
     "random": _adjust_random,
     "redis.backoff": lambda module: setattr(module, "random", SimpleNamespace(random=lambda: 1, uniform=max)),

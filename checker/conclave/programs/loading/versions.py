@@ -32,6 +32,7 @@ KNOWN = {
     "pydantic": Versions("pydantic", "2", "3"),
     "redis": Versions("redis", "8", "9"),
     "requests": Versions("requests", "2", "3"),
+    "sqlalchemy": Versions("SQLAlchemy", "2", "3"),
     "werkzeug": Versions("werkzeug", "3", "4"),
 }
 """By the name of the package."""

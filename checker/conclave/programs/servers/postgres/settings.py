@@ -33,7 +33,7 @@ _READ_ONLY = {
 }
 _EQUIVALENT = {
     "client_encoding": ("UTF8",),
-    "client_min_messages": ("notice", "warning", "error", "log", *(f"debug{level}" for level in ("", 1, 3, 4, 5))),
+    "client_min_messages": ("notice", "warning", "error", "info", "log", *(f"debug{level}" for level in ("", 1, 3, 4, 5))),
     "datestyle": ("ISO, MDY",),
     "default_transaction_isolation": ("read committed",),
     "default_transaction_read_only": ("off",),
@@ -64,6 +64,8 @@ def change(session: Session, name: str, text: str | None, is_local: bool = False
     name = name.lower()
     if name in _READ_ONLY:
         raise SqlError("55P02", f'parameter "{name}" cannot be changed')
+    if text is None and name in ("role", "session_authorization"):  # pools reset these, and nothing can change them
+        return
     default = _default(name)
     value = dict(session.first_settings).get(name, default) if text is None else _canonical(name, text)
     session.change_setting(name, None if value == default else value, is_local)
