@@ -33,7 +33,14 @@ _READ_ONLY = {
 }
 _EQUIVALENT = {
     "client_encoding": ("UTF8",),
-    "client_min_messages": ("notice", "warning", "error", "info", "log", *(f"debug{level}" for level in ("", 1, 3, 4, 5))),
+    "client_min_messages": (
+        "notice",
+        "warning",
+        "error",
+        "info",
+        "log",
+        *(f"debug{level}" for level in ("", 1, 3, 4, 5)),
+    ),
     "datestyle": ("ISO, MDY",),
     "default_transaction_isolation": ("read committed",),
     "default_transaction_read_only": ("off",),
