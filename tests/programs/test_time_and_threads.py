@@ -342,7 +342,7 @@ def test_sizes_that_an_earlier_version_recorded_pass_with_a_note(tmp_path, capsy
     assert status("") == 0 and "an earlier version recorded other sizes" in capsys.readouterr().out
     assert status("machine = 4") != 0
     assert status('expect = { no_model_error = "violated" }') != 0
-    assert status("", "--record") == 0 and "machine = 3" in suite.read_text() and "99" not in suite.read_text()
+    assert status("", "--record") == 0 and "machine = 4" in suite.read_text() and "99" not in suite.read_text()
 
 
 # Generated programs, run for real
