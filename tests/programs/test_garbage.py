@@ -5,6 +5,7 @@ from random import Random
 
 import pytest
 
+from conclave.actors.sandbox import without_collector
 from tests.programs.one_process import Cases, functions
 from tests.random_cases import cases
 
@@ -80,6 +81,14 @@ def test_the_garbage_is_that_of_python(tmp_path):
     programs = Cases(tmp_path, HEAD + functions(bodies))
     for number, (body, collected) in enumerate(zip(bodies, expected, strict=True), 1):
         assert programs.outcomes(number) == {"[]", collected}, body
+
+
+def test_the_garbage_of_imports_is_no_part_of_the_libraries(tmp_path):
+    with without_collector():
+        programs = Cases(
+            tmp_path, functions(["import sys, queue; return [*sys.modules['_frozen_importlib']._module_locks]"])
+        )
+        assert programs.outcomes(1) in ({"[]"}, {"['cases']"})  # that module is the process's own
 
 
 EFFECTS = {

@@ -57,6 +57,10 @@ class Importer:
         get_spec = external.FileFinder._get_spec
         external.FileFinder._get_spec = lambda *arguments: self._spec_of(get_spec, *arguments)
 
+    def forget_locks(self) -> None:
+        """Garbage may hold the locks of finished imports. Its collection would then look like a change by a process."""
+        self.bootstrap._module_locks.clear()
+
     def _primitives(self) -> dict[str, Any]:
         locks = ("acquire_lock", "release_lock", "lock_held")  # no thread waits while it holds the global lock
         frozen = ("find_frozen", "is_frozen", "is_frozen_package")

@@ -77,6 +77,7 @@ class Modules:
             self._connect_streams()
             self.import_module("collections.abc")
             self.threading = self.import_module("threading")
+        self._importer.forget_locks()
         self.journal.accept([self.loaded, self.builtins])
         self._is_sharing = False
 
@@ -219,6 +220,7 @@ class Modules:
                 self.import_module(name)
                 current()  # raises if the kernel has refused a call, which the library may not have noticed
                 self.sys.path[:] = [*first_path, *(entry for entry in self.sys.path if entry not in path)]
+                self._importer.forget_locks()
                 if machine.descriptors or not self.journal.accept([], is_strict=not is_stdlib(name)):
                     raise Impure
         except BaseException as error:
