@@ -30,4 +30,12 @@ DRAFTS = (
     Draft("ricart", "ties=false"),
     Draft("highest", "sleepy=true"),
     Draft("swap", "blind=true"),
+    Draft("tickets", "skips=true"),
+    Draft("naimi", "copies=true"),
+    Draft("veto", "withdraws=false"),
+    Draft("arbiter", "disk=false crashes=1 restarts=1"),
+    Draft("open_ballot", "fickle=true"),
+    Draft("discovery", "binding=false"),
+    Draft("forks", "generous=true"),
+    Draft("learners", "all_answer=true", nodes=4),
 )
