@@ -123,7 +123,7 @@ def test_proofs_for_every_n_read_the_core_language_alone() -> None:
 
 
 def test_the_stages_of_a_proof_import_one_way() -> None:
-    stages = ("translation", "invariants", "validation", "termination")
+    stages = ("translation", "invariants", "validation", "guessing", "termination")
     for k, stage in enumerate(stages):
         later = tuple(f"every_n.{one}." for one in stages[k + 1 :])
         for path in sorted(PACKAGE.glob(f"every_n/{stage}/*.py")):

@@ -22,8 +22,9 @@ from conclave.every_n.theory import Theory
 from conclave.every_n.translation.declarations import vocabulary_of
 from conclave.every_n.translation.detailed import translate_in_detail
 from conclave.every_n.translation.formulas import subterms
+from conclave.every_n.translation.history import LinkHistory
 from conclave.every_n.translation.majorities import majority_body
-from conclave.every_n.translation.transitions import is_built_in, translate_or_refuse, translate_rules
+from conclave.every_n.translation.transitions import TranslatedRules, is_built_in, translate_or_refuse, translate_rules
 from conclave.every_n.validation.formula_code import has_havoc_values
 from conclave.language.diagnostics.source_positions import position_of
 from conclave.language.lemmas import lemmas_for, needs_tally
@@ -68,7 +69,8 @@ class InvariantProver:
             if self._plain.is_exact:
                 break
         self._rules = self._plain.rules
-        self._needs_detail = plain_names != self._names or not self._plain.is_exact
+        reads_links = any(isinstance(history, LinkHistory) for history in self._rules.histories)
+        self._needs_detail = reads_links or plain_names != self._names or not self._plain.is_exact
         self._theories: dict[Lemma, Theory] = {}  # by the goal
 
     @cached_property
@@ -163,6 +165,10 @@ class InvariantProver:
         if theory is self._plain:
             describe = partial(describe_lemma, leaves=self._rules.leaves)
         return list(dict.fromkeys(lemma.description or describe(lemma) for lemma in lemmas))
+
+    def guessed_lemmas(self, proof: Proof) -> tuple[TranslatedRules, list[Lemma]]:
+        """Return the rules that a proof is about, and those of its lemmas that the model does not state."""
+        return self._theory_of(proof).rules, [lemma for lemma in proof if lemma.literals]
 
     def certificate(self, proof: Proof, origin: CertificateSubject) -> str:
         return certificate_text(self._theory_of(proof).rules, proof, origin)

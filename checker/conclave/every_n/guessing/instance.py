@@ -1,6 +1,6 @@
 """A small instance whose counterexamples to induction are samples, before and after the step."""
 
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
 from itertools import product
 from typing import Any
 
@@ -19,8 +19,9 @@ from conclave.every_n.translation.transitions import GuardedTransition, Translat
 from conclave.every_n.validation.coded_steps import key_names
 from conclave.every_n.validation.instances import Key, Table
 
-WINDOW = range(-1, 4)
-"""The values that unbounded numbers have before a step. Tallies are exempt."""
+NARROW = range(3)
+WIDE = range(-1, 4)
+"""Windows: the values that unbounded numbers have. Tallies are exempt."""
 
 RLIMIT = 10_000_000
 """Z3's resource limit for finding a counterexample."""
@@ -33,15 +34,16 @@ class TooHard(Exception):
 class SamplingInstance(SmallInstance):
     """Expands one variable at a time, which leaves most of the work to Z3, and counts majorities directly."""
 
-    def __init__(self, rules: TranslatedRules, nodes: int) -> None:
+    def __init__(self, rules: TranslatedRules, nodes: int, window: range) -> None:
+        self._window = window
         vocabulary = rules.vocabulary
         sizes = vocabulary.sizes(nodes, NUMBERS)
         windows = {
-            kind: range(max(range_of(kind, sizes).start, WINDOW.start), WINDOW.stop) for kind in vocabulary.unbounded
+            kind: range(max(range_of(kind, sizes).start, window.start), window.stop) for kind in vocabulary.unbounded
         }
         super().__init__(rules, nodes, NUMBERS, windows)
         self._constants = {str(name): size for name, size in sizes.items()}
-        self._solver.set("smt.arith.solver", 2, "smt.relevancy", 0)  # faster if the arithmetic is this simple
+        self._solver.set("smt.relevancy", 0)  # all entries are read anyway
         self._solver.add(NIL == NONE)
 
         self._decoded: dict[int, tuple[Term, int]] = {NIL.ast.value: (NIL, NONE)}
@@ -69,13 +71,28 @@ class SamplingInstance(SmallInstance):
             return z3.BoolVal(True)
         return z3.Or([term == value for value in self.values(kind.sort, kind)])
 
+    def _stays_in_window(self, step: GuardedTransition) -> Iterator[Term]:
+        """Yield that the step reads and writes no other numbers, since no lemma would constrain their entries."""
+        vocabulary = self.rules.vocabulary
+        for argument in step.arguments:
+            yield from (self._in_window(part, vocabulary.kinds[str(part)]) for part in constants_of(argument))
+        assert vocabulary.detail is not None
+        if not (vocabulary.node_kind in vocabulary.ordered or vocabulary.has_ring or vocabulary.detail.intervals):
+            # The nodes seem symmetric, so the first ones may take the step.
+            nodes = [argument for argument in step.arguments if vocabulary.kind_of(argument) is vocabulary.node_kind]
+            yield from (node <= k for k, node in enumerate(nodes))
+        for name, leaf in vocabulary.leaves.items():
+            for write in () if name in vocabulary.tallies else step.writes.get(name, ()):
+                for term, kind in zip((write.value, *write.keys), (leaf.value, *leaf.keys), strict=True):
+                    if kind.bare in vocabulary.unbounded:
+                        fits = term < self._window.stop
+                        yield self._ground(fits if write.loop_vars else z3.Implies(write.condition, fits))
+
     def _violation(self, step: GuardedTransition, lemma: Lemma, assumed: Sequence[Lemma]) -> list[Term]:
-        kinds = self.rules.vocabulary.kinds
-        arguments = (part for argument in step.arguments for part in constants_of(argument))
         return [
             *super()._violation(step, lemma, assumed),
-            self._flag((step, WINDOW), (self._in_window(part, kinds[str(part)]) for part in arguments)),
-            self._flag((lemma, WINDOW), (self._in_window(*pair) for pair in lemma.variables)),
+            self._flag((step, self._window), self._stays_in_window(step)),
+            self._flag((lemma, self._window), (self._in_window(*pair) for pair in lemma.variables)),
         ]
 
     def _expand(self, formula: Term) -> Term:

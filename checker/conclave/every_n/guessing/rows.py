@@ -17,7 +17,7 @@ from conclave.every_n.translation.term_views import TermView, name_of, view_of
 from conclave.every_n.translation.transitions import TranslatedRules
 from conclave.every_n.validation.instances import Table
 
-MAX_ROWS = 40_000
+MAX_ROWS = 25_000
 """If a scope has more rows, this many are chosen at random."""
 
 _KEY_BITS = 40

@@ -8,7 +8,7 @@ from collections.abc import Sequence
 from functools import cache, partial
 
 from conclave.every_n.guessing.candidates import Candidates
-from conclave.every_n.guessing.instance import SamplingInstance, TooHard
+from conclave.every_n.guessing.instance import NARROW, WIDE, SamplingInstance, TooHard
 from conclave.every_n.guessing.simulation import Sample, Simulation
 from conclave.every_n.invariants.lemma_selection import LemmaSelector
 from conclave.every_n.invariants.lemmas import Lemma
@@ -24,8 +24,8 @@ NODES = 3
 Majorities need one more node, since a single vote besides a node's own is a majority of three.
 """
 
-MAX_COUNTEREXAMPLES = 300
-MAX_FAILURES = 25
+MAX_COUNTEREXAMPLES = 120
+MAX_FAILURES = 15
 """The search gives up after this many counterexamples to induction, or after this many lemmas without a proof."""
 
 
@@ -81,7 +81,7 @@ class LemmaSearch:
         while True:
             obligations = [(lemma, step) for lemma in self._needed() for step in steps]
             if pending := next((pair for pair in obligations if pair not in self._premises), None):
-                premises = self._with_few_nodes(*pending, self._nodes)
+                premises = self._with_few_nodes(*pending, self._nodes, NARROW)
             elif pending := next((pair for pair in obligations if pair not in self._certain), None):
                 premises = self._for_every_n(*pending)
                 self._certain.add(pending)
@@ -91,14 +91,16 @@ class LemmaSearch:
                 return pending
             self._premises[pending] = premises
 
-    def _with_few_nodes(self, lemma: Lemma, step: GuardedTransition, nodes: int) -> Sequence[Lemma] | None:
+    def _with_few_nodes(
+        self, lemma: Lemma, step: GuardedTransition, nodes: int, window: range
+    ) -> Sequence[Lemma] | None:
         """Return lemmas under which the step preserves the lemma in an instance, or None if there are none."""
         if step.is_first:
             return ()
         if not step.changes(lemma.formula):
             return [lemma]
 
-        instance = self._instance(nodes)
+        instance = self._instance(nodes, window if self._rules.vocabulary.unbounded else NARROW)
         needed = self._needed()
         if (core := instance.core(step, lemma, needed)) is not None:
             return core
@@ -126,10 +128,11 @@ class LemmaSearch:
 
         premises = list(self._premises[lemma, step])
         core = self._selector.refute_quickly(violation, premises)
-        for nodes in (*range(self._nodes - 1, self._rules.vocabulary.min_nodes - 1, -1), self._nodes + 1):
+        sizes = [(nodes, WIDE) for nodes in range(self._rules.vocabulary.min_nodes, self._nodes + 1)]
+        for size in (*sizes, (self._nodes + 1, NARROW)):
             if core is not None:
                 return core
-            more = self._with_few_nodes(lemma, step, nodes)
+            more = self._with_few_nodes(lemma, step, *size)
             if more is None:
                 return None
             if not {*more} <= {*premises}:

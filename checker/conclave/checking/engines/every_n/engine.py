@@ -12,6 +12,7 @@ from conclave.base.errors import ConclaveError, ModelMistake, UsageError
 from conclave.base.shared_work import sharing_work
 from conclave.checking.engine import Engine, PortfolioRole, timed_run
 from conclave.checking.engines.every_n.failed_proofs import with_diagnosis
+from conclave.checking.engines.every_n.lemma_file import LEMMAS, check_lemma_file, write_lemma_file
 from conclave.checking.engines.every_n.small_instances import small_counterexamples, small_violations
 from conclave.checking.engines.every_n.termination import TerminationVerdicts
 from conclave.checking.engines.symbolic.engine import CERTIFICATE, cores_for_proofs, has_fitting_lemmas
@@ -31,7 +32,7 @@ from conclave.runs.scope_text import Extent, Method
 from conclave.runs.verdict import Outcome, Run, Verdict, VerdictBuilder
 
 if TYPE_CHECKING:
-    from conclave.every_n.invariants.proof import ProofGap
+    from conclave.every_n.invariants.proof import Proof, ProofGap
     from conclave.every_n.prover import InvariantProver
 
 BUG_NOTICE = "This is a bug in Conclave: please report it"
@@ -42,7 +43,7 @@ class EveryNEngine(Engine):
 
     name = EVERY_N
     summary = "proofs for every number of nodes (ignores n=)"
-    options = (CERTIFICATE,)
+    options = (CERTIFICATE, LEMMAS)
     role = PortfolioRole(time_share=3, usual_seconds=16, memory_share=0.25)
 
     def supports(self, formula: Formula | None) -> bool:
@@ -101,6 +102,10 @@ class EveryNEngine(Engine):
 
         if request.option(CERTIFICATE) is not None and len([*invariants, *liveness]) != 1:
             raise UsageError("--certificate is about one property: name it with --property, such as uniqueness")
+        if (lemma_path := request.option(LEMMAS)) is not None:
+            if len(invariants) != 1 or liveness:
+                raise UsageError("--lemmas is about one invariant: name it with --property, such as uniqueness")
+            check_lemma_file(lemma_path, type(request.model))
         names = [prop.name for prop in state_properties(request.model)]
         names += [prop.name for prop in temporal_properties(request.model)]
         check_lemma_targets(request.model, names)
@@ -110,15 +115,17 @@ class EveryNEngine(Engine):
         notes: list[str] = []
         certificates: dict[str, CertificateWriter] = {}
         gaps: dict[str, ProofGap] = {}
+        proofs: dict[str, Proof] = {}
         interrupted = False
         try:
             with interruptible(request.deadline), session():
                 if invariants:
                     prover = InvariantProver(request.model)
                     for invariant in invariants:
-                        verdict, proof_notes = _prove_invariant(prover, invariant, builder, request, certificates, gaps)
+                        verdict, proof_notes = _prove_invariant(prover, invariant, builder, request, proofs, gaps)
                         verdicts.append(verdict)
                         notes += proof_notes
+                    certificates |= {name: partial(prover.certificate, proof) for name, proof in proofs.items()}
 
                 termination = termination or TerminationVerdicts(request, builder, BUG_NOTICE)
                 for prop in liveness:
@@ -148,6 +155,14 @@ class EveryNEngine(Engine):
                 verdicts = _refute_unproved(request, verdicts)
                 verdicts = [with_diagnosis(request, verdict, gaps.get(verdict.property)) for verdict in verdicts]
         verdicts = _test_proofs(request, verdicts)
+
+        if lemma_path is not None:
+            name = verdicts[0].property
+            note = f"no lemmas are written: {name} is not proved"
+            if verdicts[0].outcome is Outcome.HOLDS:
+                with session():
+                    note = write_lemma_file(lemma_path, name, *prover.guessed_lemmas(proofs[name]))
+            notes.append(note)
 
         path = request.option(CERTIFICATE)
         if path is not None:
@@ -280,10 +295,10 @@ def _prove_invariant(
     prop: Property,
     builder: VerdictBuilder,
     request: Request,
-    certificates: dict[str, CertificateWriter],
+    proofs: dict[str, Proof],
     gaps: dict[str, ProofGap],
 ) -> tuple[Verdict, list[str]]:
-    """Return the verdict on an invariant, and notes on the lemmas of its proof. Add to ``certificates`` or ``gaps``."""
+    """Return the verdict on an invariant, and notes on the lemmas of its proof. Add to ``proofs`` or ``gaps``."""
     from conclave.every_n.invariants.proof import ProofGap
     from conclave.every_n.prover import LemmasNeeded
     from conclave.every_n.validation.errors import NotCovered, TranslationMismatch
@@ -313,5 +328,5 @@ def _prove_invariant(
 
     notes = [f"the proof of {prop.name} uses the lemma: {lemma}" for lemma in prover.describe_lemmas(proof)]
     notes.append(f"for {prop.name}, {validated}")
-    certificates[prop.name] = partial(prover.certificate, proof)
+    proofs[prop.name] = proof
     return builder.limited_by(prover.limits(prop.function)).build(prop, Outcome.HOLDS, **evidence), notes

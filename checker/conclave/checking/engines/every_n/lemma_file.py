@@ -1,0 +1,92 @@
+"""``--lemmas``: writes the guessed lemmas of a proof to a file, as a subclass of the model."""
+
+from __future__ import annotations
+
+import keyword
+import os
+import sys
+from collections.abc import Iterable, Sequence
+from itertools import groupby
+from pathlib import Path
+from typing import TYPE_CHECKING
+
+from conclave.base.errors import UsageError
+from conclave.checking.verdicts.certificates import save_certificate
+from conclave.runs.request import Option
+
+if TYPE_CHECKING:
+    from conclave.every_n.invariants.lemmas import Lemma
+    from conclave.every_n.translation.transitions import TranslatedRules
+
+LEMMAS = Option[Path | None](
+    name="lemmas",
+    default=None,
+    help="write the guessed lemmas of the proof as a subclass of the model, which is proved without guessing",
+    metavar="FILE.py",
+    parse=Path,
+)
+
+_FIRST_WORDS = '"""Lemmas that Conclave has found'
+
+
+def check_lemma_file(path: Path, model: type) -> None:
+    """Refuse a file that cannot be run, or whose loss would hurt."""
+    if path.suffix != ".py":
+        raise UsageError(f"--lemmas writes Python, so the name must end in .py: {path}")
+    if any(_file_of(cls.__module__) == path.resolve() for cls in model.__mro__):
+        raise UsageError(f"--lemmas would replace the model in {path}: name another file")
+    if path.is_file() and not path.read_bytes().startswith(_FIRST_WORDS.encode()):
+        raise UsageError(f"--lemmas would replace {path}, which it has not written: name another file")
+    if (file := _file_of(model.__module__)) and file.name == path.name and not _is_shipped(model.__module__):
+        raise UsageError(f"{path} could not import the model, whose file has the same name: try {path.stem}_proof.py")
+
+
+def write_lemma_file(path: Path, property_name: str, rules: TranslatedRules, lemmas: Sequence[Lemma]) -> str:
+    """Write the file, and return a note for the user."""
+    from conclave.every_n.invariants.lemma_source import LemmaSource, NotPython
+
+    if not lemmas:
+        return f"no lemmas are written: the proof of {property_name} has guessed none"
+    source = LemmaSource(rules)
+    model = rules.vocabulary.cls
+    try:
+        head = f"class Proved{model.__name__}({source.class_name(model)}):"
+        methods = ["\n".join(f"    {line}" for line in source.method(lemma, property_name)) for lemma in lemmas]
+    except NotPython as problem:
+        return f"no lemmas are written: {problem}"
+
+    title = f'{_FIRST_WORDS} for the proof of {property_name}."""'
+    lines = [title, "", *_imports(source.imports, path.resolve().parent), "", "", head, "\n\n".join(methods), ""]
+    save_certificate(path, "\n".join(lines))
+    return f"the lemmas are in {path}: run that file with the same parameters, or copy its methods into the model"
+
+
+def _file_of(module: str) -> Path | None:
+    file = getattr(sys.modules.get(module), "__file__", None)
+    return None if file is None else Path(file).resolve()
+
+
+def _is_shipped(module: str) -> bool:
+    return module.partition(".")[0] == "conclave"
+
+
+def _imports(names: Iterable[tuple[str, str]], folder: Path) -> list[str]:
+    """Return the lines that import ``names`` into a file in ``folder``. A user's module is found by its file."""
+    standard: set[str] = set()
+    paths: set[str] = set()
+    lines = []
+    for module, pairs in groupby(sorted(names), key=lambda pair: pair[0]):
+        wanted = [name for _, name in pairs]
+        if not _is_shipped(module) and (file := _file_of(module)):
+            *packages, _ = module.split(".")
+            module = ".".join([*packages, file.stem])
+            if file.parent != folder:
+                standard |= {"import sys", "from pathlib import Path"}
+                home = os.path.relpath(file.parents[len(packages)], folder)
+                paths.add(f"sys.path.insert(0, str((Path(__file__).parent / {home!r}).resolve()))")
+        if all(part.isidentifier() and not keyword.iskeyword(part) for part in module.split(".")):
+            lines.append(f"from {module} import {', '.join(wanted)}")
+        else:
+            standard.add("from importlib import import_module")
+            lines += [f"{name} = import_module({module!r}).{name}" for name in wanted]
+    return [*sorted(standard, reverse=True), *sorted(paths), *lines]

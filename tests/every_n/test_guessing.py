@@ -1,0 +1,42 @@
+"""Lemmas from the rules: a proof is found, certified and kept."""
+
+from pathlib import Path
+
+import pytest
+
+from conclave.checking.loading.find_model import models_in_file
+from conclave.command.main import main
+from conclave.every_n.guessing.candidates import Candidates
+from conclave.every_n.prover import InvariantProver
+from conclave.specs.election import uniqueness
+
+DRAFTS = Path(__file__).parents[2] / "benchmarks" / "elections"
+OPTIONS = ["--engine", "every-n", "--property", "uniqueness", "--threads", "1"]
+
+
+@pytest.mark.parametrize("name", ["lend", *(pytest.param(name, marks=pytest.mark.full) for name in ("baton", "tally"))])
+def test_kept_lemmas_prove_the_property_without_guessing(
+    name: str, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    model = tmp_path / f"kept_{name}.py"
+    model.write_text((DRAFTS / f"{name}.py").read_text())
+    assert main(["run", str(model), *OPTIONS, "--lemmas", str(tmp_path / "proof.py")]) == 0
+
+    monkeypatch.setattr(Candidates, "excluding", lambda *_: pytest.fail("a lemma is guessed"))
+    (proved,) = models_in_file(tmp_path / "proof.py")
+    assert isinstance(InvariantProver(proved()).prove(uniqueness), dict)
+
+
+@pytest.mark.middle
+def test_a_certificate_covers_the_history_of_messages(tmp_path: Path) -> None:
+    file = tmp_path / "proof.smt2"
+    assert main(["run", str(DRAFTS / "once.py"), *OPTIONS, "--certificate", str(file)]) == 0
+    assert "net ever" in file.read_text()
+    assert main(["verify-certificate", str(file)]) == 0
+
+
+def test_lemmas_replace_no_file_of_the_user(tmp_path: Path) -> None:
+    file = tmp_path / "notes.py"
+    file.write_text("x = 1\n")
+    assert main(["run", str(DRAFTS / "baton.py"), *OPTIONS, "--lemmas", str(file)]) != 0
+    assert file.read_text() == "x = 1\n"
