@@ -29,7 +29,7 @@ TOPICS = {
     "Formulas of runs (LTL)": "always eventually always_eventually eventually_always leads_to until weak_until release "
     "next_ implies step atom Formula",
     "Branching-time formulas (CTL)": "recoverable AG AF AX AU EG EF EX EU",
-    "Hints for proofs": "lemma measure ever",
+    "Hints for proofs": "lemma measure ever counted",
     "Checks from Python": "check check_faults assert_holds conformance explore replay",
 }
 DECORATORS = {"rule", "receive", "fault", "initial", "invariant", "reachable", "step_property", "temporal", "refines"}

@@ -252,7 +252,7 @@ def test_a_lemma_that_is_false_proves_nothing() -> None:
 
 def test_a_lemma_of_one_property_may_be_rejected_for_the_next() -> None:
     prover = InvariantProver(small.OneVote())
-    prover.prove(uniqueness)
+    prover._prove_from_types(prover._plain.goal(uniqueness))
     guesses = prover._as_declared
     assert guesses.trusted
     for lemma in guesses.trusted:

@@ -35,7 +35,7 @@ def check_targets(args: argparse.Namespace) -> None:
         if getattr(args, picture, None) is not None:
             check_picture(f"--{picture}", getattr(args, picture))
 
-    options = [output.name for output in output_formats() if output.metavar] + ["certificate", "lemmas", "umb", "save"]
+    options = [output.name for output in output_formats() if output.metavar] + ["certificate", "umb", "save"]
     targets = {option: getattr(args, option) for option in options if getattr(args, option, None) is not None}
     for option, name in targets.items():
         path = Path(name)

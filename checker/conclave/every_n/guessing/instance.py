@@ -34,7 +34,7 @@ class TooHard(Exception):
 class SamplingInstance(SmallInstance):
     """Expands one variable at a time, which leaves most of the work to Z3, and counts majorities directly."""
 
-    def __init__(self, rules: TranslatedRules, nodes: int, window: range) -> None:
+    def __init__(self, rules: TranslatedRules, nodes: int, window: range = WIDE) -> None:
         self._window = window
         vocabulary = rules.vocabulary
         sizes = vocabulary.sizes(nodes, NUMBERS)
