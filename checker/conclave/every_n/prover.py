@@ -112,6 +112,8 @@ class InvariantProver:
                 return result
             if result is not None:
                 gaps.append(result)
+        if self._rules.identifiers:  # lemmas from the rules say little about them
+            return gaps[0]
         return next((gap for gap in gaps if gap.rules is not self._rules), gaps[0])
 
     def _obstacle_to_guessing(self, function: Callable[[Any], bool], goal: Lemma) -> LemmasNeeded | None:

@@ -97,7 +97,8 @@ def sources_of(vocabulary: Vocabulary, relations: Sequence[Relation]) -> Iterato
     for relation in relations:
         network = vocabulary.histories[relation.leaf.name].tracked[0] if _is_sent(relation) else relation.leaf
         ends = vocabulary.variable_of(network).ends if relation.is_message else ()
-        yield from ((relation, pair) for pair in [*permutations(ends, 2)] or [()])
+        links: list[Sequence[ScalarKind]] = [*permutations(ends, 2)]
+        yield from ((relation, pair) for pair in links or [()])
 
 
 def _is_sent(relation: Relation) -> bool:
