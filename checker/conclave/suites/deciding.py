@@ -139,6 +139,8 @@ class _Decision:
             request = replace(request, model=subject_of(request.model).fresh())
         deadline = self._deadline(seconds)
         result = run_engine(replace(request, deadline=deadline), engine)
+        if deadline.remaining == 0:  # the alarm of the time limit looks like an interrupt
+            result = replace(result, interrupted=False)
 
         self._results.append(result)
         self._left_out |= result.left_out
