@@ -11,6 +11,7 @@ import z3
 from conclave.base.errors import ModelMistake
 from conclave.every_n.translation.formulas import symbols_in
 from conclave.every_n.translation.history import link_history
+from conclave.every_n.translation.initial_sets import with_initial_sets
 from conclave.every_n.translation.quorums import intervals_in, symbols_of
 from conclave.every_n.translation.records import constants_of
 from conclave.every_n.translation.signature import Leaf, N, as_bool
@@ -37,7 +38,7 @@ def translate_in_detail(model: Model, plain: TranslatedRules) -> TranslatedRules
     histories = [link_history(leaf) for leaf in rules.leaves.values() if leaf.is_network]
     vocabulary.histories |= {history.leaf.name: history for history in histories}
     vocabulary.tallies |= {tally.number.name: tally for tally in _tallies(rules)}
-    return rules
+    return with_initial_sets(rules)
 
 
 def _tallies(rules: TranslatedRules) -> Iterator[Tally]:
