@@ -55,6 +55,9 @@ MAX_FEATURE_SIZE = 4
 SAMPLED_NODES = 3
 """A feature of a smaller instance must be absent here, too: much is impossible only because there are two nodes."""
 
+WINDOW = range(-1, InstanceSize.numbers + 1)
+"""The values of unbounded numbers. The step may write one more than the state before it can hold."""
+
 REPLAY_NUMBERS = 16
 """The size of numbers and links in the model that replays the step, which must not overflow them."""
 
@@ -78,7 +81,7 @@ def explain(model: Model, prop: Property | TemporalProperty, first: ProofGap) ->
     obligations.sort(key=lambda gap: (gap.lemma.description != first.lemma.description, gap.step is not first.step))
 
     for nodes in range(max(2, rules.vocabulary.min_nodes), MAX_NODES + 1):
-        instance = (SmallInstance if rules.vocabulary.detail is None else SamplingInstance)(rules, nodes)
+        instance = SamplingInstance(rules, nodes, WINDOW) if rules.vocabulary.detail else SmallInstance(rules, nodes)
         if nodes > SAMPLED_NODES and sum(instance.count_cases(lemma.closed) for lemma in assumed) > MAX_CASES:
             break
 
