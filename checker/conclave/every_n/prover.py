@@ -11,6 +11,7 @@ from conclave.every_n.certificate import DETAILED, certificate_text, verify, wit
 from conclave.every_n.coverage import Coverage
 from conclave.every_n.guessing.search import LemmaSearch
 from conclave.every_n.invariants.goals import translate_predicate
+from conclave.every_n.invariants.lemma_selection import LemmaSelector
 from conclave.every_n.invariants.lemma_text import describe_lemma
 from conclave.every_n.invariants.lemmas import CandidateLemmas, Lemma
 from conclave.every_n.invariants.predicates import PredicateSet, predicate_sets
@@ -100,7 +101,7 @@ class InvariantProver:
             attempts = [from_rules, as_stated]
         elif stated:
             attempts = [as_stated, from_rules]
-        elif vocabulary.unbounded or vocabulary.has_majorities:
+        elif (vocabulary.unbounded or vocabulary.has_majorities) and not self._is_preserved(goal):
             attempts = [from_rules, from_types]
         else:
             attempts = [from_types, from_rules]
@@ -115,6 +116,13 @@ class InvariantProver:
         if self._rules.identifiers:  # lemmas from the rules say little about them
             return gaps[0]
         return next((gap for gap in gaps if gap.rules is not self._rules), gaps[0])
+
+    def _is_preserved(self, goal: Lemma) -> bool:
+        """Return whether a short attempt shows that the goal needs no lemma, and so no second translation."""
+        selector = LemmaSelector(self._rules)
+        steps = (step for step in self._rules.steps if step.changes(goal.formula))
+        violations = ([step.guard, *goal.violation_after(step)] for step in steps)
+        return all(selector.refute_quickly(violation, [goal]) is not None for violation in violations)
 
     def _obstacle_to_guessing(self, function: Callable[[Any], bool], goal: Lemma) -> LemmasNeeded | None:
         if any(leaf.is_length for leaf in self._rules.leaves.values()):
