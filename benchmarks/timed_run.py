@@ -20,7 +20,7 @@ PHASES = {
     "conclave.compiler.compile": {"compile_model": "compiling to expressions"},
     "conclave.checking.engines.por.verdicts": {"ReducedCheck._with_reduction": "partial-order reduction"},
     "conclave.native.compiled": {"NativeSystem.__init__": "writing LLVM IR"},
-    "conclave.native.jit": {"JitModule._compile": "LLVM"},
+    "conclave.native.jit": {"_compile": "LLVM"},
     "conclave.search.memory.sleep_sets": {"footprints_of": "sleep sets", "LabelKinds.learn": "sleep sets"},
     "conclave.search.symmetry.symmetry_reduction": {"SymmetryReduction._quotient": "symmetry"},
     "conclave.search.memory.memory_search": {

@@ -12,7 +12,7 @@ import conclave
 PACKAGE = Path(conclave.__file__).parent
 PACKAGES = sorted({path.parent.name for path in PACKAGE.glob("*/__init__.py")} - {"models", "specs", "examples"})
 
-FOREIGN = {"_replace", "_fields", "_asdict", "_attributes", "_when", "_loop", "_selector"}
+FOREIGN = {"_replace", "_fields", "_asdict", "_attributes", "_when", "_loop", "_selector", "_exit"}
 """Attributes of named tuples, of syntax trees, and of the objects of asyncio and selectors."""
 INHERITED = {"programs": {"_tables", "_runtime"}}
 """``Program`` and its model derive from those of actors. A descriptor and a ``lambda m`` read their own attributes."""

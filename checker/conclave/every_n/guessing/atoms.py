@@ -150,7 +150,8 @@ class Atoms:
             yield value == NIL
 
     def _compared(self, left: Typed, right: Typed) -> Iterator[Term]:
-        (a, kind), (b, other) = left, right
+        a, kind = left
+        b, other = right
         if kind.low is None or self.family(kind) != self.family(other) or not _may_share(kind, other):
             return
         yield a == b

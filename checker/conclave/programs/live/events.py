@@ -74,7 +74,11 @@ class _DirectSteps(ActorSystem):
         if local.is_running == (kind == START):
             raise Disabled
 
-        content: Any = numbering.messages[payload] if kind == MESSAGE else Alarm.wait if kind == TIMEOUT else None
+        content: Any = None
+        if kind == MESSAGE:
+            content = numbering.messages[payload]
+        elif kind == TIMEOUT:
+            content = Alarm.wait
         now = numbering.behavior.time_at(local, self._reading(i))
         event = ActorEvent(_EVENTS[kind], content, sender, self._environment(i), now, way)
         self._last_event = numbering.behavior.step(local, event)

@@ -92,7 +92,8 @@ class Importer:
             twins = (file.removesuffix(".py") + suffix for suffix in _imp.extension_suffixes())
             twin = next(filter(os.path.isfile, twins), None)
             if twin is not None and _IMPORTS_C.search(Path(file).read_bytes()):
-                loader, file = self.external.ExtensionFileLoader, twin
+                loader = self.external.ExtensionFileLoader
+                file = twin
         return original(finder, loader, name, file, *rest)
 
     def find_spec(self, name: str, path: Any = None, target: Any = None) -> Any:
