@@ -81,6 +81,10 @@ class ModelFault(ConclaveError):
         return ModelFault(self.problem, position)
 
 
+class FailedComputation(ModelFault):
+    """A model error that no wider type avoids: an assertion that fails, or a division by zero."""
+
+
 class ConclaveWarning(UserWarning):
     """Category of the warnings that a model's verdicts may not mean what its author expects."""
 

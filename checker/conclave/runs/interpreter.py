@@ -10,7 +10,7 @@ from types import FunctionType
 from typing import Any
 from weakref import WeakKeyDictionary
 
-from conclave.base.errors import Beyond, Disabled, ModelFault, ModelMistake
+from conclave.base.errors import Beyond, Disabled, FailedComputation, ModelFault, ModelMistake
 from conclave.language.classes.model_state import sent_messages
 from conclave.language.data.counters import normal_form
 from conclave.language.data.lifted_bounds import is_lifted
@@ -23,8 +23,6 @@ from conclave.language.rules import Timing
 from conclave.language.steps import Argument, LimitRecorder, Step
 from conclave.language.steps import Message as Message
 from conclave.runs.instrumented import Instrumentation, function_that_failed, instrumentation
-
-FAILED_ASSERTION = "an assertion fails"
 
 LIVE_STEPS: WeakKeyDictionary[Model, Mapping[State, Sequence[Step]]] = WeakKeyDictionary()
 """For the model of a ``StateTable``, the steps of each state that no guard disables. A rule may have thousands."""
@@ -302,9 +300,8 @@ def as_model_error(error: Exception) -> ModelFault:
         return error.at(position)
     if isinstance(error, AssertionError):
         message = str(error).partition("\n")[0]  # pytest adds lines of its own
-        return ModelFault(f"{FAILED_ASSERTION}: {message}" if message else FAILED_ASSERTION, position)
-    message = {
-        ZeroDivisionError: "division by zero",
-        RecursionError: "endless recursion",
-    }.get(type(error), f"{type(error).__name__}: {error}")
+        return FailedComputation(f"an assertion fails: {message}" if message else "an assertion fails", position)
+    if isinstance(error, ZeroDivisionError):
+        return FailedComputation("division by zero", position)
+    message = "endless recursion" if isinstance(error, RecursionError) else f"{type(error).__name__}: {error}"
     return ModelFault(message, position)

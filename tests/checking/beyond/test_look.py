@@ -207,8 +207,16 @@ def test_a_range_of_keys_is_extended(draft):
     assert len(verdict_of(model, "claim").trace) == 5
 
 
-def test_an_assertion_fails_beyond_the_bound(draft):
-    verdict = verdict_of(draft(CLIMB, statement="assert self.term[i] < 5"), "no model error")
+@pytest.mark.sample(1)
+@pytest.mark.parametrize("bound", [60, 45, 30])
+def test_a_bound_that_few_runs_reach_is_passed(draft, bound):
+    verdict = verdict_of(draft(DUEL, bound=bound, wins=f"self.highest > {bound}"), "uniqueness")
+    assert (verdict.outcome, verdict.beyond) == (VIOLATED, f"highest < {bound}")
+
+
+@pytest.mark.parametrize("statement", ["assert self.term[i] < 5", "self.leads[i] = 1 // (5 - self.term[i]) > 1"])
+def test_a_computation_fails_beyond_the_bound(draft, statement):
+    verdict = verdict_of(draft(CLIMB, statement=statement), "no model error")
     assert (verdict.outcome, len(verdict.trace)) == (Outcome.MODEL_ERROR, 5)
 
 

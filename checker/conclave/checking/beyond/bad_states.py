@@ -1,13 +1,12 @@
-"""Searches the states of walks for a violation of a state property, or for an assertion that fails."""
+"""Searches the states of walks for a violation of a state property, or for a computation that fails."""
 
 from contextlib import suppress
 
-from conclave.base.errors import ModelFault
+from conclave.base.errors import FailedComputation, ModelFault
 from conclave.base.shrinking import shrink_by_windows
 from conclave.checking.beyond.stepper import LOOK_UP, Move, OutOfWork, Stepper, Vertex, Walk
 from conclave.language.properties import NO_MODEL_ERROR, Property, is_checked_if_enabled
 from conclave.language.steps import Step
-from conclave.runs.interpreter import FAILED_ASSERTION
 from conclave.runs.refutation import is_in_scope
 from conclave.runs.step_properties import EveryStep
 
@@ -45,7 +44,7 @@ class BadStateSearch:
     def _violates(self, vertex: Vertex) -> bool:
         prop = self._property
         if prop is NO_MODEL_ERROR:
-            return failed_assertion(vertex) is not None
+            return failing_step(vertex) is not None
         if isinstance(prop.function, EveryStep):
             return any(self._evaluate(vertex, move) for move, edge in vertex.edges.items() if edge)
         return self._evaluate(vertex, None)
@@ -74,6 +73,6 @@ class BadStateSearch:
         return not interpreter.evaluate(prop.function, vertex.state) and is_in_scope(interpreter, prop, vertex.state)
 
 
-def failed_assertion(vertex: Vertex) -> Step | None:
-    """Return a step that fails an assertion. Other model errors may only show that a type ends at the bound."""
-    return next((step for step, error in vertex.errors.values() if error.problem.startswith(FAILED_ASSERTION)), None)
+def failing_step(vertex: Vertex) -> Step | None:
+    """Return a step whose computation fails. Other model errors may only show that a type ends at the bound."""
+    return next((step for step, error in vertex.errors.values() if isinstance(error, FailedComputation)), None)

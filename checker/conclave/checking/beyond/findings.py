@@ -5,7 +5,7 @@ from dataclasses import replace
 
 from conclave.base.deadline import Cause
 from conclave.base.errors import ModelFault
-from conclave.checking.beyond.bad_states import failed_assertion
+from conclave.checking.beyond.bad_states import failing_step
 from conclave.checking.beyond.lifting import first_passed_bound, runs_out_of_choices
 from conclave.checking.beyond.loops import Loop
 from conclave.checking.beyond.stepper import OutOfWork, Stepper, Walk
@@ -44,7 +44,7 @@ class Findings:
 
     def of_bad_state(self, walk: Walk) -> Verdict:
         steps = [edge.step for edge in walk.edges]
-        if self._verdict.property == NO_MODEL_ERROR.name and (failing := failed_assertion(walk.last)):
+        if self._verdict.property == NO_MODEL_ERROR.name and (failing := failing_step(walk.last)):
             steps.append(failing)
         found = self._confirmed(walk, steps, None)
         if found is None or found.trace is None:

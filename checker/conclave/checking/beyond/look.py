@@ -34,6 +34,7 @@ _NEAR = 20
 _MAX_BACKTRACK = 8
 _MAX_DISTANCE = 1000
 _MAX_WALKS = 400
+"""Counted from the last walk that came closer to a bound."""
 _WALK_LENGTHS = (15, 15, 30, 30, 60, 120)
 
 
@@ -97,7 +98,8 @@ class _Search:
         work = self._stepper.work
         spent: dict[LoopSearch | None, float] = dict.fromkeys([None, *self._liveness.values()], 0)
         with suppress(OutOfWork):
-            for _ in range(_MAX_WALKS):
+            walks = 0
+            while walks < _MAX_WALKS:
                 safety = [search for search in self._safety.values() if search.found is None]
                 waiting = [search for search in spent if (not search.is_done if search else safety)]
                 if not waiting:
@@ -105,10 +107,12 @@ class _Search:
 
                 turn = min(waiting, key=spent.__getitem__)
                 before = work.steps
+                approach = self._approach
                 walk = self._walk(turn, reserve=work.steps * _RESERVE if len(waiting) > 1 else 0)
                 for search in safety:
                     search.inspect(walk)
                 spent[turn] += before - work.steps
+                walks = walks + 1 if self._approach is approach else 0
 
     def _walk(self, search: LoopSearch | None, reserve: float) -> Walk:
         """Take one walk. A search for a loop leaves ``reserve`` steps, so that it does not starve the others."""
