@@ -33,6 +33,7 @@ from conclave.compiler.typed_values import from_plain, integer, truth, unwrap
 from conclave.frontend.core import Builtin
 from conclave.language.data import types
 from conclave.language.data.data_types import WideSetType
+from conclave.language.data.lifted_bounds import is_lifted
 from conclave.language.rules import IGNORES_BOUNDS
 from conclave.runs.limits import Limit, LimitKind
 from conclave.transitions.expr import Expr
@@ -50,7 +51,7 @@ def _within(evaluator: Evaluator, node: Builtin, condition: Value) -> Any:
     model = evaluator.model
     shown = {name: parameter.show(model.parameters[name]) for name, parameter in model.declared_parameters.items()}
     evaluator.context.reach(node, condition.leaf)
-    if IGNORES_BOUNDS not in vars(evaluator.model):
+    if IGNORES_BOUNDS not in vars(model) and not is_lifted(model):
         text = node.arguments[0].at.simplified_text(shown)
         evaluator.context.bound(condition.leaf, Limit(LimitKind.WITHIN, text))
     return NONE

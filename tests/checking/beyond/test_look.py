@@ -19,7 +19,7 @@ HEAD = """
 from conclave import *
 
 class Draft(Election):
-    n = Param(2)
+    n = Param({n})
     terms = Param(3)
     Term = {term}
     leads = Map(Election.Node, bool)
@@ -89,8 +89,37 @@ CLIMB = """
         return {claim}
 """
 
+WRAP = """
+    Message = Record(is_vote=bool, term=Term)
+    term = Map(Election.Node, Term)
+    net = Network(Election.Node, carries=Message)
+
+    @rule(i=Election.Node)
+    def time_out(self, i):
+        when(not any(self.leads.values()))
+        within(self.term[i] < 2)
+        self.term[i] += 1
+        for j in self.Node:
+            if j != i:
+                self.net.send(i, j, self.Message(is_vote=False, term=self.term[i]))
+
+    @receive(net)
+    def on_message(self, i, sender, message):
+        if message.is_vote and message.term == self.term[i]:
+            self.leads[i] = True
+        elif message.term > self.term[i]:
+            self.term[i] = message.term
+            self.leads[i] = False
+            self.net.send(i, sender, self.Message(is_vote=True, term=message.term))
+
+    @invariant
+    def claim(self):
+        return not (self.leads[0] and self.leads[1]) or self.term[0] % {modulus} != self.term[1] % {modulus}
+"""
+
 TERMS = [("int", "3"), ("Range(4)", "3"), ("Range(lambda m: m.terms + 1)", "self.terms"), ("int", "self.terms")]
 DEFAULTS = {
+    "n": 2,
     "term": "int",
     "bound": "3",
     "higher": "self.highest + 1",
@@ -205,6 +234,13 @@ def test_a_range_of_keys_is_extended(draft):
     blanks = {"declaration": "seen = Map(Term, bool)", "statement": "self.seen[self.term[i]] = True"}
     model = draft(CLIMB, term="Range(4)", claim="sum(self.seen.values()) < 5", **blanks)
     assert len(verdict_of(model, "claim").trace) == 5
+
+
+@pytest.mark.sample(1)
+@pytest.mark.parametrize(("term", "modulus"), list(product(["int", "Range(3)"], [3, 2])))
+def test_terms_that_wrap_around_meet_in_a_rare_run(draft, term, modulus):
+    verdict = verdict_of(draft(WRAP, n=3, term=term, modulus=modulus), "claim")
+    assert (verdict.outcome, verdict.beyond) == (VIOLATED, "term[i] < 2")
 
 
 @pytest.mark.sample(1)

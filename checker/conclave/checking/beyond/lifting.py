@@ -6,6 +6,7 @@ import re
 from collections.abc import Iterable, Mapping
 from contextlib import suppress
 from dataclasses import replace
+from itertools import product
 
 from conclave.base.errors import Beyond, ConclaveError, Disabled, Position
 from conclave.language.classes.bytecode import functions_of
@@ -39,16 +40,18 @@ _EXTRA_VALUES = 32
 
 def lift(model: Model, ranges: Mapping[str, int]) -> Model | None:
     """Return a copy without bounds, in which ``ranges`` are extended; None if its types would be too large."""
+    sizes = product((_EXTRA_CAPACITY, 4, 0), _NUMBER_BITS)
+    copies = (lift_by(model, ranges, room=1 << bits, extra_capacity=extra) for extra, bits in sizes)
+    return next((copy for copy in copies if copy is not None), None)
+
+
+def lift_by(model: Model, ranges: Mapping[str, int], room: int, extra_capacity: int) -> Model | None:
+    """Like ``lift``, with ``room`` more values for each number."""
     sizes = open_sizes(model)
-    for extra in (_EXTRA_CAPACITY, 4, 0):
-        capacities = {size.name: value + extra for size, value in sizes.items() if size.keyword}
-        for bits in _NUMBER_BITS:
-            room = 1 << bits
-            ints = {
-                size.name: value + room for size, value in sizes.items() if size.name in (INT_SIZE, NEGATIVE_INT_SIZE)
-            }
-            with suppress(ConclaveError):
-                return resized(model, {**capacities, **ints, **ranges, LIFTED: room})
+    capacities = {size.name: value + extra_capacity for size, value in sizes.items() if size.keyword}
+    ints = {size.name: value + room for size, value in sizes.items() if size.name in (INT_SIZE, NEGATIVE_INT_SIZE)}
+    with suppress(ConclaveError):
+        return resized(model, {**capacities, **ints, **ranges, LIFTED: room})
     return None
 
 

@@ -1,6 +1,6 @@
 """The step after every engine: runs of the model without its bounds test each "holds up to the horizon"."""
 
-from collections.abc import Collection
+from collections.abc import Collection, Mapping
 from contextlib import suppress
 from dataclasses import replace
 from random import Random
@@ -8,7 +8,7 @@ from random import Random
 from conclave.base.errors import ModelFault
 from conclave.checking.beyond.bad_states import BadStateSearch
 from conclave.checking.beyond.findings import ESCAPE_NOTES, Findings
-from conclave.checking.beyond.lifting import extensible_capacities, extensible_ranges, first_passed_bound, lift
+from conclave.checking.beyond.lifting import extensible_capacities, extensible_ranges, first_passed_bound, lift, lift_by
 from conclave.checking.beyond.loops import LoopSearch
 from conclave.checking.beyond.schedules import Scheduler
 from conclave.checking.beyond.stepper import OutOfWork, Stepper, TypeTooSmall, Walk, Work
@@ -30,6 +30,8 @@ _REPORT_WORK = 10_000
 """The steps for shortening a counterexample, and for finding a way out of its loop."""
 _RESERVE = 0.5
 """The share of the remaining steps that one attempt at a loop leaves to the other searches."""
+_COMPILED_ROOM = 8
+"""How far numbers may grow in compiled runs. Wider types take longer to compile."""
 _NEAR = 20
 _MAX_BACKTRACK = 8
 _MAX_DISTANCE = 1000
@@ -61,6 +63,7 @@ def look_beyond(result: Run, names: Collection[str]) -> Run:
                 ranges = wider
         else:
             extensible.clear()
+            search.run_compiled(ranges)
             verdicts = tuple(search.revise(verdict) for verdict in result.verdicts)
             return replace(result, verdicts=verdicts, notes=(*result.notes, *search.notes))
 
@@ -113,6 +116,23 @@ class _Search:
                     search.inspect(walk)
                 spent[turn] += before - work.steps
                 walks = walks + 1 if self._approach is approach else 0
+
+    def run_compiled(self, ranges: Mapping[str, int]) -> None:
+        """Go on in machine code, if the work has ended while the walks still met new states."""
+        work = self._stepper.work
+        names = {name for name, search in self._safety.items() if search.found is None} - {NO_MODEL_ERROR.name}
+        if not names or work.steps >= 0 or not has_within(self._model):
+            return
+        lifted = lift_by(self._model, ranges, room=_COMPILED_ROOM, extra_capacity=0)
+        if lifted is None:
+            return
+
+        from conclave.checking.beyond.compiled_runs import violating_runs
+
+        for name, trace in violating_runs(self._model, lifted, names):
+            work.steps = _REPORT_WORK
+            with suppress(OutOfWork):
+                self._safety[name].inspect(self._stepper.repeat(trace))
 
     def _walk(self, search: LoopSearch | None, reserve: float) -> Walk:
         """Take one walk. A search for a loop leaves ``reserve`` steps, so that it does not starve the others."""

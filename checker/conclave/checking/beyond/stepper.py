@@ -18,6 +18,7 @@ from conclave.runs.interpreter import Interpreter
 from conclave.runs.replay import replay
 from conclave.runs.scope_text import belongs_to_environment
 from conclave.runs.trace import Trace
+from conclave.runs.widened_model import embed_state
 
 LOOK_UP = 0.03
 """The work of using a known result, in executed steps."""
@@ -207,6 +208,18 @@ class Stepper:
             walk.add(edge)
         return True
 
+    def repeat(self, trace: Trace) -> Walk:
+        """Return a run of a copy with narrower types as a walk, up to the first step that is not possible here."""
+        walk = Walk([self.vertex(embed_state(trace.model, self.model, trace.initial))])
+        for taken in trace:
+            here = walk.last
+            actions = (action for action in self.actions if action.rule.name == taken.step.rule)
+            moves = (move for action in actions for move in self.moves(here, action))
+            same = [move for move in moves if _values(self.interpreter.step_of(here, move)) == _values(taken.step)]
+            if not same or not self.follow(walk, same[:1]):
+                break
+        return walk
+
     def holds(self, formula: Formula, vertex: Vertex) -> bool:
         """Evaluate a propositional formula, which must outlive the stepper. May raise ``ModelFault``."""
         self.work.spend(LOOK_UP)
@@ -214,6 +227,10 @@ class Stepper:
             self.work.spend(1 if isinstance(formula, Atom) else 2)
             vertex.truth[id(formula)] = self._observer.holds(formula, vertex.state)
         return vertex.truth[id(formula)]
+
+
+def _values(step: Step | None) -> list[Plain] | None:
+    return None if step is None else [argument.value for argument in step.arguments]
 
 
 def _is_switched_off(model: Model, rule: Rule) -> bool:

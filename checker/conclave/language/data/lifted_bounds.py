@@ -1,6 +1,6 @@
 """The sizes of a *lifted* model: one that ignores ``within``, and has room for the numbers beyond it.
 
-Such a model is only interpreted. Its marks are sizes, so that copies and serialized traces keep them.
+Its marks are sizes, so that copies and serialized traces keep them.
 """
 
 from typing import Any

@@ -1,0 +1,58 @@
+"""Random runs beyond the bounds in machine code, for violations that are too rare for the interpreter's walks.
+
+They only suggest runs. The interpreter repeats each one, and judges it like a walk of its own.
+"""
+
+from collections.abc import Collection, Iterator
+from functools import cache
+from random import Random
+
+from conclave.base.errors import ModelMistake
+from conclave.checking.beyond.stepper import OutOfWork
+from conclave.compiler.compile import compile_model
+from conclave.compiler.meter import WORK_PER_SECOND, Meter
+from conclave.language.model import Model
+from conclave.native.compiled import compile_native
+from conclave.runs.property_selection import select_properties
+from conclave.runs.random_states import random_initial_state
+from conclave.runs.trace import Trace
+from conclave.runs.widened_model import embed_state
+from conclave.search.random_walk import Walker
+from conclave.search.shrinking import replay_labels, shrink
+
+_COMPILER_WORK = WORK_PER_SECOND // 2
+"""A model that is harder to compile gets no such runs."""
+_STEPS = 400_000
+_STEPS_PER_RUN = 120
+_START_STEPS = 30
+"""Starting a run takes as long as this many steps."""
+
+
+def violating_runs(model: Model, lifted: Model, names: Collection[str]) -> Iterator[tuple[str, Trace]]:
+    """Yield the named state properties that a run of ``lifted`` violates, each with that run."""
+    properties = list(select_properties(lifted, list(names)).states)
+    try:
+        system = compile_model(lifted, properties, meter=Meter(_COMPILER_WORK, _give_up))
+    except (OutOfWork, ModelMistake):  # the wider types may be more than the compiler takes
+        return
+
+    native = compile_native(system, optimized=False)
+    walker = Walker(native, properties, _STEPS_PER_RUN)
+    embed = cache(lambda state: embed_state(model, lifted, state))
+    pack = cache(lambda state: native.layout.pack(system.encode(state)))
+    random = Random(0)
+    steps = 0
+    undecided = set(properties)
+    while undecided and steps < _STEPS:
+        start = embed(random_initial_state(model, random))
+        walker.walk_randomly(pack(start), random.getrandbits(64))
+        steps += _START_STEPS + walker.length
+        for prop, end in zip(properties, walker.violations.first.tolist(), strict=False):
+            if end >= 0 and prop in undecided:
+                undecided.remove(prop)
+                path = shrink(native, properties, prop, pack(start), walker.path(end))
+                yield prop.name, replay_labels(system, start, path, fails=False)
+
+
+def _give_up() -> None:
+    raise OutOfWork
