@@ -1,5 +1,6 @@
 """If the states of actors do not end, the default goes on with random runs."""
 
+import gc
 from dataclasses import replace
 
 import pytest
@@ -9,6 +10,7 @@ from conclave.actors import checking as actors
 from conclave.actors import endless as endless_actors
 from conclave.checking.verdicts.unknown import all_unknown, out_of_time
 from conclave.runs.progress import Progress
+from conclave.search.memory.memory_search import MemorySearch
 
 pytestmark = pytest.mark.usefixtures("short_audit")
 
@@ -77,3 +79,19 @@ def test_the_search_resumes_if_random_runs_find_nothing(monkeypatch):
 
 def stopped(request):
     return all_unknown(request, "explorer", out_of_time(request.deadline))
+
+
+def test_a_failed_step_keeps_no_search_alive():
+    """A search reserves a terabyte of address space, so a process has room for only about a hundred."""
+
+    class Failing(Counting):
+        def on_timeout(self, timer):
+            raise ValueError(timer)
+
+    def searches():
+        gc.collect()
+        return sum(type(one) is MemorySearch for one in gc.get_objects())
+
+    before = searches()
+    assert check(Failing, n=2, engine="explorer").verdict("no model error").trace is not None
+    assert searches() <= before

@@ -68,7 +68,7 @@ class Table:
                     assert not any(value >> width for value, width in zip(row, self.widths, strict=True)), row
                     self.rows[key] = row
                 except BaseException as error:  # It cannot propagate through machine code.
-                    self.rows[key] = error
+                    self.rows[key] = error.with_traceback(None)
             return self.rows[key]
 
 
@@ -96,8 +96,15 @@ def look_up(table: Table, key: int, place: int) -> int:
     """Return one field of a row, in a rule or a property. Only ``key`` may be unknown at compile time."""
     row = table.row(key)
     if isinstance(row, BaseException):
-        raise row.with_traceback(None)
+        raise _without_frames(row)
     return row[place]
+
+
+def _without_frames(error: BaseException) -> BaseException:
+    """Return a copy. A row must have no traceback, whose frames would keep a finished search and its memory alive."""
+    copy = type(error).__new__(type(error), *error.args)  # ``__init__`` may take other arguments than ``args``
+    vars(copy).update(vars(error))
+    return copy
 
 
 @dataclass(frozen=True)
