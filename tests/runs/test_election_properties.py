@@ -128,7 +128,7 @@ def test_the_list_shows_claimed_properties(capsys: pytest.CaptureFixture[str]) -
 
 def test_suites_ignore_unclaimed_properties(tmp_path: Path) -> None:
     file = tmp_path / "suite.toml"
-    text = f'model = "{__file__}:Modest"\n[[configuration]]\nparameters = {{ n = 1 }}\n'
+    text = f'model = "{__file__}:Modest"\nvacuous = ["uniqueness"]\n[[configuration]]\nparameters = {{ n = 1 }}\n'
     file.write_text(text)
     (configuration,) = read_suite(file).configurations
     assert check_one(configuration, SuiteOptions(1 << 28)).differences == ()
@@ -140,3 +140,12 @@ def test_suites_ignore_unclaimed_properties(tmp_path: Path) -> None:
         "termination is not checked: not claimed by the model"
         in check_one(configuration, SuiteOptions(1 << 28)).mistake
     )
+
+
+def test_a_suite_recorded_without_the_vacuity_of_uniqueness_passes_with_a_warning(tmp_path: Path) -> None:
+    file = tmp_path / "suite.toml"
+    sizes = "states = 1\ntransitions = 0\ndepth = 0\nterminal = 1\n"
+    file.write_text(f'model = "{__file__}:Modest"\n[[configuration]]\nparameters = {{ n = 1 }}\n{sizes}')
+    (configuration,) = read_suite(file).configurations
+    checked = check_one(configuration, SuiteOptions(1 << 28))
+    assert checked.differences == () and checked.warnings
