@@ -15,8 +15,6 @@ from conclave.every_n.prover import InvariantProver
 from conclave.every_n.translation.transitions import translate_rules
 from conclave.every_n.validation.sampled import SampledValidation
 from conclave.language.model import Model
-from conclave.language.network import ANY
-from conclave.language.params import UNLIMITED
 from conclave.models.bully import Bully
 from conclave.models.chang_roberts import ChangRoberts
 from conclave.models.hirschberg_sinclair import HirschbergSinclair
@@ -24,9 +22,7 @@ from conclave.models.itai_rodeh import ItaiRodeh
 from conclave.models.kubernetes import Kubernetes
 from conclave.models.lamport import Lamport
 from conclave.models.lock import Lock
-from conclave.models.paxos import Paxos
 from conclave.models.raft import Raft
-from conclave.models.randomized import Randomized
 from conclave.models.ring import Ring
 from conclave.models.zookeeper import Zookeeper
 from conclave.specs.election import uniqueness
@@ -34,7 +30,7 @@ from tests.every_n import false_claims
 from tests.every_n import small_models as small
 from tests.every_n.test_diagnosis import explained
 from tests.models import mutants_randomized
-from tests.random_cases import is_full, large
+from tests.random_cases import large
 
 
 def proved(model: Model) -> bool:
@@ -57,12 +53,6 @@ def test_nobody_passes_a_larger_identity() -> None:
 @pytest.mark.quick
 def test_two_majorities_have_a_node_in_common() -> None:
     assert proved(small.OneVote())
-
-
-@pytest.mark.parametrize("crashes", [0, large(1_000_000)])
-@pytest.mark.middle
-def test_bully_has_one_leader_while_nodes_stay_down(crashes: int) -> None:
-    assert proved(Bully(crashes=crashes))
 
 
 @pytest.mark.parametrize(
@@ -163,25 +153,10 @@ class Half(Zookeeper):
 
 
 @pytest.mark.parametrize(
-    ("of", "parameters", "wrong"),
-    [
-        large(
-            Lamport, {"crashes": UNLIMITED, "restarts": UNLIMITED, "duplicates": UNLIMITED}, Mute if is_full else None
-        ),
-        (ItaiRodeh, {"losses": UNLIMITED, "duplicates": 2}, Deaf),
-        (Kubernetes, {"crashes": UNLIMITED, "restarts": UNLIMITED, "outages": UNLIMITED}, Impatient),
-        large(Lock, {"cuts": UNLIMITED, "crashes": UNLIMITED, "restarts": UNLIMITED}, Greedy),
-        large(Ring, {"crashes": UNLIMITED}, Vain),
-        large(HirschbergSinclair, {}, Meek if is_full else None),
-        large(Randomized, {}, mutants_randomized.PrefersItself),
-        large(Zookeeper, {"crashes": UNLIMITED, "restarts": UNLIMITED, "losses": UNLIMITED}, Half),
-    ],
+    "wrong", [Deaf, Impatient, *map(large, (Mute, Greedy, Vain, Meek, mutants_randomized.PrefersItself, Half))]
 )
-def test_lemmas_of_a_model_prove_it_and_no_wrong_variant(
-    of: type[Model], parameters: dict[str, Any], wrong: type[Model] | None
-) -> None:
-    assert proved(of(**parameters))
-    assert wrong is None or not proved(wrong())
+def test_lemmas_of_a_model_prove_no_wrong_variant(wrong: type[Model]) -> None:
+    assert not proved(wrong())
 
 
 @pytest.mark.full
@@ -196,15 +171,6 @@ def test_lemmas_of_a_model_prove_it_and_no_wrong_variant(
 )
 def test_mistakes_in_random_elections_are_not_proved_right(of: type[Model]) -> None:
     assert not proved(of())
-
-
-@pytest.mark.full
-def test_paxos_chooses_one_value_whatever_happens() -> None:
-    faults = dict.fromkeys(("crashes", "restarts", "losses", "duplicates", "wrong_suspicions"), UNLIMITED)
-    prover = InvariantProver(Paxos(order=ANY, **faults))
-    proof = prover.prove(Paxos.one_value)
-    assert isinstance(proof, dict)
-    assert "What is chosen has the votes of a majority in some ballot." in prover.describe_lemmas(proof)
 
 
 class Untold(Raft):

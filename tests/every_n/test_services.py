@@ -1,4 +1,4 @@
-"""Locks, leases and failovers as people run them are proved for every n, and known mistakes in them are not."""
+"""Known mistakes in locks, leases and failovers are not proved for every n. The shipped suites have the proofs."""
 
 from __future__ import annotations
 
@@ -31,9 +31,6 @@ from tests.every_n.test_diagnosis import explained
 from tests.every_n.waiting_lines import WaitingLines
 from tests.random_cases import large
 
-NODES_FAIL = {"crashes": UNLIMITED, "restarts": UNLIMITED}
-CLOCKS_DRIFT = {"drift": 1, "margin": 1}
-
 
 class Stubborn(Patroni):
     """Wrong: a database goes on taking writes when its agent does not reach etcd."""
@@ -57,26 +54,10 @@ class Generous(Sentinel):
         self.tell(i, sender, Kind.VOTE, message.epoch, sender)
 
 
-@pytest.mark.parametrize(
-    ("of", "parameters", "claim"),
-    [
-        large(Lease, {"pauses": UNLIMITED, "losses": UNLIMITED, **NODES_FAIL, **CLOCKS_DRIFT}, uniqueness),
-        large(Lease, {"pauses": UNLIMITED}, Lease.no_late_write),
-        (Redlock, {"store_crashes": 1, **CLOCKS_DRIFT}, uniqueness),
-        large(Redlock, {"stores": 5, "pauses": UNLIMITED, **NODES_FAIL}, uniqueness),
-        (Patroni, {"outages": UNLIMITED, "hand_overs": UNLIMITED, **NODES_FAIL}, uniqueness),
-        large(Sentinel, {"rivals": UNLIMITED, "losses": UNLIMITED, **NODES_FAIL}, uniqueness),
-        large(Sentinel, {"failures": 2}, Sentinel.one_primary),
-        large(Latch, {"cuts": UNLIMITED, **NODES_FAIL}, uniqueness),
-        large(Latch, {"cuts": 1, **CLOCKS_DRIFT}, uniqueness),
-        large(Lock, {"cuts": 1, **CLOCKS_DRIFT}, uniqueness),
-        large(Promotion, {"wrong_suspicions": UNLIMITED, **NODES_FAIL}, uniqueness),
-        (Promotion, {"wrong_suspicions": UNLIMITED, **NODES_FAIL}, Promotion.no_lost_write),
-    ],
-)
-@pytest.mark.sample(2)
-def test_it_holds_for_every_n(of: type[Model], parameters: dict[str, Any], claim: Callable[[Any], bool]) -> None:
-    assert isinstance(InvariantProver(of(**parameters)).prove(claim), dict)
+@pytest.mark.full
+def test_redlock_is_proved_with_five_stores() -> None:
+    model = Redlock(stores=5, pauses=UNLIMITED, crashes=UNLIMITED, restarts=UNLIMITED)
+    assert isinstance(InvariantProver(model).prove(uniqueness), dict)
 
 
 @pytest.mark.parametrize(

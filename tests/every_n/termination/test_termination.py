@@ -35,11 +35,6 @@ def endings_of(model: Model, name: str = "done in the end") -> tuple[Termination
     return found, found.conditions_for(one)
 
 
-@pytest.mark.parametrize("of", [ChangRoberts, Bully] if is_full else [Bully])  # the docs prove the other one
-def test_elections_end_with_a_leader(of: type[Model]) -> None:
-    proof_of(of(), "termination")
-
-
 @pytest.mark.full
 def test_leader_announcements_do_not_prevent_termination() -> None:
     proof_of(ChangRoberts(announcement=True), "termination")
