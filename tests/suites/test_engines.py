@@ -1,5 +1,8 @@
 """Suites with other engines than the explorer, with ``only``, and with saved runs."""
 
+import re
+import subprocess
+import sys
 import tomllib
 from pathlib import Path
 
@@ -9,7 +12,7 @@ from conclave.checking.engine import engines
 from conclave.checking.loading.find_model import unload_edited
 from conclave.command.main import main
 from conclave.suites import deciding
-from tests.random_cases import middle
+from tests.random_cases import large, middle
 
 MODEL = """
 from conclave import *
@@ -152,13 +155,89 @@ def test_a_listed_run_fails_before_any_search(check, asked):
     assert asked == []
 
 
+def edit_model(before, after):
+    file = Path("first.py")
+    assert before in file.read_text()
+    file.write_text(file.read_text().replace(before, after))
+    unload_edited()
+
+
+def test_a_saved_model_error_is_replayed_whatever_only_names(check):
+    write_suite("simulate", 'only = ["uniqueness"]\noptions = { runs = 1, steps = 1 }')
+    recorded()
+    edit_model("self.beats < 2", "self.beats < 3")
+    main(["run", "first.py", "--property", "no model error", "--save", "bug.json"])
+    check(0)
+    SUITE.write_text(SUITE.read_text() + 'replay = ["bug.json"]\n')
+    assert "no model error: expected holds, found model error" in check(1)
+    write_model()
+    check(0)
+
+
+@pytest.mark.parametrize(
+    ("bound", "definition"),
+    [
+        ("within(self.beats < TOP)", "TOP = +2"),
+        middle("within(self.beats < self.TOP)", "    TOP = +2"),
+        middle("within(self.is_low())", "    def is_low(self): return self.beats < +2"),
+        middle("within(self.beats < top())", "def top(): return TOP\nTOP = +2"),
+        middle("within(self.beats < self.top())", "    most = Param(+2)\n    def top(self): return self.most"),
+        middle("top = +2; within(self.beats < top)", ""),
+        middle("self.limit(+2)", "    def limit(self, top): within(self.beats < top)"),
+    ],
+)
+def test_a_bound_that_is_defined_elsewhere_is_guarded(bound, definition, check):
+    edit_model("when(self.beats < 2)", bound)
+    edit_model("return self.leads[i]\n", f"return self.leads[i]\n{definition}\n")
+    write_suite("auto")
+    recorded()
+    edit_model("self.beats += 1", "self.beats = 1 + self.beats")
+    check(0)
+    edit_model("+2", "+1")
+    assert "a weaker one" in check(1)
+
+
+@pytest.mark.parametrize("engine", [name if name == "auto" else large(name) for name in engines()])
+def test_a_rule_that_dies_is_a_difference(engine, check):
+    write_suite(engine)
+    recorded()
+    edit_model("self.beats < 2", "self.beats == 1")
+    assert "rule beat: expected to be enabled, found never enabled" in check(1)
+    assert recorded()["never"] == ["beat"]
+    check(0)
+
+
+@pytest.mark.middle
+def test_a_new_property_that_the_engine_skips_is_a_difference(check):
+    edit_model("n = Param(2)", 'n = Param(2)\n    claims = ("uniqueness",)')
+    write_suite("pdr", "")
+    recorded()
+    prop = "    @temporal\n    def idle(self): return eventually(atom(lambda m: m.beats > 2, 'late'))\n"
+    edit_model("    def is_leader", f"{prop}    def is_leader")
+    assert "idle: expected to be checked, found that pdr cannot decide it" in check(1)
+    assert recorded()["skipped"] == ["idle"]
+    check(0)
+
+
+@pytest.mark.parametrize("engine", [middle("auto"), large("every-n"), large("simulate")])
+def test_pytest_uses_the_engine_of_the_suite(engine, check):
+    write_suite(engine)
+    recorded()
+    command = [sys.executable, "-m", "pytest", str(SUITE)]
+    assert "1 passed" in subprocess.run(command, capture_output=True, text=True).stdout
+    write_model(WRONG)
+    output = subprocess.run(command, capture_output=True, text=True).stdout
+    assert "1 failed" in output and "found violated" in output
+
+
 @pytest.mark.full
-def test_mutants_are_checked_with_the_engine_of_the_suite(check, capsys):
-    write_suite("simulate", 'only = ["uniqueness"]\noptions = { runs = 20 }')
+@pytest.mark.parametrize("engine", ["auto", "every-n", "simulate"])
+def test_mutants_are_checked_with_the_engine_of_the_suite(engine, check, capsys):
+    write_suite(engine)
     recorded()
     capsys.readouterr()
     assert main(["mutate", "first.py"]) == 1
-    assert "by a property: no model error 2, uniqueness 2" in capsys.readouterr().out
+    assert re.search(r"by a property: .*uniqueness [2-9]", capsys.readouterr().out)
 
 
 @pytest.mark.parametrize(

@@ -35,7 +35,8 @@ from conclave.runs.memory_limit import default_memory
 from conclave.runs.request import Request
 from conclave.runs.verdict import Outcome, Run
 from conclave.search.exploration import explore
-from conclave.suites.compare import compare, dead_rules
+from conclave.suites.compare import compare
+from conclave.suites.dead_rules import dead_rules
 from conclave.suites.deciding import decide
 from conclave.suites.suite import Configuration
 
@@ -191,7 +192,7 @@ def baseline_from_original(name: str, parameters: Mapping[str, Any], is_new: boo
     recorded = replace(
         blank,
         expect={verdict.property: verdict.outcome for verdict in result.verdicts},
-        never=tuple(dead_rules(result)),
+        never=tuple(dead_rules(blank, result) or ()),
         vacuous=tuple(verdict.property for verdict in result.verdicts if verdict.vacuous),
     )
     return Baseline(recorded, fingerprint(_request(model, blank)), is_new)

@@ -13,7 +13,8 @@ from conclave.runs.election_properties import normalize_property_name, unclaimed
 from conclave.runs.engine_names import EXPLORER, REPLAY
 from conclave.runs.subject import subject_class
 from conclave.runs.verdict import Bound, Outcome, Run, Verdict
-from conclave.suites.evidence import gained_limits, is_unrefuted
+from conclave.suites.dead_rules import dead_rules, expects_live_rules
+from conclave.suites.evidence import gained_limits, is_unrefuted, skipped_properties
 from conclave.suites.false_alarms import describe_false_alarms, recorded_false_alarms
 from conclave.suites.suite import NO_VIOLATION_FOUND, SIZES, UNTIL, Configuration, suite_files
 
@@ -105,7 +106,7 @@ def compare(configuration: Configuration, result: Run, selected: Sequence[str] =
         configuration,
         kind="rule",
         named=() if is_unsearched else configuration.never,
-        existing=[rule.name for rule in result.rules],
+        existing=[rule.name for rule in result.rules or result.model.rules],
         left_out={},
     )
 
@@ -116,7 +117,8 @@ def compare(configuration: Configuration, result: Run, selected: Sequence[str] =
         differences.extend(_verdict_mismatches(configuration, result, verdict))
 
     if result.figures is not None and result.figures.complete:
-        differences.extend(_search_mismatches(configuration, result))
+        differences.extend(_size_mismatches(configuration, result))
+    differences.extend(_rule_mismatches(configuration, result))
     if not is_unsearched:
         differences.extend(_cost_mismatches(configuration, result))
 
@@ -194,13 +196,18 @@ def checked_properties(result: Run) -> list[str]:
 
 
 def _dropped_properties(configuration: Configuration, result: Run) -> Iterator[Mismatch]:
-    """Yield a mismatch for each recorded property that is no longer checked."""
+    """Yield a mismatch for each recorded property that is no longer checked, and for each new one that is skipped."""
     checked = {normalize_property_name(verdict.property) for verdict in result.verdicts}
     only = configuration.only
     for name in dict.fromkeys([*configuration.properties, *only]):
         if name not in checked:
             reason = result.left_out.get(name, "only does not name it" if only else "the model has no such property")
             yield Mismatch(name, "to be checked", f"that it is not: {reason}", is_permanent=name in only)
+
+    for name in skipped_properties(configuration, result) if configuration.properties else ():
+        if name not in (*configuration.skipped, *configuration.properties):
+            remedy = "check it with another engine, and use --record"
+            yield Mismatch(name, "to be checked", f"that {configuration.engine} cannot decide it; {remedy}")
 
 
 def _predates_vacuity_check(configuration: Configuration, result: Run, verdict: Verdict) -> bool:
@@ -244,23 +251,24 @@ def _summarize(verdict: Verdict) -> str:
     return text
 
 
-def _search_mismatches(configuration: Configuration, result: Run) -> Iterator[Mismatch]:
-    """Compare the sizes and the dead rules of a complete search."""
+def _size_mismatches(configuration: Configuration, result: Run) -> Iterator[Mismatch]:
     for size, actual in sizes_entry(result).items():
         if configuration.sizes.get(size, actual) != actual:
             yield Mismatch(size, str(configuration.sizes[size]), str(actual), is_size=True)
 
-    dead = set(dead_rules(result))
+
+def _rule_mismatches(configuration: Configuration, result: Run) -> Iterator[Mismatch]:
+    names = dead_rules(configuration, result) if expects_live_rules(configuration) else None
+    if names is None:
+        return
+
+    dead = set(names)
     expected = set(configuration.never)
     # The rules of a program are Conclave's own, and change with the virtual machine as the sizes do.
     for name in sorted(dead - expected):
         yield Mismatch(f"rule {name}", "to be enabled", "never enabled", is_size=True)
     for name in sorted(expected - dead):
         yield Mismatch(f"rule {name}", "never enabled", "enabled", is_size=True)
-
-
-def dead_rules(result: Run) -> list[str]:
-    return [rule.name for rule in result.rules if rule.enabled == 0]
 
 
 def _cost_mismatches(configuration: Configuration, result: Run) -> Iterator[Mismatch]:

@@ -23,11 +23,11 @@ from conclave.suites.compare import (
     chances_entry,
     checked_properties,
     counterexample_lengths,
-    dead_rules,
     depends_on_horizon,
     sizes_entry,
 )
-from conclave.suites.evidence import is_unrefuted, limits_of, simulation_options
+from conclave.suites.dead_rules import dead_rules
+from conclave.suites.evidence import is_unrefuted, limits_of, simulation_options, skipped_properties
 from conclave.suites.suite import NO_VIOLATION_FOUND, UNTIL, Configuration, read_suite
 
 KeyPath = tuple[str, ...]
@@ -218,7 +218,7 @@ def _update_document(document: Any, checked: Sequence[SuiteResult], configuratio
     entries = document["configuration"]
     for result in checked:
         for place, _, new in _changes(result):
-            if place in (("never",), ("properties",)):
+            if place in (("never",), ("properties",), ("skipped",)):
                 set_names(entries[result.configuration.index], place[0], new or ())
             elif place == _LIMITS:
                 set_value(entries[result.configuration.index], place, _inline({}))
@@ -310,7 +310,8 @@ def _with_results(configuration: Configuration, result: Run) -> Configuration:
         expect=outcomes,
         because=because,
         properties=tuple(checked_properties(result)),
-        never=tuple(dead_rules(result)),
+        skipped=tuple(skipped_properties(configuration, result)),
+        never=tuple(dead_rules(configuration, result) or ()),
         vacuous=tuple(_vacuous(configuration, result)),
         sizes=sizes_entry(result),
         machine=subject_class(type(result.model)).machine_version,
@@ -330,7 +331,7 @@ def _with_evidence(configuration: Configuration, result: Run) -> Configuration:
     for verdict in result.verdicts:
         name = verdict.property
         is_answer = verdict.is_final or is_unrefuted(verdict)
-        limits[name] = limits_of(verdict) if is_answer else (configuration.limits or {}).get(name, [])
+        limits[name] = limits_of(verdict, result.model) if is_answer else (configuration.limits or {}).get(name, [])
         if configuration.engine == AUTO and is_answer and verdict.engine != REPLAY:
             decided_by[name] = verdict.engine
         elif name in configuration.decided_by:
@@ -359,7 +360,8 @@ def _entries(config: Configuration) -> dict[KeyPath, Any]:
         evidence[_LIMITS] = {}
     if config.replay:
         evidence["replay",] = list(config.replay)
-    lists = {(key,): sorted({*names}) for key in ("properties", "never", "vacuous") if (names := getattr(config, key))}
+    keys = ("properties", "skipped", "never", "vacuous")
+    lists = {(key,): sorted({*names}) for key in keys if (names := getattr(config, key))}
     sizes = {(size,): number for size, number in config.sizes.items()}
     if config.machine is not None:
         sizes["machine",] = config.machine

@@ -7,6 +7,7 @@ from conclave.base.errors import UsageError
 from conclave.checking.saved.replaying import Replayed, replay_saved
 from conclave.checking.saved.saved_run import SavedRun, has_counterexample, read_saved_run, save
 from conclave.language.parameter_text import instantiate, parameters_from_table
+from conclave.language.properties import NO_MODEL_ERROR
 from conclave.runs.engine_names import EVERY_N, EXPLORER, REPLAY
 from conclave.runs.request import Request
 from conclave.runs.subject import subject_of
@@ -19,6 +20,7 @@ def replay_listed(request: Request, configuration: Configuration) -> tuple[dict[
     verdicts: dict[str, Verdict] = {}
     remarks: dict[str, str] = {}
     asked = request.selection.names | {*(() if request.properties else configuration.properties)}
+    asked |= {NO_MODEL_ERROR.name}  # a model error counts, whatever is checked
     for file in configuration.replay:
         try:
             saved = read_saved_run(configuration.suite.parent / file)

@@ -21,6 +21,7 @@ A suite is a TOML file::
     limits = { uniqueness = ["…"] }       # what each proof leaves out; a further limit is a difference
     bounded = true                        # asks about the bounded model alone; --record writes false
     properties = ["uniqueness"]           # the checked properties; dropping one is a difference
+    skipped = ["no dead end"]             # those that the engine cannot decide; a further one is a difference
     states = 150                          # --record writes this and the other results
     machine = 2                           # for programs, the version of the virtual machine that gave the sizes
     counterexamples = { uniqueness = 9 }  # lengths of shortest counterexamples
@@ -57,7 +58,7 @@ NO_VIOLATION_FOUND = "no violation found"
 
 _KEYS = {
     "name", "parameters", "expect", "because", "never", "properties", "large", "vacuous", "counterexamples",
-    "bounds", "chances", "machine", "bounded", *SIZES, *ENGINE_KEYS,
+    "bounds", "chances", "machine", "bounded", "skipped", *SIZES, *ENGINE_KEYS,
 }  # fmt: skip
 
 
@@ -95,6 +96,7 @@ class Configuration:
     decided_by: dict[str, str] = field(default_factory=dict)
     limits: dict[str, list[str]] | None = None
     """None if they were never recorded, and so are not compared."""
+    skipped: tuple[str, ...] = ()
     unrefuted: tuple[str, ...] = ()
     """The properties with the expectation ``NO_VIOLATION_FOUND``."""
 
@@ -224,7 +226,7 @@ def _parse_configuration(path: Path, index: int, model: str, entry: Any, vacuous
         remedy = f"write options = {{ {key} = ... }}" if key in OPTIONS else f"known are {', '.join(sorted(_KEYS))}"
         raise UsageError(f"{place_of(key)}: unknown key {', '.join(sorted(unknown))}; {remedy}{suggestion(key, _KEYS)}")
     how = parse_engine_keys(entry, place_of)
-    counted = sorted(entry.keys() & {*SIZES, "never", "bounds", "chances"})
+    counted = sorted(entry.keys() & {*SIZES, "bounds", "chances"})
     if counted and how.get("engine", EXPLORER) != EXPLORER:
         remedy = f'remove that, or engine = "{how["engine"]}"'
         raise UsageError(f"{place_of(counted[0])}: only the explorer finds {', '.join(counted)}; {remedy}")
@@ -257,6 +259,7 @@ def _parse_configuration(path: Path, index: int, model: str, entry: Any, vacuous
         bounds=_parse_bounds(entry, place),
         chances=_parse_chances(entry, place),
         properties=tuple(map(normalize_property_name, get_names(entry, "properties", place))),
+        skipped=tuple(map(normalize_property_name, get_names(entry, "skipped", place_of("skipped")))),
         machine=as_int(entry["machine"], "machine", place) if "machine" in entry else None,
         bounded=get_flag(entry, "bounded", place) if "bounded" in entry else None,
         unrefuted=tuple(name for name, text in by_property("expect", as_text).items() if text == NO_VIOLATION_FOUND),
