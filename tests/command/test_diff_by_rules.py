@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable
+from itertools import combinations
 from pathlib import Path
 
 import pytest
@@ -62,6 +63,8 @@ def diff(tmp_path: Path, monkeypatch: pytest.MonkeyPatch, capsys: pytest.Capture
     ("before", "after", "how"),
     [
         ("self.x < 40", "self.x <= 39", "(by Z3, rules and properties agree in all states)"),
+        middle("has_moved", "has_begun", "compile to the same expressions"),
+        middle("    x = Var", "    y = Var(bool)\n    x = Var", "apart from y, which only one version has"),
         ("def climb", "def ascend", "compile to the same expressions"),
         ("x = Var(Range(50))\n    has_moved = Var(bool)", "has_moved = Var(bool)\n    x = Var(Range(50))", "rules and"),
     ],
@@ -84,7 +87,7 @@ def test_a_proof_says_how_it_is_known(diff: Diff, before: str, after: str, how: 
         middle("Range(50))", "Range(50), initial=46)", "small: holds → violated"),
         middle("when(", "within(", "CHANGED"),
         middle("self.x += 1", "self.x += 1; assert self.x != 33", "there is a model error"),
-        middle("has_moved", "has_begun", "these variables differ: has_moved, has_begun"),
+        middle("Range(50)", "Range(51)", "these variables differ: x"),
     ],
 )
 def test_no_other_change_is_proved_the_same(diff: Diff, before: str, after: str, shown: str) -> None:
@@ -109,6 +112,31 @@ def test_a_proof_names_its_horizon(diff: Diff) -> None:
     old = MODEL.replace("when(", "within(")
     status, out = diff(old, old.replace("self.x < 40", "self.x <= 39"))
     assert status == EXIT_OK and "up to the horizon: x < 40" in out
+
+
+@pytest.mark.parametrize(
+    ("before", "after"),
+    [
+        ("self.x += 1", "self.x += 1 if self.x < 7 else 40"),
+        middle("self.x += 1", "self.x += 1; assert self.x < 9"),
+        middle("self.x < 40", "self.x < 46"),
+    ],
+)
+@pytest.mark.parametrize("direction", [1, middle(-1)])
+def test_a_verdict_that_changes_beyond_the_horizon(diff: Diff, before: str, after: str, direction: int) -> None:
+    old = MODEL.replace("when(self.x < 40)", "when(self.x < 40); within(self.x < 5)")
+    old += "\n    @lemma\n    def stays_low(self):\n        return self.x <= 5\n"
+    status, out = diff(*(old, old.replace(before, after))[::direction])
+    assert status == EXIT_FAILED and "a run beyond it fails in only one version" in out
+
+
+ERRORS = ["assert self.x != 33", "self.x += 30 * (self.x == 33)", "self.has_moved = 1 // (self.x - 33) > 0"]
+
+
+@pytest.mark.parametrize("errors", list(combinations(ERRORS, 2)))
+@pytest.mark.middle
+def test_other_model_errors_in_the_same_step(diff: Diff, errors: tuple[str, str]) -> None:
+    assert diff(*(MODEL.replace("self.x += 1", f"self.x += 1; {error}") for error in errors))[0] == EXIT_FAILED
 
 
 def test_two_settings_fit_on_a_screen(capsys: pytest.CaptureFixture[str]) -> None:

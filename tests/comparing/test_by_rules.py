@@ -72,10 +72,14 @@ def test_all_mutants(model: type[Model], given: dict[str, Any], monkeypatch: pyt
     [
         (variants.Tidy, False),
         (variants.Renamed, False),
+        (variants.SplitsItsStart, False),
+        (variants.SplitsItsHandler, False),
+        (variants.RemembersSettling, False),
         (variants.ByTuples, False),
         (variants.TrustsItsHope, True),
         (variants.NeverLowersItsStamp, True),
         (variants.ChecksTwice, True),
+        large(variants.ChecksItsVote, True),
     ],
 )
 def test_rewritten_models_are_proved_the_same(variant: type[Model], needs_invariants: bool, n: int) -> None:

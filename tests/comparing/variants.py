@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from conclave import Bool, Election, Map, Record, rule, when
+from conclave import Bool, Election, Map, Record, receive, rule, when
 from conclave.models.lamport import Kind, Lamport, Status
 from conclave.models.zookeeper import State, Zookeeper
 
@@ -23,6 +23,38 @@ class Renamed(Lamport):
     def apply(self, node: int) -> None:
         when(self.suspects(node, self.hope[node]) or self.status[node] == Status.IDLE)
         self.stand_for_election(node)
+
+
+class SplitsItsStart(Lamport):
+    @rule(i=Election.Node)
+    def stand(self, i: int) -> None:
+        when(self.status[i] == Status.IDLE)
+        self.stand_for_election(i)
+
+    @rule(i=Election.Node)
+    def take_over(self, i: int) -> None:
+        when(self.status[i] != Status.IDLE and self.suspects(i, self.hope[i]))
+        self.stand_for_election(i)
+
+
+class SplitsItsHandler(Lamport):
+    @receive(Lamport.net)
+    def on_message(self, i: int, sender: int, message: Record) -> None:
+        when(message.kind != Kind.CANDIDATE)
+        super().on_message(i, sender, message)
+
+    @receive(Lamport.net)
+    def on_claim(self, i: int, sender: int, message: Record) -> None:
+        when(message.kind == Kind.CANDIDATE)
+        super().on_message(i, sender, message)
+
+
+class RemembersSettling(Zookeeper):
+    has_settled = Map(Election.Node, Bool)
+
+    def settle(self, i: int) -> None:
+        super().settle(i)
+        self.has_settled[i] = True
 
 
 class ByTuples(Zookeeper):
@@ -51,6 +83,11 @@ class NeverLowersItsStamp(Lamport):
         before = self.stamp[i]
         super().stand_for_election(i)
         self.stamp[i] = max(before, self.clock[i])
+
+
+class ChecksItsVote(Zookeeper):
+    def is_leader(self, i: int) -> bool:
+        return self.serving[i] and self.vote[i].leader == i
 
 
 class ChecksTwice(Zookeeper):

@@ -6,12 +6,13 @@ from collections.abc import Callable, Iterator, Sequence
 from dataclasses import replace
 from itertools import chain, zip_longest
 from random import Random
+from typing import NamedTuple
 
 from conclave.audit.random_runs import RandomRunAudit
 from conclave.base.numerals import plural
 from conclave.comparing.aimed_runs import parting_runs, with_agreement
 from conclave.comparing.changed_lines import changed_lines
-from conclave.comparing.correspondence import differing_variables, renamed_rules
+from conclave.comparing.correspondence import differing_variables, embedded_variables, renamed_rules
 from conclave.comparing.difference import BehaviorDifference, DistinguishingRun, EnterTree
 from conclave.comparing.equivalence import EquivalenceProver
 from conclave.comparing.lockstep import InterpretedVersion, Lockstep
@@ -29,6 +30,11 @@ from conclave.transitions.system import TransitionSystem
 
 _MAX_AIMED_RUNS = 20
 _INITIAL_STATES = 100
+
+
+class _Side(NamedTuple):
+    compiled: CompiledVersion
+    interpreted: InterpretedVersion
 
 
 class RuleComparison:
@@ -63,7 +69,20 @@ class RuleComparison:
         self._do_rules_disagree = False
         """Whether they do so in a reachable state, which need not be visible."""
         self._variables = differing_variables(old, new)
-        self._prover = None if self._variables else EquivalenceProver(Miter(self._old, self._new))
+
+        # The miter is over the version that has all variables.
+        self._wide = _Side(self._old, before)
+        self._narrow = _Side(self._new, after)
+        if len(new.variables) > len(old.variables):
+            self._wide, self._narrow = self._narrow, self._wide
+        wide = self._wide.compiled
+        narrow = self._narrow.compiled
+        names = embedded_variables(wide.system.model, narrow.system.model)
+        self._prover = None if names is None else EquivalenceProver(Miter(wide, narrow, names))
+        if self._prover is not None:
+            self._wide.interpreted.renamed = self._prover.miter.merged
+            self._narrow.interpreted.renamed = self._prover.miter.renamed
+        self._unshared = [name for name in wide.system.model.variables if names and name not in names.values()]
 
     @property
     def difference(self) -> BehaviorDifference | None:
@@ -81,11 +100,13 @@ class RuleComparison:
         """How the versions are known to be the same; empty if they are not."""
         if self._prover is None or not self._is_audited or self._prover.differing or self.difference is not None:
             return ""
-        if not self._prover.miter.conditions:
-            return "rules and properties compile to the same expressions"
-        text = "by Z3, rules and properties agree in all states"
+        text = "rules and properties compile to the same expressions"
+        if self._prover.miter.conditions or self._prover.miter.alternatives:
+            text = "by Z3, rules and properties agree in all states"
         if self._prover.invariants:
             text += f" that satisfy {plural(len(self._prover.invariants), 'proved invariant')}"
+        if self._unshared:
+            text += f", apart from {join_with_and(self._unshared)}, which only one version has"
         return text
 
     @property
@@ -115,10 +136,10 @@ class RuleComparison:
         if prover is None or not prover.open or prover.miter.mismatches or self._do_rules_disagree:
             return
 
-        with self._in_new():
-            lemmas = [prover.miter.from_new(lemma.value) for lemma in self._new.lemmas()]
-        with self._in_old():
-            lemmas += [lemma.value for lemma in self._old.lemmas()]
+        with self._narrow.interpreted.entered():
+            lemmas = [prover.miter.from_new(lemma.value) for lemma in self._narrow.compiled.lemmas()]
+        with self._wide.interpreted.entered():
+            lemmas += [lemma.value for lemma in self._wide.compiled.lemmas()]
             prover.strengthen(lemmas)
 
     def run_in_lockstep(self, steps: int) -> None:
@@ -133,9 +154,9 @@ class RuleComparison:
         """Go on in lockstep from the states in which ``search`` finds the rules to disagree."""
         if self._prover is not None and self._prover.open and not self._do_rules_disagree:
             system = with_agreement(self._prover.miter.system, list(chain(*self._prover.open.values())))
-            for trace in self._until_found(search(system)):
+            for trace in self._until_found(self._wide.interpreted, search(system)):
                 self._do_rules_disagree = trace.fault is None
-                self._go_on_from(trace)
+                self._go_on_from(self._wide.interpreted, trace)
 
     def run_machine_code(self) -> None:
         """Go on in lockstep from where the compiled versions take different steps."""
@@ -151,22 +172,21 @@ class RuleComparison:
         with self._in_new():
             new_code = compile_native(replace(self._new.system, predicates=()))
             initial = [(state, new.nearest_initial(old.values(state))) for state in states]
-        for trace in self._until_found(parting_runs(old_code, new_code, initial)):
-            self._go_on_from(trace)
+        for trace in self._until_found(old, parting_runs(old_code, new_code, initial)):
+            self._go_on_from(old, trace)
 
-    def _until_found(self, traces: Iterator[Trace]) -> Iterator[Trace]:
+    def _until_found(self, version: InterpretedVersion, traces: Iterator[Trace]) -> Iterator[Trace]:
         for _ in range(_MAX_AIMED_RUNS):
-            with self._in_old():
+            with version.entered():
                 trace = None if self.difference else next(traces, None)
             if trace is None:
                 return
             yield trace
 
-    def _go_on_from(self, trace: Trace) -> None:
-        old = self._old_leads.leader
+    def _go_on_from(self, version: InterpretedVersion, trace: Trace) -> None:
         for lockstep in (self._new_leads, self._old_leads):
             if self.difference is None:
-                lockstep.go_on_from(old.values(trace.initial), old.labels(trace))
+                lockstep.go_on_from(version.values(trace.initial), version.labels(trace))
 
     def with_lines(self, difference: BehaviorDifference) -> BehaviorDifference:
         """Add to each run the lines at which the versions part."""

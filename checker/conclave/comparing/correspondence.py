@@ -1,6 +1,6 @@
 """Which variables and rules of two versions correspond. Each version may have its own copies of enums and classes."""
 
-from collections.abc import Hashable
+from collections.abc import Collection, Hashable
 from dataclasses import fields
 from enum import Enum
 from typing import Any
@@ -29,6 +29,39 @@ def differing_variables(old: Model, new: Model) -> list[str]:
     if not differing and list(old.networks) != list(new.networks):
         return list(dict.fromkeys([*old.networks, *new.networks]))
     return differing
+
+
+def embedded_variables(old: Model, new: Model) -> dict[str, str] | None:
+    """Return the variable of ``old`` for each one of ``new``, or None. Which one was renamed is a guess.
+
+    ``old`` may have further ones, but no networks, which are visible, and no counters, which shift all others.
+    """
+    spare = [name for name in old.variables if name not in new.variables]
+    names: dict[str, str] = {}
+    for name, typ in new.variables.items():
+        candidates = [name] if name in old.variables else [other for other in spare if other not in names.values()]
+        fitting = [other for other in candidates if structure(old.variables[other]) == structure(typ)]
+        if not fitting:
+            return None
+        names[name] = fitting[0]
+
+    has_all_counters = all(variable.name in names.values() for variable in old.counting)
+    return names if has_all_counters and list(old.networks) == list(new.networks) else None
+
+
+def split_rules(whole: Model, split: Model, changed: Collection[str]) -> dict[str, str]:
+    """Guess the rule of ``whole`` that each further rule of ``split`` is a part of. ``changed`` have other guards."""
+    if len(split.rules) <= len(whole.rules):
+        return {}
+
+    names = {rule.name for rule in whole.rules}
+    kept = {rule.name for rule in split.rules}
+    candidates = sorted((rule for rule in whole.rules if rule.name in changed), key=lambda rule: rule.name in kept)
+    parts = {}
+    for part in (rule for rule in split.rules if rule.name not in names):
+        if fitting := [rule.name for rule in candidates if scheduling(rule) == scheduling(part)]:
+            parts[part.name] = fitting[0]
+    return parts
 
 
 def renamed_rules(old: Model, new: Model) -> dict[str, str]:

@@ -2,7 +2,7 @@
 
 import re
 from collections import defaultdict
-from collections.abc import Iterator, Sequence
+from collections.abc import Container, Iterator, Sequence
 from dataclasses import replace
 from itertools import combinations, islice, permutations
 from random import Random
@@ -42,6 +42,7 @@ class EquivalenceProver:
     def __init__(self, miter: Miter) -> None:
         self.miter = miter
         self.open = {part: list(conditions) for part, conditions in miter.conditions.items()}
+        self._alternatives = dict(miter.alternatives)
         self.invariants: list[Expr] = []
         self._limits = Limits()
         with session():
@@ -50,7 +51,7 @@ class EquivalenceProver:
     @property
     def differing(self) -> list[str]:
         """The parts that are not known to agree."""
-        return list(dict.fromkeys([*self.open, *self.miter.mismatches]))
+        return list(dict.fromkeys([*self.open, *self._alternatives, *self.miter.mismatches]))
 
     def refute(self) -> None:
         """Close the parts that agree wherever the invariants hold."""
@@ -62,11 +63,22 @@ class EquivalenceProver:
             if not conditions:
                 del self.open[part]
 
+        for part, lists in list(self._alternatives.items()):
+            if any(not any(self._is_possible(c, self.invariants) for c in conditions) for conditions in lists):
+                del self._alternatives[part]
+
     def strengthen(self, lemmas: Sequence[Expr]) -> None:
         """Prove lemmas, and guesses that hold on random runs, until the open conditions are refuted."""
         system = self.miter.system
         stated = [part for lemma in lemmas for part in (lemma.args if lemma.op is Op.AND else (lemma,))]
-        candidates = dict.fromkeys([*stated, *_guesses(self.miter, _samples(system))])
+        samples = _samples(system)
+        guesses = list(dict.fromkeys([*stated, *_guesses(self.miter, samples)]))
+        self._use(guesses)
+        if self.open and self.invariants:
+            self._use(list(dict.fromkeys([*guesses, *_weakened(self.miter, {*guesses} - {*self.invariants})])))
+
+    def _use(self, candidates: Sequence[Expr]) -> None:
+        system = self.miter.system
         reads = {expr: {system.cells[k].variable for k in cells_in([expr])} for expr in candidates}
 
         # Counters make a proof slow, and messages slower still.
@@ -130,6 +142,14 @@ def _guesses(miter: Miter, samples: Sequence[CellState]) -> Iterator[Expr]:
         for a, b in combinations(varying, 2):
             if holds_in[a] | holds_in[b] == everywhere and varying[a] != varying[b]:
                 yield terms.or_(a, b)
+
+
+def _weakened(miter: Miter, refuted: Container[Expr]) -> Iterator[Expr]:
+    """Add a literal to each single one that is ``refuted``. Short runs miss late phases, such as having a leader."""
+    terms = miter.system.terms
+    for atoms in _atoms_by_node(miter):
+        literals = [*atoms, *map(terms.not_, atoms)]
+        yield from (terms.or_(a, b) for a, b in permutations(literals, 2) if a in refuted)
 
 
 def _atoms_by_node(miter: Miter) -> Iterator[list[Expr]]:

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from contextlib import suppress
-from functools import cached_property, lru_cache
+from functools import cached_property, lru_cache, partial
 from itertools import groupby, islice
 from operator import ne
 from random import Random
@@ -30,7 +30,7 @@ from conclave.runs.swarm import random_run
 from conclave.runs.trace import Trace
 
 Label = tuple[str, ...]
-"""A step in either version: the old name of its rule, and its arguments as text."""
+"""A step in either version: the common name of its rule, and its arguments as text."""
 
 _MAX_STEPS = 120
 _MAX_MATCHES = 6000
@@ -73,13 +73,17 @@ class InterpretedVersion:
         self.observe = lru_cache(_CACHED)(observer.observe)
         self.take = lru_cache(_CACHED)(self._take)
         self.outcomes = lru_cache(_MAX_MATCHES)(self.interpreter.outcomes)
-        self._renamed = renamed
-        self._rules = {renamed.get(rule.name, rule.name): rule for rule in self.model.rules}
-        self.rule_names = list(self._rules)
+        self.renamed = renamed
+        """The names of rules in labels, if they differ. The parts of a split rule share one."""
+        self._rules = {rule.name: rule for rule in self.model.rules}
+
+    @property
+    def rule_names(self) -> list[str]:
+        return [self.renamed.get(name, name) for name in self._rules]
 
     def label(self, step: Step) -> Label:
-        name = self._renamed.get(step.rule, step.rule)
-        rule = self._rules[name]
+        name = self.renamed.get(step.rule, step.rule)
+        rule = self._rules[step.rule]
         # Without the head of a queue, a label stays valid when earlier steps are deleted.
         is_queue = rule.network is not None and self.model.networks[rule.network].order is Order.FIFO
         arguments = instance_arguments(rule, step) if is_queue else step.arguments
@@ -89,9 +93,12 @@ class InterpretedVersion:
         return [self.label(taken.step) for taken in (run.outcomes if isinstance(run, Path) else run.steps)]
 
     def step(self, state: State, label: Label) -> Step | None:
-        """Return the step with this label, enabled or not."""
-        rules = [self._rules[label[0]]] if label[0] in self._rules else []
-        return next((step for step in self.interpreter.steps(state, rules) if self.label(step) == label), None)
+        """Return the step with this label, enabled or not. Of the parts of a split rule, prefer an enabled one."""
+        rules = [rule for name, rule in self._rules.items() if self.renamed.get(name, name) == label[0]]
+        steps = (step for step in self.interpreter.steps(state, rules) if self.label(step) == label)
+        if len(rules) > 1:
+            return max(list(steps), key=partial(self.interpreter.is_enabled, state), default=None)
+        return next(steps, None)
 
     def _take(self, state: State, label: Label) -> StepOutcome | None:
         step = self.step(state, label)

@@ -1,29 +1,35 @@
-"""The miter of two versions with the same variables: for each rule and property, the states in which they disagree.
+"""The miter of two versions: for each rule and property, the states in which they disagree.
 
 If the versions start alike, and the old one reaches no such state, then by induction both have the same state graph,
 with the same fairness, model errors, horizon and values of all predicates. So they have the same verdicts, and look
 alike whatever is observed. The argument is about the sizes with which both were compiled.
+
+The old version may have further variables. Dropping them is then a bisimulation, which preserves the same. The parts of
+a split rule count as one rule, and ``split_fairness.py`` compares their fairness.
 """
 
 from __future__ import annotations
 
 import re
 from collections import Counter, defaultdict
-from collections.abc import Hashable, Iterator, Mapping, Sequence
+from collections.abc import Hashable, Iterable, Iterator, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import replace
+from itertools import product
 from typing import Any, NamedTuple
 
 from conclave.base.deadline import check_deadlines
 from conclave.base.errors import ModelMistake
-from conclave.comparing.correspondence import renamed_rules, scheduling
+from conclave.comparing.correspondence import renamed_rules, scheduling, split_rules
 from conclave.comparing.observations import observed_atoms, temporal_titles
+from conclave.comparing.split_fairness import turn_taking, without_counters
 from conclave.compiler.compile import compile_model
 from conclave.compiler.typed_values import constant_leaf, leaf_expr
 from conclave.language.data.types import FifoLeaf
 from conclave.language.formulas.formula import Atom, Formula, atoms_of, steps_of
 from conclave.language.lemmas import needs_history
 from conclave.language.model import Model
+from conclave.language.rules import FairnessGroup
 from conclave.language.steps import Argument
 from conclave.liveness.resolve import resolve_atoms
 from conclave.runs.horizon import HORIZONS
@@ -31,7 +37,7 @@ from conclave.runs.property_selection import select_properties
 from conclave.runs.replay import rule_signature
 from conclave.transitions.expr import Expr, Sort, Terms
 from conclave.transitions.substitution import substitute
-from conclave.transitions.system import Instance, Predicate, TransitionSystem
+from conclave.transitions.system import Check, Instance, Predicate, TransitionSystem
 
 INITIAL = "the initial states"
 
@@ -49,7 +55,10 @@ class CompiledVersion:
         self.forms: dict[str, object] = {}
         self.predicates: dict[tuple[str, str], Predicate] = {}
 
-        self.forms[INITIAL] = {
+        self.named_rules: set[str] = set()
+        """The rules that formulas mention."""
+
+        self.initial = {
             name: (values.kind, set(map(values.type.split, values.listed)))
             for name, values in model.initial_values.items()
         }
@@ -89,6 +98,7 @@ class CompiledVersion:
         model = self.system.model
         words = re.findall(r"\w+", " ".join(steps_of(formula)))
         named = {r.name: [name for name, _ in rule_signature(model, r)] for r in model.rules if r.name in words}
+        self.named_rules.update(named)
         self.forms[part] = str(formula), [type(node) for node in formula.walk()], named
         for name, atom in atoms_of(resolve_atoms(model, formula)).items():
             self.predicates[part, name] = self._compile(atom)
@@ -106,28 +116,46 @@ class _Effect(NamedTuple):
 
     guard: Expr
     error: Expr
+    failures: Mapping[str, Expr]
     message_code: Expr
     updates: Mapping[int, Expr]
+    step: Instance | None = None
+
+
+class _Choice(NamedTuple):
+    """A step in both versions. On an unordered link, the same arguments occur for each ``slot``."""
+
+    rule: str
+    arguments: Hashable
+    slot: int
+    is_cut_off: bool
+
+
+_Parts = dict[str, _Effect]
+"""What one version does for a choice, by its own names of rules. Only a split rule has several entries."""
 
 
 class Miter:
-    """Compares two versions for which ``differing_variables`` finds nothing.
+    """Compares two versions with the ``variables`` that ``embedded_variables`` has found.
 
     system: the old version, over whose cells all expressions range.
+    merged, renamed: the common names of rules of the old version and of the new one, if they have another.
     mismatches: the parts that are declared differently, such as the fairness of a rule.
     conditions: by part, conditions under which it disagrees. Parts that compile to the same expressions are left out.
+    alternatives: by part, lists of conditions. It agrees if all conditions of one list are false.
     """
 
-    def __init__(self, old: CompiledVersion, new: CompiledVersion) -> None:
+    def __init__(self, old: CompiledVersion, new: CompiledVersion, variables: Mapping[str, str]) -> None:
         self._old = old
         self._new = new
         self._terms = terms = old.system.terms
-        self._renamed = renamed_rules(old.system.model, new.system.model)
+        self._variables = variables
         self._old_cell = {
             number: counterpart
             for name, (_, numbers) in new.system.places.items()
-            for number, counterpart in zip(numbers, old.system.places[name][1], strict=True)
+            for number, counterpart in zip(numbers, old.system.places[variables[name]][1], strict=True)
         }
+        self._shared = set(self._old_cell.values())
         self._moved = {number: self._cell(to) for number, to in self._old_cell.items() if number != to}
         self._translated: dict[Expr, Expr] = {}
 
@@ -138,7 +166,24 @@ class Miter:
         one_sided = sorted(old_constants ^ new_constants)
         has_constants = terms.and_(*(self._equal(self._cell(k), self._literal(k, value)) for k, value in one_sided))
 
+        changed = self._rules_with_other_guards()
+        self.merged = split_rules(new.system.model, old.system.model, changed)
+        self._split = split_rules(old.system.model, new.system.model, changed)
+        self.renamed = renamed_rules(old.system.model, new.system.model) | self._split
+
+        # Normalizing is most of a step with counters. If both versions do it alike, it is left out.
+        forgetting = {(variables[name], k): self.from_new(when) for (name, k), when in new.forgetting.items()}
+        is_raw = old.forgetting == forgetting
+        self._before = self._effects(old.system, self.merged, is_raw)
+        self._after = {
+            choice: {name: self._effect_from_new(effect) for name, effect in parts.items()}
+            for choice, parts in self._effects(new.system, self.renamed, is_raw).items()
+        }
+
         self.mismatches = list(dict.fromkeys(self._mismatches()))
+        self.alternatives: dict[str, list[list[Expr]]] = {}
+        for name in dict.fromkeys([*self._split.values(), *self.merged.values()]):
+            self.alternatives[f"the fairness of the parts of {name}"] = self._fairness_alternatives(name)
         self.conditions: dict[str, list[Expr]] = defaultdict(list)
         for part, agrees in (*self._rule_agreements(), *self._predicate_agreements()):
             if agrees is not terms.true:
@@ -156,69 +201,129 @@ class Miter:
     def _mismatches(self) -> Iterator[str]:
         old = self._old
         new = self._new
+        if any(old.initial[self._variables[name]] != values for name, values in new.initial.items()):
+            yield INITIAL
         yield from (part for part in old.forms | new.forms if old.forms.get(part) != new.forms.get(part))
         yield from (part for part, _ in sorted(old.predicates.keys() ^ new.predicates.keys()))
 
         before = {rule.name: scheduling(rule) for rule in old.system.model.rules}
         for rule in new.system.model.rules:
-            name = self._renamed.get(rule.name, rule.name)
+            name = self.renamed.get(rule.name, rule.name)
             if name in before and before[name] != scheduling(rule):
                 yield f"the fairness or parameters of {name}"
+
+        parts = self._split | self.merged
+        named = (old.named_rules | new.named_rules) & {*parts, *parts.values()}
+        yield from (f"the properties that name {name}" for name in sorted(named))
+
+    def _rules_with_other_guards(self) -> set[str]:
+        old = self._old.system
+        new = self._new.system
+        before = {(old.rules[step.rule].name, step.guard) for step in old.instances}
+        after = {(new.rules[step.rule].name, self.from_new(step.guard)) for step in new.instances}
+        return {name for name, _ in before ^ after}
+
+    def _fairness_alternatives(self, name: str) -> list[list[Expr]]:
+        """Try the parts of a split rule in their order, and in reverse."""
+        whole, split = (self._old, self._after) if self._split else (self._new, self._before)
+        rule = next(rule for rule in whole.system.rules if rule.name == name)
+        if not rule.is_fair or rule.per is FairnessGroup.NODE:
+            return [[]]
+        if rule.per is not FairnessGroup.STEP or any(parameter.is_random for parameter in rule.parameters):
+            return []
+
+        terms = self._terms
+        queues = {block.first: block.queue for block in self.system.blocks}
+        forward = []
+        backward = []
+        for choice in (choice for choice in self._before if choice.rule == name and not choice.is_cut_off):
+            check_deadlines()
+            own = [effect.step for effect in self._before[choice].values() if effect.step]
+            if own[0].message_code is not None:  # a message may move to another slot
+                return []
+            queue = queues[own[0].label]
+            head = None if queue is None else terms.item(self.read(queue), terms.int(0))
+
+            enabled = defaultdict(list)
+            for is_cut_off in (False, True):
+                for part, effect in split.get(choice._replace(is_cut_off=is_cut_off), {}).items():
+                    enabled[part].append(effect.guard)
+            guards = [without_counters(self.system, conditions) for conditions in enabled.values()]
+            forward.append(terms.or_(*turn_taking(self.system, guards, own, head)))
+            backward.append(terms.or_(*turn_taking(self.system, guards[::-1], own, head)))
+        return [forward, backward]
 
     def _predicate_agreements(self) -> Iterator[tuple[str, Expr]]:
         terms = self._terms
         for key, old in self._old.predicates.items():
             if new := self._new.predicates.get(key):
                 yield key[0], terms.eq(old.error, self.from_new(new.error))
+                failures = {kind: self.from_new(when) for kind, when in _failures(terms, new.checks).items()}
+                yield key[0], self._same_failures([_failures(terms, old.checks)], [failures])
                 yield key[0], terms.or_(old.error, terms.eq(old.value, self.from_new(new.value)))
 
     def _rule_agreements(self) -> Iterator[tuple[str, Expr]]:
         terms = self._terms
-        # Normalizing is most of a step with counters. If both versions do it alike, it is left out.
-        is_raw = self._old.forgetting == {key: self.from_new(when) for key, when in self._new.forgetting.items()}
-        before = self._effects(self._old.system, {}, is_raw)
-        after = self._effects(self._new.system, self._renamed, is_raw)
-        never = _Effect(terms.false, terms.false, terms.int(0), {})
-
-        for key in before | after:
+        for choice in self._before | self._after:
             check_deadlines()
-            old = before.get(key, never)
-            new = self._effect_from_new(after.get(key, never))
-            same_result = [terms.eq(old.message_code, new.message_code)]
-            for number in sorted({*old.updates, *new.updates}):
-                unchanged = self.read(number)
-                same_result.append(self._equal(old.updates.get(number, unchanged), new.updates.get(number, unchanged)))
+            old = self._before.get(choice, {}).values()
+            new = self._after.get(choice, {}).values()
+            old_error, new_error = (terms.or_(*(part.error for part in parts)) for parts in (old, new))
+            same_guard = terms.eq(self._has_successor(old), self._has_successor(new))
+            same_failures = self._same_failures([part.failures for part in old], [part.failures for part in new])
+            same_result = terms.or_(old_error, terms.and_(*(self._same_result(*pair) for pair in product(old, new))))
+            agrees = terms.and_(terms.eq(old_error, new_error), same_failures, same_guard, same_result)
+            yield f"the rule {choice.rule}", agrees
 
-            same_step = terms.and_(terms.eq(old.guard, new.guard), terms.implies(old.guard, terms.and_(*same_result)))
-            yield f"the rule {key[0]}", terms.and_(terms.eq(old.error, new.error), terms.or_(old.error, same_step))
-
-    def _effects(
-        self, system: TransitionSystem, renamed: Mapping[str, str], is_raw: bool
-    ) -> dict[tuple[str, Hashable], _Effect]:
-        """Return the steps, and those that a bound cuts off, by the old name of their rule and their arguments."""
+    def _has_successor(self, parts: Iterable[_Effect]) -> Expr:
         terms = self._terms
-        effects: dict[tuple[str, Hashable], _Effect] = {}
-        slots: Counter[Hashable] = Counter()  # on an unordered link, the same arguments occur for each slot
+        return terms.or_(*(terms.and_(part.guard, terms.not_(part.error)) for part in parts))
+
+    def _same_failures(self, old: Sequence[Mapping[str, Expr]], new: Sequence[Mapping[str, Expr]]) -> Expr:
+        terms = self._terms
+        agreements = []
+        for kind in sorted({kind for part in (*old, *new) for kind in part}):
+            before, after = (terms.or_(*(part.get(kind, terms.false) for part in parts)) for parts in (old, new))
+            agreements.append(terms.eq(before, after))
+        return terms.and_(*agreements)
+
+    def _same_result(self, old: _Effect, new: _Effect) -> Expr:
+        terms = self._terms
+        agreements = [terms.eq(old.message_code, new.message_code)]
+        for number in sorted({*old.updates, *new.updates} & self._shared):
+            unchanged = self.read(number)
+            agreements.append(self._equal(old.updates.get(number, unchanged), new.updates.get(number, unchanged)))
+        return terms.implies(terms.and_(old.guard, new.guard), terms.and_(*agreements))
+
+    def _effects(self, system: TransitionSystem, renamed: Mapping[str, str], is_raw: bool) -> dict[_Choice, _Parts]:
+        """Return the steps, and those that a bound cuts off."""
+        terms = self._terms
+        effects: dict[_Choice, _Parts] = {}
+        slots: Counter[Hashable] = Counter()
 
         def add(rule: int, arguments: Sequence[Argument], is_cut_off: bool, effect: _Effect) -> None:
             name = system.rules[rule].name
-            choice = is_cut_off, *(argument.type.split(argument.value) for argument in arguments)
-            slots[name, choice] += 1
-            effects[renamed.get(name, name), (choice, slots[name, choice])] = effect
+            values = tuple(argument.type.split(argument.value) for argument in arguments)
+            slots[name, values, is_cut_off] += 1
+            choice = _Choice(renamed.get(name, name), values, slots[name, values, is_cut_off], is_cut_off)
+            effects.setdefault(choice, {})[name] = effect
 
         for step in system.instances:
             if system.rules[step.rule] not in HORIZONS:
-                effect = _Effect(step.guard, step.error, step.message_code or terms.int(0), _updates(step, is_raw))
+                code = step.message_code or terms.int(0)
+                failures = _failures(terms, step.checks)
+                effect = _Effect(step.guard, step.error, failures, code, _updates(step, is_raw), step)
                 add(step.rule, step.arguments, False, effect)
         for cut in system.cut_off:
-            effect = _Effect(cut.condition, terms.false, cut.message_code or terms.int(0), {})
+            effect = _Effect(cut.condition, terms.false, {}, cut.message_code or terms.int(0), {})
             add(cut.block.rule, cut.block.arguments, True, effect)
         return effects
 
     def _effect_from_new(self, effect: _Effect) -> _Effect:
         guard, error, code = map(self.from_new, (effect.guard, effect.error, effect.message_code))
+        failures = {kind: self.from_new(when) for kind, when in effect.failures.items()}
         updates = {self._old_cell[number]: self.from_new(value) for number, value in effect.updates.items()}
-        return _Effect(guard, error, code, updates)
+        return _Effect(guard, error, failures, code, updates)
 
     def _equal(self, a: Expr, b: Expr) -> Expr:
         terms = self._terms
@@ -238,6 +343,15 @@ class Miter:
     def _literal(self, number: int, value: Any) -> Expr:
         cell = self._old.system.cells[number]
         return self._terms.bool(bool(value)) if cell.is_bool else constant_leaf(self._terms, cell.leaf, value)
+
+
+def _failures(terms: Terms, checks: Iterable[Check]) -> dict[str, Expr]:
+    """Return the condition of each kind of model error. The bounds that the compiler has inferred do not matter."""
+    conditions = defaultdict(list)
+    for check in checks:
+        kind = re.sub(r" from -?\d+ to -?\d+", "", check.problem)
+        conditions[kind].append(terms.and_(check.path, check.guard, terms.not_(check.holds)))
+    return {kind: terms.or_(*cases) for kind, cases in conditions.items()}
 
 
 def _updates(step: Instance, is_raw: bool) -> Mapping[int, Expr]:

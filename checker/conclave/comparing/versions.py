@@ -21,6 +21,7 @@ from conclave.base.stack import call_on_large_stack
 from conclave.checking.run_engine import limits_duplicates, run_engine
 from conclave.checking.verdicts.simplification import simplify_traces
 from conclave.comparing.aimed_runs import bounded_disagreements, random_disagreements
+from conclave.comparing.beyond_horizon import violations_beyond, with_runs_of
 from conclave.comparing.by_rules import RuleComparison
 from conclave.comparing.difference import BehaviorDifference, EnterTree, VersionChange, behavior_difference
 from conclave.comparing.observations import check_observed
@@ -87,7 +88,8 @@ class _Comparison:
         rules = self._rules
         # The verdicts of a search also look beyond the horizon, which the proof does not.
         if rules and self._proof and not (rules.horizon and rules.size < SMALL_SYSTEM):
-            return self._proved()
+            change = self._proved()
+            return change if change.is_none else self._if_states_fit(FEW_STATES) or change
         return self._if_states_fit(FEW_STATES) or self._without_states()
 
     # By states.
@@ -190,11 +192,34 @@ class _Comparison:
 
     def _proved(self) -> VersionChange:
         assert self._rules is not None
+        if self._rules.horizon and not self._old.is_bounded and (change := self._beyond(self._rules.horizon)):
+            return change
+
         before, after = map(_unchecked, (self._old, self._new))
         limits = list(self._rules.horizon)
         if limits_duplicates(self._old.model):
             limits.append(ROOM_FOR_DUPLICATES)
         return self._change(before, after, BehaviorDifference(), evidence=_limited(self._proof, limits))
+
+    def _beyond(self, horizon: Sequence[Limit]) -> VersionChange | None:
+        """Return None if the runs beyond the horizon refute the same properties in both versions."""
+        try:
+            with interruptible(self._deadline):
+                with self._in_old():
+                    before = violations_beyond(self._old, horizon)
+                with self._in_new():
+                    after = violations_beyond(self._new, horizon)
+                before = with_runs_of(after, self._in_new, before, self._in_old)
+                after = with_runs_of(before, self._in_old, after, self._in_new)
+        except GaveUp:
+            before, after = map(_unchecked, (self._old, self._new))
+            problem = "the runs beyond it did not finish; allow more time with --seconds"
+        else:
+            if _findings(before) == _findings(after):
+                return None
+            problem = "a run beyond it fails in only one version; compare them with wider bounds"
+        reason = f"the rules agree up to the horizon ({describe_bounds(horizon)}), but {problem}"
+        return self._change(before, after, BehaviorDifference(unknown=reason), is_exhaustive=False)
 
     def _obstacle(self) -> str:
         if self._deadline.is_interrupted:
@@ -248,6 +273,10 @@ class _Comparison:
 
 def _unchecked(request: Request) -> Run:
     return Run(request.model, request.name, {}, ())
+
+
+def _findings(result: Run) -> dict[str, Outcome]:
+    return {verdict.property: verdict.outcome for verdict in result.verdicts if verdict.trace is not None}
 
 
 def _is_complete(result: Run) -> bool:

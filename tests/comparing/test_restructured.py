@@ -1,0 +1,88 @@
+"""Random models with a split rule or a further variable: a proof that they are the same, against the explorer."""
+
+from collections import Counter
+from pathlib import Path
+from random import Random
+
+import pytest
+
+from conclave.checking.loading.find_model import find_model
+from conclave.checking.run_engine import run_engine
+from conclave.comparing.difference import behavior_difference
+from conclave.runs.request import Request
+from tests.comparing.test_by_rules import comparison
+from tests.random_cases import cases
+
+pytestmark = [pytest.mark.middle, pytest.mark.filterwarnings("ignore:the model has only one state")]
+
+MODEL = """
+from conclave import *
+
+class Wheel(Model):
+    {variable}
+    x = Var(Range(3))
+    y = Var(Range(3))
+
+    @rule
+    def turn(self):
+        self.x = {table}[self.x]
+        {statement}
+
+    @temporal
+    def ones(self):
+        return always(eventually(atom(lambda m: m.y == 1, "one")))
+
+    @temporal
+    def twos(self):
+        return always(eventually(atom(lambda m: m.y == 2, "two")))
+"""
+RULE = """
+    @rule(fair={fair!r})
+    def {name}(self):
+        when({guard})
+        self.y = 1 + self.x % 2
+"""
+
+
+def with_split_rule(random: Random) -> list[str]:
+    table = random.choice([(1, 0, 0), (1, 2, 0), (1, 2, 2), (1, 1, 1)])
+    text = MODEL.format(variable="", statement="", table=table)
+    fair = random.choice(["weak", "weak", "strong", "strong", "weak per rule", None])
+    first, second = random.sample(["self.x == 0", random.choice(["self.x == 1", "self.x > 0", "self.x < 2"])], 2)
+    whole = RULE.format(fair=fair, name="mark", guard=f"{first} or {second}")
+    parts = RULE.format(fair=fair, name=random.choice(["mark", "one"]), guard=first)
+    parts += RULE.format(fair=fair, name="other", guard=random.choice([second, second, second, "self.x == 2"]))
+    return [text + whole, text + parts]
+
+
+def with_further_variable(random: Random) -> list[str]:
+    table = tuple(random.choices(range(3), k=3))
+    variable = f"z = Var(Range(3), initial={random.choice([0, 0, 1])})"
+    statement = random.choice(["self.z = self.x", "self.z = self.x", "self.z = (self.z + 1) % 3", "self.z += 1", ""])
+    rule = RULE.format(fair="weak", name="mark", guard="self.x != 1")
+    wider = MODEL.format(variable=variable, statement=statement, table=table)
+    wider += rule.replace("self.x", "self.z", random.randrange(3))
+    return [MODEL.format(variable="", statement="", table=table) + rule, wider]
+
+
+@pytest.mark.parametrize("versions", [with_split_rule, with_further_variable])
+def test_a_proof_is_never_wrong(versions, tmp_path: Path) -> None:
+    answers: Counter[bool] = Counter()
+    for seed in range(cases(60)):
+        random = Random(seed)
+        models = []
+        for k, text in enumerate(random.sample(versions(random), 2)):
+            file = tmp_path / f"wheel_{seed}_{k}.py"
+            file.write_text(text)
+            models.append(find_model(str(file))())
+
+        rules = comparison(*models)
+        rules.prove()
+        rules.prove_invariants()
+        answers[bool(rules.proof)] += 1
+        if rules.proof:
+            requests = [Request(model, threads=1) for model in models]
+            old, new = ([v.outcome for v in run_engine(request, "explorer").verdicts] for request in requests)
+            assert old == new, seed
+            assert behavior_difference(*requests, ("properties", "x", "y")).is_none, seed
+    assert min(answers[True], answers[False]) >= cases(12)
