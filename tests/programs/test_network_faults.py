@@ -8,7 +8,8 @@ from conclave import check
 from conclave.base.errors import UsageError
 from conclave.runs.scope_text import describe_faults
 from conclave.runs.verdict import Outcome
-from tests.random_cases import large
+from tests.programs.test_programs import write_program
+from tests.random_cases import large, middle
 
 pytestmark = pytest.mark.usefixtures("short_audit")
 
@@ -46,6 +47,29 @@ def test_what_a_client_of_a_party_may_see(fault, possible):
 )
 def test_a_connection_never_has_a_gap_and_never_seems_complete_after_a_fault(faults):
     assert check(f"{FAULTS}:Stream", engine="explorer", **faults).holds
+
+
+SUCCESSION = """
+if self.me == 0:
+    self.leader = 0
+    self.listener = socket.create_server(("", 9000))
+    time.sleep(3)
+    self.leader = None
+    return
+try: link = socket.create_connection(("node0", 9000), timeout=1)
+except OSError: return
+link.settimeout(None)
+try: link.recv(1)
+except OSError: self.leader = 1
+"""
+
+
+@pytest.mark.parametrize("fault", [middle("partitions"), large("broken_links"), large("cut_links")])
+@pytest.mark.parametrize("seconds", [large(0), large(3), 4])
+def test_no_connection_times_out_before_the_given_time(tmp_path, fault, seconds):
+    path = str(write_program(tmp_path, SUCCESSION, "import socket", ""))
+    run = check(path, engine="explorer", properties="uniqueness", n=2, tcp_timeout=seconds, **{fault: 1})
+    assert run.verdict("uniqueness").outcome is (Outcome.HOLDS if seconds > 3 else Outcome.VIOLATED)
 
 
 def test_a_process_that_starts_late_misses_a_datagram():

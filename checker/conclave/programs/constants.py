@@ -50,6 +50,9 @@ class ProgramConstants(ActorConstants):
         self.has_silence = has_silence(parameters, self.world)
         self.has_resets = self.has_tcp and (any(behavior.may_crash) or self.has_link_faults)
         self.has_timed_views = "clock in views" in self.world.features
+        tcp_timeout = behavior.config.setting("tcp_timeout") if self.has_link_faults else 0
+        self.tcp_timeout_ticks = tcp_timeout * 1000 // self.world.tick
+        self.world.compared.note(STORE, tcp_timeout)
 
         bases = (base for base in behavior.config.classes[0].__mro__ if base is not Actor)
         self.may_be_lock = self.is_program[0] and not any("announces" in vars(base) for base in bases)

@@ -7,17 +7,27 @@ from typing import TYPE_CHECKING, Any, ClassVar
 from conclave.actors.model import ActorSystem
 from conclave.actors.tables import RUNNING
 from conclave.language.classes.overriding import override
-from conclave.language.data.domains import Bool, Map, Range
+from conclave.language.compatibility import flags
+from conclave.language.data.domains import Bool, Map, Range, Var
 from conclave.language.network import Network
 from conclave.language.params import Param
 from conclave.language.partitions import side_of
 from conclave.language.rules import fault, rule, when, within
 from conclave.language.tables import look_up
+from conclave.language.timers import Ticks
 from conclave.programs.constants import LISTENS, PEERS, ProgramConstants
 
 RESET = 0
 """The number of the message ``Reset``."""
-BOOKKEEPING = ("tcp_overflowed", "tcp_timed_out", "tcp_is_lossy", "start_is_late", "late_starts_left", "losses_left")
+BOOKKEEPING = (
+    "tcp_overflowed",
+    "tcp_timed_out",
+    "tcp_is_lossy",
+    "tcp_ticks_left",
+    "start_is_late",
+    "late_starts_left",
+    "losses_left",
+)
 """The variables that reports leave out."""
 
 Member = ActorSystem.Member
@@ -28,6 +38,8 @@ class ProgramLinks(ActorSystem):
 
     late_starts = Param(0, "processes that start at any later time in a run", least=0, unlimited=True)
     held_writes = Param(3, "writes that TCP holds back in a fault; with more, the connection is reset", least=0)
+    tcp_timeout = Param(0, "seconds for which a link is down before a kernel may give up on it", least=0, most=86_400)
+    __has_tcp_timeout__ = flags.TCP_TIMEOUT
 
     tcp = Network(Member, carries=ActorSystem.Message)
     broken = Map(Member, Map(Member, Bool))
@@ -35,6 +47,7 @@ class ProgramLinks(ActorSystem):
     tcp_overflowed = Map(Member, Map(Member, Bool))  # [i][j]: more than held_writes have been sent from i to j
     tcp_timed_out = Map(Member, Map(Member, Bool))  # [i][j]: i gives up on j; the reset from j needs no link
     tcp_is_lossy = Map(Member, Bool)  # the next step of the process may lose a segment
+    tcp_ticks_left = Var(Ticks(lambda m: max(m._constants.tcp_timeout_ticks, 1)), initial=0)  # of tcp_timeout
     start_is_late = Map(Member, Bool)
 
     if TYPE_CHECKING:
@@ -75,6 +88,7 @@ class ProgramLinks(ActorSystem):
     def cut_link(self, i: int, j: int) -> None:
         """Nothing ever gets from ``i`` to ``j`` again."""
         when(self.cut_links != 0 and self._can_fail(i, j) and not self.cut_for_good[i][j])
+        self._start_tcp_timeout()
         self.cut_for_good[i][j] = True
         self.net.drop(i, j)
 
@@ -82,8 +96,17 @@ class ProgramLinks(ActorSystem):
         return i != j and self._constants.is_networked[i] and self._constants.is_networked[j]
 
     def break_link(self, i: int, j: int) -> None:
+        self._start_tcp_timeout()
         self.broken[i][j] = True
         self.net.drop(i, j)
+
+    def _start_tcp_timeout(self) -> None:
+        """All links share one timer, which the first fault starts. So a later one may time out early, never late."""
+        if self._constants.tcp_timeout_ticks > 0 and not self._is_any_broken() and not self._is_any_cut():
+            self.tcp_ticks_left = self._constants.tcp_timeout_ticks
+
+    def _is_any_cut(self) -> bool:
+        return any(self.cut_for_good[i][j] for i in self.Member for j in self.Member)
 
     def _is_any_broken(self) -> bool:
         return any(self.broken[i][j] for i in self.Member for j in self.Member)
@@ -97,6 +120,8 @@ class ProgramLinks(ActorSystem):
         for i in self.Member:
             for j in self.Member:
                 self.broken[i][j] = False
+        if self._constants.tcp_timeout_ticks > 0 and not self._is_any_cut():
+            self.tcp_ticks_left = 0
 
         for i in self.Member:
             for j in self.Member:
@@ -110,7 +135,7 @@ class ProgramLinks(ActorSystem):
         """The kernel of ``i`` gives up its connections with ``j``, which is cut off."""
         when(self._constants.has_tcp and self._constants.has_link_faults)
         when(not self._is_linked(i, j) and not self.tcp_timed_out[i][j])
-        when(self._machine(i, PEERS + j) == 1)
+        when(self._machine(i, PEERS + j) == 1 and self.tcp_ticks_left == 0)
 
         self.tcp.drop(j, i)
         self.tcp_overflowed[j][i] = False

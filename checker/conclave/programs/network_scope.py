@@ -26,6 +26,10 @@ def describe_network(config: ProgramConfig) -> Iterator[str]:
         yield "a process that listens on one of its TCP ports accepts connections on all of them"
     if has_tcp and values["crashes"] and not has_link_faults(values):
         yield "the peers of a process that crashes are told at once (see partitions=)"
+    if has_tcp and has_link_faults(values):
+        seconds = config.setting("tcp_timeout")
+        moment = f"after {seconds} s or later" if seconds else "at any moment"
+        yield f"a connection that is cut off may time out {moment} (see tcp_timeout=)"
     if has_tcp and (has_link_faults(values) or values["losses"]):
         yield f"a connection that hangs is reset if more than {values['held_writes']} writes wait (see held_writes=)"
 

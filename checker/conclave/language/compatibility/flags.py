@@ -22,6 +22,9 @@ POSITIONS = added("positions")
 NEWEST = added("newest")
 DELETE_AT = added("delete_at")
 
+# programs/links.py
+TCP_TIMEOUT = added("tcp_timeout")
+
 # programs/model.py
 HASH_SEEDS = added("hash_seeds")
 SKEW = added("skew")

@@ -157,7 +157,7 @@ class LiveSystem(ProgramSystem):
     def _ticks_to_next_alarm(self) -> int | None:
         """Return how long nothing expires in a process that is not paused; None if nothing ever does."""
         left = [self._left(i, ALARM) for i in self.Member if not self.is_paused(i)]
-        return min(filter(None, left), default=None) or self._ticks_to_violation()
+        return min(filter(None, [*left, self.tcp_ticks_left]), default=None) or self._ticks_to_violation()
 
     def _ticks_to_violation(self) -> int | None:
         """Even if no process waits for anything, ``leader_within`` may run out."""
@@ -165,6 +165,7 @@ class LiveSystem(ProgramSystem):
 
     def _does_time_matter(self) -> bool:
         has_alarm = any(self._view(i, TIMERS + ALARM) == TIMED for i in self.Member)
+        has_alarm |= self.tcp_ticks_left > 0
         return has_alarm or self._constants.has_timed_views or any(self.is_paused(i) for i in self.Node)
 
 

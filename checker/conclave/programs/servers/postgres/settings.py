@@ -62,7 +62,7 @@ _TCP = {
     "tcp_keepalives_count": "",
     "tcp_user_timeout": "ms",
 }
-"""With their units. They have no effect, since a connection that is cut off may time out at any moment."""
+"""With their units. They have no effect, since the parameter ``tcp_timeout`` says when a connection may end."""
 _MILLISECONDS = {"d": 86_400_000, "h": 3_600_000, "min": 60_000, "s": 1000, "ms": 1, "us": 0.001}
 
 
