@@ -350,3 +350,11 @@ def test_an_unusual_request_is_refused_or_fails_only_as_in_kubernetes(real):
                 if (statuses[0] < 300) != (statuses[1] < 300):
                     differences.append(f"{request}: {statuses}")
     assert not differences, "\n".join(differences)
+
+
+def test_the_first_request_after_a_restart_may_be_forbidden_and_then_has_no_effect():
+    def statuses(driven):
+        driven.server.on_restart()
+        return tuple(exchange(our_connection(driven), "POST", LEASES, {"metadata": {"name": "a"}})[0] for _ in range(2))
+
+    assert every_outcome(KubernetesServer, statuses) == {(201, 409), (403, 201)}

@@ -99,6 +99,18 @@ def test_a_listed_command_fails_only_where_it_does_in_redis(real):  # noqa: F811
     assert len(executed) > 120
 
 
+@pytest.mark.parametrize(
+    "line", ["SET a 1 NX", "PING", "EVAL return 0", "ECHO a", "SELECT 1", "WATCH a", "PUBLISH a 1"]
+)
+def test_after_a_restart_it_may_be_loading_unless_redis_allows_the_command_then(real, line):  # noqa: F811
+    def rejections(driven):
+        driven.server.on_restart()
+        return tuple(driven.ask(encoded(line.split())).startswith(b"-LOADING") for _ in range(2))
+
+    is_allowed = "loading" in str(real_reply(real, ["COMMAND", "INFO", line.split()[0]]))
+    assert every_outcome(RedisServer, rejections) == {(False, False), (not is_allowed, False)}
+
+
 def test_a_script_finds_each_name_of_redis_or_is_refused(real):  # noqa: F811
     for table in ("_G", "redis", "cjson", "math", "string", "table"):
         listing = f"local names = {{}} for name in pairs({table}) do names[#names + 1] = name end return names"

@@ -9,7 +9,7 @@ from typing import Any, ClassVar, cast
 
 from conclave.programs.machine.clock import WALL
 from conclave.programs.servers import kubernetes_objects as objects
-from conclave.programs.servers.choices import in_any_order
+from conclave.programs.servers.choices import choose_among, in_any_order
 from conclave.programs.servers.http_server import HttpRequest, HttpServer
 from conclave.programs.servers.kubernetes_objects import Failure, Json, Resource, bad_request, invalid
 from conclave.programs.servers.kubernetes_queries import DISCOVERY, conditions_of
@@ -46,6 +46,8 @@ class KubernetesServer(HttpServer):
         f"{_ACCOUNT}/namespace": b"default",
     }
 
+    _is_starting = False
+
     @classmethod
     def client_environment(cls, node: int) -> Mapping[str, str]:
         ports = dict.fromkeys(("KUBERNETES_SERVICE_PORT", "KUBERNETES_SERVICE_PORT_HTTPS"), str(_HTTPS))
@@ -63,6 +65,18 @@ class KubernetesServer(HttpServer):
         self.disk.setdefault("_leases", {})
         self.disk.setdefault("_config_maps", {})
         self._show()
+
+    def on_restart(self) -> None:
+        self.on_start()
+        self._is_starting = True
+
+    def _turns_away(self) -> bool:
+        """The server listens before it has read the roles, and until then no service account has any right."""
+        if not self._is_starting:
+            return False
+        del self._is_starting
+        self.assume("Kubernetes turns at most one request away while it starts again")
+        return bool(choose_among(self, "", "to be still starting"))
 
     def _show(self) -> None:
         """Set the attribute by which a counterexample shows the objects."""
@@ -90,6 +104,8 @@ class KubernetesServer(HttpServer):
 
         self.assume("Kubernetes has every namespace, allows every request, and counts versions without gaps")
         try:
+            if self._turns_away():
+                raise Failure(403, "Forbidden", f"{resource.name} is forbidden")
             if is_list:
                 return 200, self._list(request.query, resource, route["namespace"])
             return self._execute(request, resource, route["namespace"], route["name"])

@@ -15,6 +15,10 @@ from conclave.programs.servers.wall_time import wall_time
 
 _NUMBER = re.compile(rb"\b\d+(?:\.\d+)?\b")
 _HEADER = re.compile(rb"[*$](\d+)\r\n")
+_WHILE_LOADING = re.compile(
+    rb"(?i)auth|client|discard|echo|exec|hello|info|multi|p?(un)?subscribe|s?publish|pubsub|reset|select|time|(un)?watch"
+)
+"""Of the commands that the model has, those that Redis executes while it starts."""
 
 
 class RedisServer(Server):
@@ -27,6 +31,7 @@ class RedisServer(Server):
     port = 6379
 
     _reverses_hashes: bool | None = None
+    _is_starting = False
 
     def on_start(self) -> None:
         _unwatched(_commands)
@@ -37,6 +42,10 @@ class RedisServer(Server):
         self._unread: dict[Connection, bytes] = {}
         self._blocked: dict[Connection, int | None] = {}
         """The connections whose first unread command waits, oldest first, with the milliseconds left."""
+
+    def on_restart(self) -> None:
+        self.on_start()
+        self._is_starting = True
 
     def on_data(self, connection: Connection, data: bytes) -> None:
         self._unread[connection] = self._unread.get(connection, b"") + data
@@ -89,6 +98,10 @@ class RedisServer(Server):
         return True
 
     def _execute(self, connection: Any, command: tuple[bytes, ...], attempt: str = "first") -> int | None:
+        if self._is_loading(connection, command):
+            self.write(connection, b"-LOADING Redis is loading the dataset in memory\r\n")
+            return None
+
         result = self._result_of(connection, command, attempt)
         if len(command) > 2 and command[0].lower().startswith(b"eval"):
             script = self._scripts.get(command[1], command[1])
@@ -101,6 +114,14 @@ class RedisServer(Server):
             if receiver and reply:
                 self.write(receiver, reply)
         return result.timeout  # type: ignore[no-any-return]
+
+    def _is_loading(self, connection: Any, command: tuple[bytes, ...]) -> bool:
+        if not self._is_starting or not command or _WHILE_LOADING.fullmatch(command[0]):
+            return False
+        del self._is_starting
+        self.assume("after a restart, Redis answers LOADING at most once, and not within MULTI")
+        is_queued = connection in self._sessions and self._sessions[connection].setup
+        return not is_queued and bool(choose_among(self, "", "to be still starting"))
 
     def _result_of(self, connection: Any, command: tuple[bytes, ...], attempt: str) -> Any:
         """Try a command until it has all that it needs. In a script, one need may depend on the answer to another."""

@@ -226,6 +226,8 @@ class Execution:
         return [row for group in ties for row in self.choices.in_any_order(group, what)]
 
     def _query(self, plan: Plan, shows_order: bool = True) -> list[Names]:
+        if self._limit(plan) == 0:  # a lock function in WHERE is not called
+            return []
         rows = self._matches(plan, shows_order and not plan.aggregates)
         if plan.aggregates:
             totals = []

@@ -332,9 +332,13 @@ class Translator:
 
     def _make_interval(self, arguments: Sequence[Node]) -> Term:
         parts = ["0"]
+        names = set[str]()
         for node, position in zip(arguments, ("years", "months", *_INTERVAL_PARTS), strict=False):
             argument = node.get("NamedArgExpr", {"name": position, "arg": node})
             name = argument["name"]
+            if name in names:
+                raise SqlError("42601", f'argument name "{name}" used more than once')
+            names.add(name)
             if name in _INTERVAL_PARTS:
                 number = self.typed(argument["arg"], "float8" if name == "secs" else "int4")
                 parts.append(f"{number} * {_INTERVAL_PARTS[name]}e6")

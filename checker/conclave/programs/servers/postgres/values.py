@@ -213,6 +213,8 @@ def _parse_interval(text: str) -> int:
 def _parse_timestamp(text: str, kind: str) -> int:
     if text in _SPECIAL_DATES:
         return _SPECIAL_DATES[text]
+    if re.search(r"w|,|^[\d-]+[t ]\d\d($|[z+-])", text):  # weeks, commas and lone hours, which only Python reads
+        raise Unsupported(f"the timestamp '{text}'")
     try:
         date = datetime.fromisoformat(text.upper().replace(" UTC", "Z"))
     except ValueError:
