@@ -93,7 +93,7 @@ def test_time_zones_are_those_of_the_system(jobs):
 
 
 @pytest.mark.parametrize(
-    "call", ["os.listdir('/proc')", "open(f'/proc/{os.getpid()}/cmdline')", "os.kill(os.getpid(), 15)"]
+    "call", ["os.listdir('/proc')", "open(f'/proc/{os.getpid()}/cmdline')", "os.kill(os.getpid(), 2)"]
 )
 def test_what_is_not_known_of_processes_is_refused(jobs, call):
     with pytest.raises(ModelMistake, match="not virtual"):

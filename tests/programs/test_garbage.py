@@ -11,6 +11,7 @@ from tests.random_cases import cases
 
 HEAD = """
 import collections, contextlib, contextvars, fcntl, functools, logging, socket, threading, time, types
+import asyncio, dataclasses, gc, os, tempfile, weakref
 def wait(): time.sleep(1)
 ended = []
 class Guard:
@@ -20,6 +21,30 @@ class Slow(Guard):
     def __del__(self):
         wait()
         ended.append(self.name)
+@dataclasses.dataclass
+class Record:
+    name: int
+    def __del__(self): ended.append(self.name)
+class Heir(Guard):
+    def __init__(this, name): this.name = name
+def suspended(name):
+    def generate():
+        try: yield
+        finally: ended.append(name)
+    generator = generate()
+    next(generator)
+    return generator
+def watched(name):
+    value = collections.UserList()
+    weakref.finalize(value, ended.append, name).atexit = False
+    return value
+async def forget_a_task():
+    async def hold():
+        try: await asyncio.Event().wait()
+        finally: ended.append(1)
+    asyncio.create_task(hold())
+    await asyncio.sleep(1)
+    return ended[:]
 def holding(value): yield value
 def local(value):
     place = threading.local()
@@ -29,6 +54,7 @@ def drop(value):
     cycle = [value]
     cycle.append(cycle)
 """
+KINDS = ["Guard", "Record", "Heir", "suspended", "watched"]
 HOLDERS = [
     "[{}]",
     "dict(a=({},))",
@@ -62,7 +88,7 @@ def random_body(seed):
     random = Random(seed)
     lines = []
     for k in range(4):
-        value = random.choice(HOLDERS).format(random.choice(HOLDERS).format(f"Guard({k})"))
+        value = random.choice(HOLDERS).format(random.choice(HOLDERS).format(f"{random.choice(KINDS)}({k})"))
         lines.append(random.choice(PLACES).format(k=k, value=value))
     return "\n".join([*lines, random.choice(WAITS), "return sorted(ended)"])
 
@@ -102,10 +128,19 @@ EFFECTS = {
         "True",
     },
     "while True: drop(socket.socket().close()); Guard(1); wait(); ended.clear()": set(),
+    "return asyncio.run(forget_a_task())": {"[]", "[1]"},
+    "kept = Guard(2); Guard(1); gc.collect(); return ended[:]": {"[1]"},
+    "gc.disable(); Guard(1); wait(); return ended[:]": {"[]"},
+    "a = tempfile.NamedTemporaryFile(); name = a.name; drop(a); del a; wait(); return os.path.exists(name)": {
+        "True",
+        "False",
+    },
 }
 
 
 @pytest.mark.sample(2)
-@pytest.mark.parametrize("body", EFFECTS, ids=["later", "waiting", "socket", "file", "finite"])
+@pytest.mark.parametrize(
+    "body", EFFECTS, ids=["later", "waiting", "socket", "file", "finite", "task", "forced", "disabled", "temporary"]
+)
 def test_a_finalizer_has_its_effect_or_not_yet(tmp_path, body):
     assert Cases(tmp_path, HEAD + functions([body])).outcomes(1) == EFFECTS[body]

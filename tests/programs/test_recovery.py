@@ -14,7 +14,9 @@ from conclave.programs.remarks import LOCK_NOTE
 from tests.programs.test_programs import write_program
 from tests.random_cases import large, middle
 
-TOP = "import atexit, fcntl, os, signal, socket, sys, threading"
+TOP = """class Cleaner(str):
+    def __del__(self): os.path.exists(self) and os.remove(str(self))
+import atexit, fcntl, os, signal, socket, sys, threading"""
 LOCK = "file = os.open('/var/lock/a', os.O_CREAT); fcntl.flock(file, fcntl.LOCK_EX)"
 SHARED = "shared = '/var/lock'"
 
@@ -108,6 +110,9 @@ EXITS = [
     "os._exit(3)",
     "raise SystemExit(258)",
     "os.kill(os.getpid(), 9)",
+    "os.kill(os.getpid(), signal.SIGTERM)",
+    "signal.signal(signal.SIGTERM, lambda *_: sys.exit(4)); signal.raise_signal(signal.SIGTERM)",
+    "signal.signal(signal.SIGHUP, signal.SIG_IGN); os.kill(os.getpid(), signal.SIGHUP); sys.exit(5)",
 ]
 
 
@@ -134,6 +139,61 @@ def test_a_process_ends_with_the_status_of_linux_and_does_not_lead(tmp_path, end
 )
 def test_an_election_whose_processes_exit_is_judged(tmp_path, main, expected):
     assert outcomes(run(tmp_path, main, "", "uniqueness", "agreement", "termination")) == expected
+
+
+CLEANER = "Cleaner(path)"
+LEFTOVERS = [
+    f"self.kept = {CLEANER}",
+    "self.kept = open(path, 'w'); self.kept.write('buffered')",
+    "atexit.register(os.remove, path); atexit.unregister(os.remove)",
+    "atexit.register(os.remove, path)",
+]
+
+
+@pytest.mark.parametrize("ending", ["sys.exit(1)", large("os._exit(1)")])
+@pytest.mark.parametrize("leftover", [middle(LEFTOVERS[0]), *map(large, LEFTOVERS[1:])])
+def test_an_exit_leaves_the_files_as_python_does(tmp_path, leftover, ending):
+    life = f"open(path, 'w').close(); {leftover}; {ending}"
+    file = tmp_path / "real"
+    subprocess.run([sys.executable, "-c", f"{TOP}; path = {str(file)!r}; self = lambda: 0; {life}"], check=False)
+    main = f"""
+    path = '/var/lock/a'
+    if self.me: {life}
+    time.sleep(1)
+    assert (os.path.exists(path) and open(path).read()) == {file.exists() and file.read_text()!r}
+    self.leader = 0
+    """
+    assert outcomes(run(tmp_path, main, SHARED, "uniqueness")) == ["holds"]
+
+
+@pytest.mark.parametrize("kept", [middle("None"), large(CLEANER)])
+@pytest.mark.parametrize(("mode", "expected"), [("LOCK_SH", "violated"), large("LOCK_EX", "holds")])
+def test_a_leader_is_seen_although_it_exits_at_once(tmp_path, kept, mode, expected):
+    file = "file" if kept == "None" else "self.file"
+    main = f"""
+    path = '/var/lock/other'; self.kept = {kept}
+    {file} = open('/var/lock/a', 'w'); fcntl.flock({file}, fcntl.{mode}); self.leader = self.me; sys.exit()
+    """
+    result = run(tmp_path, main, SHARED, "uniqueness")
+    assert outcomes(result) == [expected] and not result.verdict("uniqueness").vacuous
+
+
+@pytest.mark.parametrize("engine", ["simulate", large("explorer")])
+@pytest.mark.parametrize("wait", ["os.path.exists('/var/lock/a')", large("time.sleep(0.01)")])
+def test_the_file_of_the_class_may_wait_while_it_is_imported(tmp_path, wait, engine):
+    path = write_program(tmp_path, "self.leader = self.me", f"import os, time; {wait}", SHARED)
+    options = {"runs": 3, "steps": 50} if engine == "simulate" else {}
+    assert "uniqueness" in check(str(path), engine=engine, options=options, properties="uniqueness", n=2).violated
+
+
+def test_live_runs_without_a_leader_name_the_swallowed_error(tmp_path):
+    result = run(tmp_path, "try: self.leader = int('x')\nexcept ValueError: pass", "", "uniqueness", engine="simulate")
+    assert any("no node leads in any live run" in note and "catches ValueError" in note for note in result.notes)
+
+
+def test_a_keyboard_interrupt_of_the_program_is_not_the_users(tmp_path):
+    result = run(tmp_path, "raise KeyboardInterrupt", "", "uniqueness", engine="simulate")
+    assert not result.interrupted and "KeyboardInterrupt" in result.verdict("no model error").reason
 
 
 @pytest.mark.parametrize("probe", [middle("os.kill(pid, 0)"), large("os.stat(f'/proc/{pid}/')")])

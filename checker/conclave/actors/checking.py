@@ -236,9 +236,13 @@ def explain_growth(result: Run) -> Run:
     if not growth:
         return result
 
-    reasons = {cause: f"out of {cause.value}: {growth}" for cause in causes if cause}
-    verdicts = (replace(v, reason=reasons[v.cause]) if v.cause in reasons else v for v in result.verdicts)
-    return replace(result, verdicts=tuple(verdicts))
+    def explained(verdict: Verdict) -> Verdict:
+        if verdict.cause is None or verdict.cause not in causes:
+            return verdict
+        of_runs, separator, _ = verdict.reason.rpartition("No proof: ")  # what live runs have shown stays
+        return replace(verdict, reason=f"{of_runs}{separator}out of {verdict.cause.value}: {growth}")
+
+    return replace(result, verdicts=tuple(map(explained, result.verdicts)))
 
 
 def _reword_reasons(result: Run) -> Run:

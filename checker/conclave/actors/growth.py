@@ -140,4 +140,5 @@ def _numbers(value: Any, name: str, expr: str, bound: str, depth: int) -> Iterat
             yield from _numbers(item, f"{name}[{shown}]", *inner, depth - 1)
     elif depth and not has_type(value, type):
         for attribute, item in user_attributes(value).items():
-            yield from _numbers(item, f"{name}.{attribute}", f"{expr}.{attribute}", bound, depth - 1)
+            if not str(type(item).__module__).startswith("conclave."):  # such as the machine behind a socket
+                yield from _numbers(item, f"{name}.{attribute}", f"{expr}.{attribute}", bound, depth - 1)

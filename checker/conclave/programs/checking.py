@@ -25,6 +25,7 @@ from conclave.programs.live.binding import LiveSystem
 from conclave.programs.live.replay import Finding, Leaderless, Replayer
 from conclave.programs.live.simulation import MAX_LENGTH, LiveSimulation, Tally
 from conclave.programs.model import ProgramSystem
+from conclave.programs.remarks import with_tiny_tick
 from conclave.runs.engine_names import EXPLORER, SIMULATE
 from conclave.runs.merging import merge
 from conclave.runs.outage import Outage
@@ -80,7 +81,7 @@ def simulate(request: Request, model: LiveSystem) -> Run:
     stop = Stop(Cause.UNSUPPORTED, f"--engine {SIMULATE} cannot check this property; use --engine {EXPLORER}")
     results += tuple(builder.unknown(prop, stop) for prop, _ in request.selection.temporal)
     result = _result(request, results, notes=(note,), interrupted=interrupted)
-    return verdicts.with_outage(result, simulation.leaderless, tally)
+    return verdicts.with_outage(_with_remarks(result, tally), simulation.leaderless, tally)
 
 
 def search_alone(request: Request, search: Search) -> Run:
@@ -139,6 +140,7 @@ class RunThenProve:
             result = withhold(result, doubt)
         if self._has_searched:
             return result
+        result = _with_remarks(result, self._runs.tally)
         return self._verdicts.with_outage(result, self._runs.leaderless, self._runs.tally)
 
     def _give_turns(self) -> None:
@@ -365,6 +367,15 @@ class _Verdicts:
             return replace(verdict, trace=replay(), reason=reason, is_shortest=False, is_hint=True)
 
         return result if result.interrupted else replace(result, verdicts=tuple(map(shown, result.verdicts)))
+
+
+def _with_remarks(result: Run, tally: Tally) -> Run:
+    """Runs in which nobody leads are no evidence of uniqueness."""
+    is_open = any(v.property == "uniqueness" and v.outcome is Outcome.UNKNOWN for v in result.verdicts)
+    if is_open and tally.runs and not tally.has_had_leader and not _has_model_error(result):
+        parts = "no node leads in any live run, so uniqueness may be vacuous", tally.leaderless_cause
+        result = replace(result, notes=(*result.notes, "; ".join(filter(None, parts))))
+    return with_tiny_tick(result, tally.tiny_tick)
 
 
 def _outage_of(request: Request, leaderless: Leaderless | None, tally: Tally) -> Outage | None:

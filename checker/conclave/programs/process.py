@@ -27,7 +27,7 @@ from conclave.actors.sandbox import Retuned, StepAborted, without_collector
 from conclave.actors.snapshot import Snapshot
 from conclave.base.errors import ModelMistake, Position
 from conclave.language.diagnostics.source_positions import class_position
-from conclave.programs.collector import may_collect
+from conclave.programs.collector import finalize_garbage, known_tasks, left_at_exit, may_collect, take_garbage
 from conclave.programs.config import ProgramConfig
 from conclave.programs.identity.fingerprint import Fingerprint, live_variables
 from conclave.programs.identity.journal import Change
@@ -59,6 +59,8 @@ _TOKENS_PER_WORK = 2
 """Tokens of a fingerprint that count like one object of a snapshot."""
 _LEADERS_EXIT = "leaders exit"
 """A feature of the world."""
+_FINALIZING = "runs its last finalizers"
+"""A trait of a process."""
 
 
 Remains = tuple[Any, Any, Any]
@@ -79,6 +81,8 @@ class Ending(NamedTuple):
     status: int
     leader: int | None = None
     is_complete: bool = False
+    unsent: tuple[tuple[int, Any], ...] = ()
+    """The packets that may release a lock. They leave when the exit is complete."""
 
 
 class VirtualProcess(CheckedProcess):
@@ -248,6 +252,13 @@ class ProgramProcess(VirtualProcess):
 
     def read_view(self) -> tuple[Any, Any, bool]:
         """Return what the properties of an election read. A process that has ended neither leads nor follows."""
+        leader, term, is_rightful = self._own_view()
+        has_ended = self._ending.is_complete if self._ending else _FINALIZING in self.machine.traits
+        return (None, term, True) if has_ended and self._is_node(leader) else (leader, term, is_rightful)
+
+    def _own_view(self) -> tuple[Any, Any, bool]:
+        if not self.globals:  # the file of the class is still being imported
+            return None, 0, True
         with self.entered():
             self.shows_leader = True
             try:
@@ -255,17 +266,15 @@ class ProgramProcess(VirtualProcess):
             finally:
                 self.shows_leader = False
 
-        if not self._is_node(leader):  # the caller reports anything but None
-            return leader, term, is_rightful
-        if leader != self.me and self.me < self.config.n:
+        if self._is_node(leader) and leader != self.me and self.me < self.config.n:
             self.world.note_follower()
-        return (None, term, True) if self._ending and self._ending.is_complete else (leader, term, is_rightful)
+        return leader, term, is_rightful
 
     def _is_node(self, leader: Any) -> bool:
         return isinstance(leader, int) and not isinstance(leader, bool) and 0 <= leader < self.config.n
 
     def _followed(self) -> int | None:
-        leader = None if self.actor is None else self.read_view()[0]
+        leader = None if self.actor is None else self._own_view()[0]
         return int(leader or 0) if self._is_node(leader) else None
 
     # Steps
@@ -382,9 +391,21 @@ class ProgramProcess(VirtualProcess):
         # As Python does at its exit: wait for the threads that are no daemons, then call the handlers of atexit.
         self.modules.threading._shutdown()
         while self.machine.exit_handlers:
+            handler, arguments, keywords = self.machine.exit_handlers.pop()
             with suppress(SystemExit):
-                self.machine.exit_handlers.pop()()
+                handler(*arguments, **keywords)
+
+        if left_at_exit(self.machine) and not self._released_at():  # so that some state shows a new leader
+            self.machine.end_step()
+        self.machine.traits[_FINALIZING] = True
+        finalize_garbage(left_at_exit(self.machine))
         self.exit(status)
+
+    def collect_garbage(self) -> int:
+        garbage = take_garbage(self.machine)
+        count = len(garbage)
+        finalize_garbage(garbage)
+        return count
 
     def _status_of(self, leaving: SystemExit) -> int:
         """Tell the user of a failure: it may be the command line that the program has rejected."""
@@ -401,6 +422,7 @@ class ProgramProcess(VirtualProcess):
     def _instantiate(self) -> Any:
         """Execute the file of the class in this process, so that its methods see this process's modules."""
         declared = self.config.classes[self.me]
+        self._become(declared)  # an import may wait, and a process without an actor counts as not started
         name = declared.__module__.replace("__main__", "__check__")
         module = self.modules.loaded[name] = self.modules.new_module(name, self._file, name.rpartition(".")[0])
         self.modules.execute(module)
@@ -410,10 +432,13 @@ class ProgramProcess(VirtualProcess):
             cls = getattr(cls, part)
         self.globals = vars(module)
 
-        self.actor = cls.__new__(cls)
-        object.__setattr__(self.actor, "_runtime", self)
+        self._become(cls)
         cls.__init__(self.actor)
         return self.actor
+
+    def _become(self, cls: Any) -> None:
+        self.actor = object.__new__(cls) if cls is self.config.classes[self.me] else cls.__new__(cls)
+        object.__setattr__(self.actor, "_runtime", self)
 
     def _run_script(self, script: Any, arguments: list[str]) -> None:
         for mistake in script_mistakes(self.config.classes[self.me], script):
@@ -437,13 +462,22 @@ class ProgramProcess(VirtualProcess):
         ending = self._ending = Ending(self._ending.status if self._ending else 0, self._followed())
         if ending.leader == self.me:
             self.world.use(_LEADERS_EXIT)
-        may_have_unlocked = any(isinstance(packet, FileCall) for _, packet in self.sent)
-        if ending.leader != self.me or has_led or may_have_unlocked:
+        if ending.leader != self.me or has_led:
             self._complete_exit(ending)
+            return
+
+        stores = self._released_at()
+        self._ending = ending._replace(unsent=tuple(item for item in self.sent if item[0] in stores))
+        self.sent = [item for item in self.sent if item[0] not in stores]
+
+    def _released_at(self) -> set[int]:
+        """Return the processes at which this step may have released a lock."""
+        return {to for to, packet in self.sent if isinstance(packet, FileCall) or getattr(packet, "closes", False)}
 
     def _complete_exit(self, ending: Ending) -> None:
         """The variables stay as they were, and the kernel closes the sockets and files."""
-        self._ending = ending._replace(is_complete=True)
+        self._ending = ending._replace(is_complete=True, unsent=())
+        self.sent += ending.unsent
         self.network.close_all()
         self.machine.descriptors = {}
         self.files.exit(self)
@@ -537,7 +571,8 @@ class ProgramProcess(VirtualProcess):
             walk = Fingerprint(self.modules.journal.shared, self.modules.journal.readers, machine, ignored)
             kernel = machine.descriptors, network.state(), machine.garbage
             lasting = self.files.state(), sorted(self._rounds.items()), self.has_started
-            settings = machine.exit_handlers, machine.default_timeout, sorted(machine.traits.items())
+            handlers = machine.exit_handlers, machine.signal_handlers
+            settings = *handlers, machine.default_timeout, sorted(machine.traits.items())
             roots = self.actor, self.globals, machine.threads, kernel, lasting, *settings, *(self._ending or ())
 
             try:
@@ -618,9 +653,7 @@ class ProgramProcess(VirtualProcess):
         if self.is_readable:
             return [value for _, value in self._walk(())[1].seen.values() if type(value) is CoroutineType]
 
-        tasks = getattr(self.modules.loaded.get("asyncio.tasks"), "__dict__", {})
-        known = tasks.get("_scheduled_tasks", tasks.get("_all_tasks", ()))  # the name depends on the version of Python
-        return [task.get_coro() for task in known if type(task.get_coro()) is CoroutineType]
+        return [task.get_coro() for task in known_tasks(self.modules) if type(task.get_coro()) is CoroutineType]
 
     def stacks(self) -> list[list[FrameType]]:
         """Return the user's frames of each waiting thread and task, the innermost first."""

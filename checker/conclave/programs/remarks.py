@@ -18,6 +18,7 @@ LOCK_NOTE = (
     "leader never names another node, as with a lock: recovery means that some node leads again, "
     "and agreement that one leads. If all nodes have to know the leader, write announces = True"
 )
+_TINY_TICK = "A tick is only"
 _ROUND_TICKS = (1000, 500, 100, 50, 10)
 _MANY_TICKS = 50
 """A tick is tiny if the longest duration has so many."""
@@ -36,14 +37,29 @@ def with_remarks(result: Run, worlds: Sequence[World]) -> Run:
     if is_lock and any(verdict.property in ABOUT_FOLLOWERS for verdict in result.verdicts):
         notes.append(LOCK_NOTE)
 
-    advice = "" if result.model.tick_ms else describe_tiny_tick(min(worlds, key=lambda world: world.tick))
+    result = with_tiny_tick(result, describe_tiny_tick(min(worlds, key=lambda world: world.tick)))
+    return replace(result, notes=(*result.notes, *notes))
+
+
+def with_tiny_tick(result: Run, advice: str) -> Run:
+    """Add the advice to each verdict that has run out of time or memory, unless it has some."""
+    if not advice or result.model.parameters["tick_ms"]:
+        return result
     verdicts = (
         replace(verdict, reason=f"{verdict.reason}. {advice}")
-        if advice and verdict.outcome is Outcome.UNKNOWN and verdict.cause in (Cause.TIME, Cause.MEMORY)
+        if verdict.outcome is Outcome.UNKNOWN
+        and verdict.cause in (Cause.TIME, Cause.MEMORY)
+        and _TINY_TICK not in verdict.reason
         else verdict
         for verdict in result.verdicts
     )
-    return replace(result, verdicts=tuple(verdicts), notes=(*result.notes, *notes))
+    return replace(result, verdicts=tuple(verdicts))
+
+
+def describe_leaderless(world: World) -> str:
+    """Return the likeliest reasons why no node leads, or nothing."""
+    ports = ", ".join(map(str, world.unanswered_ports()))
+    return "; ".join(filter(None, (ports and f"nobody listens on port {ports}", world.swallowed.describe())))
 
 
 def corrections_since(machine_version: int, model: ProgramSystem) -> dict[str, str]:
@@ -78,4 +94,4 @@ def describe_tiny_tick(world: World) -> str:
     own = [place for place in stack if is_users(place.file)]
     lines = [f"{os.path.basename(place.file)}:{place.line}" for place in dict.fromkeys([*stack[:1], *own[:1]])]
     cause = f"a duration of {abs(culprit) / 1000:g} s ({', called from '.join(lines) or 'in a store'})"
-    return f"A tick is only {world.tick / 1000:g} s, because of {cause}; round the waits up with tick_ms={coarse}"
+    return f"{_TINY_TICK} {world.tick / 1000:g} s, because of {cause}; round the waits up with tick_ms={coarse}"

@@ -38,7 +38,7 @@ from conclave.programs.live.binding import LiveBinder, LiveSystem, can_run_live,
 from conclave.programs.live.simulation import warmed_up
 from conclave.programs.model import ProgramSystem
 from conclave.programs.network_scope import shared_port_notes
-from conclave.programs.remarks import corrections_since, with_remarks
+from conclave.programs.remarks import corrections_since, describe_leaderless, with_remarks
 from conclave.programs.replaying import replay_tuned
 from conclave.programs.servers.parties import missing_servers
 from conclave.programs.swallowed import remedy_for
@@ -128,9 +128,7 @@ class ProgramSubject(ActorSubject):
                     model = rebind(model)
 
     def leaderless_cause(self) -> str:
-        world = self.model._constants.world
-        ports = ", ".join(map(str, world.unanswered_ports()))
-        return "; ".join(filter(None, (ports and f"nobody listens on port {ports}", world.swallowed.describe())))
+        return describe_leaderless(self.model._constants.world)
 
     def leaderless_advice(self) -> Advice | None:
         advice = super().leaderless_advice()

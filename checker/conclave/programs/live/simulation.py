@@ -26,6 +26,7 @@ from conclave.programs.live.run import Choice, LiveRun, Rules
 from conclave.programs.live.shrinking import shrink
 from conclave.programs.live.swarm import Swarm, possible_faults, run_plainly, run_with_long_fault
 from conclave.programs.live.sweep import Drive, Sweep
+from conclave.programs.remarks import describe_leaderless, describe_tiny_tick
 from conclave.runs.outage import Outage
 
 LONG_RUN = 4000
@@ -63,6 +64,9 @@ class Tally:
     """What the sweep has covered, once it ``is_swept``."""
     is_swept: bool = False
     has_had_leader: bool = False
+    leaderless_cause: str = ""
+    tiny_tick: str = ""
+    """What the world of the runs says about these two. The search may not have come so far."""
 
     def __str__(self) -> str:
         seconds = self.max_seconds
@@ -206,6 +210,9 @@ class LiveSimulation:
             seconds = run.now * run.rules.model._constants.world.tick / 1000
             tally.runs += 1
             tally.has_had_leader |= run.first_leader is not None
+            world = run.rules.model._constants.world
+            tally.leaderless_cause = "" if tally.has_had_leader else describe_leaderless(world)
+            tally.tiny_tick = describe_tiny_tick(world)
             tally.steps += len(run.steps)
             tally.max_steps = max(tally.max_steps, len(run.steps))
             tally.max_seconds = max(tally.max_seconds, seconds)

@@ -61,11 +61,10 @@ def _rewriter_version() -> bytes:
 
 def _rewritten(file: str, source: bytes, is_shared: bool) -> CodeType:
     is_own = not is_shared and is_users(file)
-    tree = observed.observe(ast.parse(source, file), is_own)
+    tree = ast.parse(source, file)
+    finalizers.add_tracking(tree, file, source)
+    tree = observed.observe(tree, is_own)
     tree = rewriting.rewrite(tree, is_shared)
-    # Of the standard library's finalizers, only those of sockets and files release anything.
-    if b"__del__" in source:
-        finalizers.track_instances(tree, only=None if is_users(file) or "-packages" in file else "FileIO")
     # The durations of the standard library end in waits.
     if (is_users(file) or "-packages" in file) and not file.endswith(_IDLE_TIMERS):
         observed.observe_arithmetic(tree, file, is_own)

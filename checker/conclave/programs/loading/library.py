@@ -21,7 +21,7 @@ from conclave.programs.drivers import hooks as drivers
 from conclave.programs.loading.kazoo import KAZOO
 from conclave.programs.loading.packages import PACKAGES
 from conclave.programs.loading.pydantic import PYDANTIC
-from conclave.programs.machine import entropy, gaps, pids, traits, users
+from conclave.programs.machine import entropy, finalizers, gaps, pids, signals, traits, users
 from conclave.programs.machine.addresses import address_of
 from conclave.programs.machine.clock import TIME
 from conclave.programs.machine.console import CONSOLE, TERMINAL, read_line
@@ -161,8 +161,18 @@ def _cached(function: Any, limit: int | None, is_typed: bool, info: Any) -> Any:
 
 def _at_exit(function: Any, *arguments: Any, **keywords: Any) -> Any:
     if current().process is not None:
-        current().exit_handlers.append(lambda: function(*arguments, **keywords))
+        current().exit_handlers.append((function, arguments, keywords))
     return function
+
+
+def _not_at_exit(function: Any) -> None:
+    current().exit_handlers = [handler for handler in current().exit_handlers if handler[0] != function]
+
+
+def _set_zone() -> None:
+    """Local time stays UTC. Django calls this for its TIME_ZONE, so a refusal would go too far."""
+    if (process := current().process) is not None:
+        process.world.assumptions.add("local time is UTC, also after time.tzset()")
 
 
 def _let_others_run(hook: Any) -> None:
@@ -179,14 +189,16 @@ BUILTINS: dict[str, Any] = {
     "exit": sys.exit,
     "quit": sys.exit,
 }
-BUILTINS |= {"hash": traits.salted_hash, **OBSERVERS}
+BUILTINS |= {"hash": traits.salted_hash, **OBSERVERS, **finalizers.TRACKERS}
 
 VIRTUAL: dict[str, dict[str, Any]] = {
     "_functools": {**vars(sys.modules["_functools"]), "_lru_cache_wrapper": _cached},
     "_interpqueues": {"_register_heap_types": _nothing},
     "_random": {"Random": entropy.Random},
     "_signal": {
-        **dict.fromkeys(("signal", "getsignal"), lambda *_: 0),
+        "signal": signals.set_handler,
+        "getsignal": signals.get_handler,
+        "raise_signal": signals.raise_signal,
         "set_wakeup_fd": lambda *_, **__: -1,
         "siginterrupt": _nothing,
         "pause": lambda: current().suspend(bool),
@@ -194,7 +206,7 @@ VIRTUAL: dict[str, dict[str, Any]] = {
     },
     "_socket": SOCKET,
     "_thread": THREAD,
-    "atexit": {"register": _at_exit, "unregister": _nothing},
+    "atexit": {"register": _at_exit, "unregister": _not_at_exit},
     "fcntl": FCNTL,
     "grp": users.GRP,
     "pwd": users.PWD,
@@ -224,7 +236,7 @@ VIRTUAL: dict[str, dict[str, Any]] = {
     },
     "readline": dict.fromkeys(("set_completer", "parse_and_bind"), _nothing),
     "select": SELECT,
-    "time": {"tzset": _nothing, **TIME},
+    "time": {"tzset": _set_zone, **TIME},
 }
 """The functions and classes of virtual modules. Their constants are the real ones."""
 gaps.register(VIRTUAL)
@@ -255,7 +267,7 @@ REPLACED: dict[str, dict[str, Any]] = {
         "pythonapi": _ForeignLibrary(),
     },
     "ctypes.util": {"find_library": lambda name: f"lib{name}.so"},
-    "gc": {"collect": lambda *_: 0, "enable": _nothing, "disable": _nothing},
+    "gc": finalizers.GC,
     "itertools": {"count": _Count, "cycle": _Cycle},
     "ssl": SSL,
     "sys": {
@@ -397,5 +409,6 @@ ADJUSTMENTS: dict[str, Callable[[Any], None]] = {
     "contextlib": _adjust_contextlib,
     "threading": _adjust_threading,
     "uuid": _adjust_uuid,
+    "weakref": finalizers.adjust_weakref,
 }
 """Called once a module is imported."""

@@ -27,7 +27,6 @@ from conclave.programs.loading.compiled import Admitted, CompiledPackages, NotVi
 from conclave.programs.loading.importer import Importer
 from conclave.programs.machine import gaps
 from conclave.programs.machine.console import CONSOLE
-from conclave.programs.machine.finalizers import track
 from conclave.programs.machine.scheduler import Impure, Machine, caught, current, fatal, is_alive, quiet, shown, using
 from conclave.programs.servers.mentions import mentions_in
 
@@ -56,7 +55,7 @@ class Modules:
 
         names = ModuleType("builtins")
         self.builtins = vars(names)
-        helpers = rewriting.HELPERS | {one.__name__: one for one in (caught, fatal, is_alive, quiet, shown, track)}
+        helpers = rewriting.HELPERS | {one.__name__: one for one in (caught, fatal, is_alive, quiet, shown)}
         helpers |= gaps.GUARDS
         self.builtins |= vars(builtins) | stand_ins.unbound(library.BUILTINS)
         self.builtins |= {HIDDEN + name: helper for name, helper in helpers.items()}

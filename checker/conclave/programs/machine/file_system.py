@@ -19,7 +19,7 @@ from conclave.programs.machine import pids
 from conclave.programs.machine.clock import TIME
 from conclave.programs.machine.packets import FileCall, FileResult
 from conclave.programs.machine.real_files import INSTALLED, USUAL, RealFiles, is_below
-from conclave.programs.machine.scheduler import Machine, current, of_process, refuse
+from conclave.programs.machine.scheduler import Machine, current, frames_of, of_process, refuse
 from conclave.programs.machine.volume import Caller, Content, Crossing, Unread, Unsupported, Volume, os_error
 from conclave.programs.program import SHARED_PARTY, shared_directory
 
@@ -179,7 +179,7 @@ class FileSystem:
         machine.world.assumptions.add(_SHARING)
 
         # The frame that a finalizer interrupts may have pending values, which no state would show.
-        if not waits or machine.running is None or _is_finalizing():
+        if not waits or machine.running is None or (_is_finalizing() and not _may_finalizer_wait(name)):
             if name not in _WITHOUT_RESULT and name != pids.REGISTER:
                 where = "a finalizer" if _is_finalizing() else "a property"
                 _refuse(f"reads the shared directory in {where}", "close files explicitly, and keep what is read")
@@ -230,6 +230,12 @@ def _is_finalizing() -> bool:
         return True
     names = (frame.f_code.co_qualname for frame, _ in walk_stack(sys._getframe()))
     return any(name.endswith(".__del__") or name == "finalize.__call__" for name in names)
+
+
+def _may_finalizer_wait(call: str) -> bool:
+    """One that the collector calls interrupts no frame. It waits only if it needs the result."""
+    names = [frame.f_code.co_name for frame in frames_of(sys._getframe())]
+    return call not in _WITHOUT_RESULT and "finalize_garbage" in names and names.count("__del__") < 2
 
 
 def _refuse(*words: str) -> None:

@@ -17,6 +17,7 @@ from types import FunctionType, ModuleType, TracebackType
 from typing import Any
 
 from conclave.actors.import_draws import is_stdlib
+from conclave.actors.rewriting import HIDDEN
 from conclave.base.errors import ModelMistake
 from conclave.programs.machine.scheduler import Machine, caught, frames_of, is_alive, note_swallowed, position_in
 
@@ -64,9 +65,7 @@ def refusal_for(error: BaseException | None) -> ModelMistake | None:
         return next(filter(None, map(refusal_for, error.exceptions)), None)
     if not isinstance(error, _ERRORS) or isinstance(error, RecursionError) or error.__traceback__ is None:
         return None
-    last = error.__traceback__
-    while last.tb_next is not None:
-        last = last.tb_next
+    last = _innermost(error.__traceback__)
 
     problem = _rejected_call(error) or _missing_attribute(error, last) or _failure(error, last)
     if problem is None:
@@ -83,7 +82,7 @@ def refusal_for(error: BaseException | None) -> ModelMistake | None:
 
 def as_failure(error: BaseException) -> BaseException:
     """Return what the checker raises for an exception that has ended a step or a property of a program."""
-    is_the_checkers = isinstance(error, KeyboardInterrupt) or type(error).__module__.startswith("conclave.")
+    is_the_checkers = _is_interrupt(error) or type(error).__module__.startswith("conclave.")
     if isinstance(error, Exception | SystemExit) or is_the_checkers:
         return refusal_for(error) or error
 
@@ -91,6 +90,21 @@ def as_failure(error: BaseException) -> BaseException:
     names = {"__module__": type(error).__module__, "__qualname__": type(error).__qualname__}
     ordinary: Exception = type(type(error).__name__, (Exception,), names)(*error.args)
     return ordinary.with_traceback(error.__traceback__)
+
+
+def _is_interrupt(error: BaseException) -> bool:
+    """Tell Ctrl-C from a ``raise KeyboardInterrupt`` of the program."""
+    if not isinstance(error, KeyboardInterrupt) or error.__traceback__ is None:
+        return isinstance(error, KeyboardInterrupt)
+    last = _innermost(error.__traceback__)
+    is_raised = last.tb_frame.f_code.co_code[last.tb_lasti] in _RAISES
+    return not is_raised or f"{HIDDEN}rewritten" not in last.tb_frame.f_globals
+
+
+def _innermost(traceback: TracebackType) -> TracebackType:
+    while traceback.tb_next is not None:
+        traceback = traceback.tb_next
+    return traceback
 
 
 def _rejected_call(error: BaseException) -> str | None:

@@ -5,9 +5,9 @@ from __future__ import annotations
 import errno
 import posixpath
 import re
-import signal
 
 from conclave.programs.machine.scheduler import of_process, refuse
+from conclave.programs.machine.signals import raise_signal
 from conclave.programs.machine.traits import FIRST_PID, getpid
 from conclave.programs.machine.volume import os_error
 
@@ -66,9 +66,9 @@ def kill(pid: int, number: int, /) -> None:
         raise TypeError(f"'{type(pid).__name__}' object cannot be interpreted as an integer")
     if pid < -1 or (pid > 0 and not _exists(pid)):
         raise os_error(errno.ESRCH)
-    if number == signal.SIGKILL and pid == getpid():
-        of_process().process.exit(128 + number)
-    if number:
+    if number and pid == getpid():
+        raise_signal(number)
+    elif number:
         refuse("the program sends a signal with os.kill, which is not virtual", "replace the call in main")
 
 

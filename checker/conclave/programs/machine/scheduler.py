@@ -111,7 +111,8 @@ class Machine:
         self.finalizable: dict[int, Callable[[], Any]] = {}
         self.garbage: list[Any] = []
         """Weak references to the objects with a finalizer, and those that await it: see ``programs/collector.py``."""
-        self.exit_handlers: list[Callable[[], object]] = []
+        self.exit_handlers: list[tuple[Callable[..., object], Any, Any]] = []
+        self.signal_handlers: dict[int, Any] = {}
         self.error: BaseException | None = None
         """What has ended the step: an exception of the program, or a refusal."""
         self.is_halted = self.is_quiet = False
@@ -272,10 +273,16 @@ class Machine:
         options = [*[Unshown] * self.world.odds_against_preemption, Phrase(f"to preempt a thread{where}")]
         if options[self.process.choose(options, False)] is not Unshown:
             del place, where, options  # this frame is part of the state
-            thread.is_ready = _has_processor
-            thread.deadline = self.now
-            self._scheduler.switch()
-            thread.is_ready = thread.deadline = None
+            self.end_step()
+
+    def end_step(self) -> None:
+        """Let the running thread go on in a later step of this tick."""
+        thread = self.running
+        assert thread is not None
+        thread.is_ready = _has_processor
+        thread.deadline = self.now
+        self._scheduler.switch()
+        thread.is_ready = thread.deadline = None
 
     def halt(self, error: BaseException | None = None) -> NoReturn:
         """End all threads at once, without running any more of their code."""
