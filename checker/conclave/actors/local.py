@@ -312,10 +312,10 @@ class Behavior:
     def take(self, local: LocalState, process: CheckedProcess, move: ActorMove, output: Any = None) -> MoveOutcome:
         """Execute a move on a live actor that is in state ``local``. ``output`` captures what it prints."""
         failure = None
-        lines = list[str]()
+        lines: list[str] = []
         is_within = True
         try:
-            if output is None:
+            if output is None or not self.tracer.is_complete:
                 is_within = call_sandboxed(self.monitor, self._take, process, move)
             else:
                 is_within = self.tracer.traced(call_sandboxed, self.monitor, self._take, process, move)
@@ -329,21 +329,22 @@ class Behavior:
             raise ModelMistake(problem, "make that choice first, or at random too", self._position("choose", local.me))
 
         self.makes_requests |= process.has_requested
-        move = move._replace(choices=tuple(k for k, _ in process.chosen))
-        shown = self._shown_choices(process)
-        if output is not None:
+        shown: list[str] = []
+        counts: tuple[int, ...] = ()
+        if process.chosen or move.choices:
+            move = move._replace(choices=tuple(k for k, _ in process.chosen))
+            counts = tuple(len(options) for _, options in process.chosen)
+            shown = self._shown_choices(process)
+        if output is not None and output.tell():
             shown += [f"| {line}" for line in output.getvalue().splitlines()[:_MAX_OUTPUT_LINES]]
         shown += lines
 
         if failure is not None or not is_within:
             return MoveOutcome(move, None, output=tuple(shown), failure=failure, draws=process.draws)
-        sent = tuple((target, self._intern_message(value, local.me)) for target, value in process.sent)
-        ticks = tuple((name, left) for name, left in process.ticks.items() if left or local.timers.get(name))
+        sent = tuple([(target, self._intern_message(value, local.me)) for target, value in process.sent])
+        ticks = tuple([(name, left) for name, left in process.ticks.items() if left or local.timers.get(name)])
         after = self._intern_state(process, local, move)
-        counts = tuple(len(options) for _, options in process.chosen)
-        return MoveOutcome(
-            move, after, sent=sent, ticks=ticks, output=tuple(shown), options=counts, draws=process.draws
-        )
+        return MoveOutcome(move, after, sent, ticks, tuple(shown), None, counts, process.draws)
 
     def _shown_choices(self, process: CheckedProcess) -> list[str]:
         return [f"chooses {format_value(options[k])}" for k, options in process.chosen]
@@ -363,7 +364,8 @@ class Behavior:
         leader, term, _ = self._view(process)
         is_within = actor.is_within()
         state_of(actor)
-        sys.setprofile(None)  # the user's code is done
+        if self.monitor.sees_calls:
+            sys.setprofile(None)  # the user's code is done
         self.bound_has_result[cls] = is_within is not None or self.bound_has_result.get(cls, False)
 
         is_node = isinstance(leader, int) and not isinstance(leader, bool) and 0 <= leader < actor.n
@@ -488,8 +490,11 @@ class Behavior:
                 is_rightful=is_rightful,
             )
             self.states[key] = local
-            self.portability.check("store", process.disk)
+            self._note_state(local, process)
         return local
+
+    def _note_state(self, local: LocalState, process: CheckedProcess) -> None:
+        self.portability.check("store", process.disk)
 
     def _intern_message(self, value: Any, sender: int) -> InternedMessage:
         try:

@@ -124,7 +124,7 @@ class CheckedProcess(Runtime):
             self.start(is_restart)
         elif event.kind is EventKind.MESSAGE:
             assert isinstance(event.payload, InternedMessage)
-            self.deliver(event.sender, unwatched(deepcopy, event.payload.value))
+            self.deliver(event.sender, self._copy_of(event.payload.value))
         elif event.kind is EventKind.TIMEOUT:
             self.expire(event.payload)
         else:
@@ -134,6 +134,9 @@ class CheckedProcess(Runtime):
         # The step has run to its end. The crash restores the disk as it was at the cut, and drops later messages.
         if self._at_cut is not None:
             self._crash(*self._at_cut)
+
+    def _copy_of(self, message: Any) -> Any:
+        return unwatched(deepcopy, message)
 
     def _crash(self, disk: dict[Any, Any], request_number: int) -> None:
         sent = self.sent[: self._move.cut]
@@ -265,6 +268,9 @@ def unwatched(function: Any, *arguments: Any) -> Any:
     """Call Conclave's own code within a step without profiling and tracing, which would only slow it down."""
     monitor = sys.getprofile()
     tracer = sys.gettrace()
+    if monitor is None and tracer is None:
+        return function(*arguments)
+
     sys.setprofile(None)
     is_traced = isinstance(getattr(tracer, "__self__", None), LineTracer)
     if is_traced:

@@ -94,6 +94,8 @@ class CallMonitor:
         self._classes = classes
         self._seen: dict[int, CodeType] = {}
         self.how_to_wait = "wait with a timer, or in run with await self.sleep(...)"
+        self.sees_calls = True
+        """If not, only the time of a step is limited."""
         self.refusal: ModelMistake | None = None
         """Stored here because a bare ``except`` may swallow ``StepAborted``."""
 
@@ -200,11 +202,13 @@ def call_sandboxed(monitor: CallMonitor, function: Any, *arguments: Any) -> Any:
     gc.disable()  # the finalizers and callbacks of a collection are not the actor's
     _WATCHDOG.begin(monitor)
 
-    sys.setprofile(monitor)
+    if monitor.sees_calls:
+        sys.setprofile(monitor)
     try:
         return function(*arguments)
     finally:
-        sys.setprofile(before if callable(before) else None)  # cProfile's cannot be put back
+        if sys.getprofile() is not before:
+            sys.setprofile(before if callable(before) else None)  # cProfile's cannot be put back
         _WATCHDOG.step = None
         if gc_was_enabled:
             gc.enable()

@@ -150,6 +150,9 @@ class ProgramBehavior(Behavior):
     def _is_sandboxed(self, cls: type[Actor]) -> bool:
         return not issubclass(cls, Program)
 
+    def _is_watched(self, me: int) -> bool:
+        return self._is_sandboxed(self.config.classes[me])
+
     def _format_state(self, process: CheckedProcess) -> dict[str, str]:
         # The private attributes of a server serve its protocol.
         return format_state(process, hides_private=isinstance(process, ServerProcess))
@@ -185,6 +188,7 @@ class ProgramBehavior(Behavior):
 
     def take(self, local: LocalState, process: CheckedProcess, move: ActorMove, output: Any = None) -> MoveOutcome:
         """Also note the crashes within the move, which need no execution of their own."""
+        self.monitor.sees_calls = self._is_watched(local.me)
         outcome = super().take(local, process, move, output)
         if isinstance(process, ProgramProcess) and outcome.move and output is not None and self.may_crash[local.me]:
             for number, cut in enumerate(process.cuts, 1):
@@ -203,11 +207,9 @@ class ProgramBehavior(Behavior):
             self._crashed[local.me, remains] = self._intern_state(process, local, move)
         return self._crashed[local.me, remains]
 
-    def _intern_state(self, process: CheckedProcess, parent: LocalState | None, move: ActorMove | None) -> LocalState:
-        local = super()._intern_state(process, parent, move)
-        if isinstance(process, ProgramProcess) and local not in self._remains:
+    def _note_state(self, local: LocalState, process: CheckedProcess) -> None:
+        if isinstance(process, ProgramProcess):
             self._remains[local] = process.remains()
-        return local
 
     def _drop_spares(self) -> None:
         while self._spares:
@@ -258,6 +260,7 @@ class ProgramBehavior(Behavior):
         if not isinstance(process, ProgramProcess):
             return super()._observe(process)
         with process.entered():
+            process.view = process.current_view()
             return super()._observe(process)
 
     def _view(self, process: CheckedProcess) -> tuple[Any, Any, bool]:
@@ -288,6 +291,7 @@ class ProgramBehavior(Behavior):
                 except BaseException as error:
                     raise as_failure(error) from None
 
+        self.monitor.sees_calls = False
         return super().call_predicate(call)
 
     def parts(self, local: LocalState) -> dict[str, str]:

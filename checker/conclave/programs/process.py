@@ -1,5 +1,6 @@
 """The checker's runtimes of programs and servers: they turn events into steps, and collect the packets that leave."""
 
+import gc
 import inspect
 import os
 import sys
@@ -23,7 +24,7 @@ from conclave.actors.process import (
     unwatched,
 )
 from conclave.actors.rewriting import HIDDEN
-from conclave.actors.sandbox import Retuned, StepAborted, without_collector
+from conclave.actors.sandbox import Retuned, StepAborted
 from conclave.actors.snapshot import Snapshot
 from conclave.base.errors import ModelMistake, Position
 from conclave.language.diagnostics.source_positions import class_position
@@ -48,7 +49,6 @@ from conclave.programs.machine.scheduler import (
     is_users,
     position_in,
     refuse,
-    using,
 )
 from conclave.programs.machine.tls import certificate_bundles
 from conclave.programs.machine.traits import choose_traits
@@ -57,6 +57,8 @@ from conclave.programs.servers.server import Connection
 
 _TOKENS_PER_WORK = 2
 """Tokens of a fingerprint that count like one object of a snapshot."""
+GARBAGE_SAMPLING = 4
+"""One in so many seeds of a step looks for garbage."""
 _LEADERS_EXIT = "leaders exit"
 """A feature of the world."""
 _FINALIZING = "runs its last finalizers"
@@ -115,6 +117,9 @@ class VirtualProcess(CheckedProcess):
             self.sent.append((target, packet))
 
         return packet
+
+    def _copy_of(self, message: Any) -> Any:
+        return message if type(message) is Segment else super()._copy_of(message)
 
     def _set_alarm(self, deadlines: Sequence[int]) -> None:
         self.cancel_timer(Alarm.wait)
@@ -233,10 +238,16 @@ class ProgramProcess(VirtualProcess):
     @contextmanager
     def entered(self, is_looking: bool = True) -> Iterator[None]:
         """Make this process's machine and modules the current ones."""
-        with as_guest(self.machine), self.modules.compiled.guarding(self.machine):
-            self.modules.switch(self, is_looking)
-            self.modules.was_observed |= is_looking and not self.modules.has_run
-            yield
+        modules = self.modules
+        machine = self.machine
+        with as_guest(machine):
+            before = modules.compiled.begin_guarding()
+            try:
+                modules.switch(self, is_looking)
+                modules.was_observed |= is_looking and not modules.has_run
+                yield
+            finally:
+                modules.compiled.end_guarding(machine, before)
 
     def look_at(self, actor: Any, name: str) -> Any:
         """Return an attribute of the program. An invariant looks at one process after the other."""
@@ -251,6 +262,10 @@ class ProgramProcess(VirtualProcess):
         return object.__getattribute__(actor, name)
 
     def read_view(self) -> tuple[Any, Any, bool]:
+        with self.entered():
+            return self.current_view()
+
+    def current_view(self) -> tuple[Any, Any, bool]:
         """Return what the properties of an election read. A process that has ended neither leads nor follows."""
         leader, term, is_rightful = self._own_view()
         has_ended = self._ending.is_complete if self._ending else _FINALIZING in self.machine.traits
@@ -259,12 +274,11 @@ class ProgramProcess(VirtualProcess):
     def _own_view(self) -> tuple[Any, Any, bool]:
         if not self.globals:  # the file of the class is still being imported
             return None, 0, True
-        with self.entered():
-            self.shows_leader = True
-            try:
-                leader, term, is_rightful = election_view(self.actor)
-            finally:
-                self.shows_leader = False
+        self.shows_leader = True
+        try:
+            leader, term, is_rightful = election_view(self.actor)
+        finally:
+            self.shows_leader = False
 
         if self._is_node(leader) and leader != self.me and self.me < self.config.n:
             self.world.note_follower()
@@ -274,7 +288,8 @@ class ProgramProcess(VirtualProcess):
         return isinstance(leader, int) and not isinstance(leader, bool) and 0 <= leader < self.config.n
 
     def _followed(self) -> int | None:
-        leader = None if self.actor is None else self._own_view()[0]
+        with self.entered():
+            leader = None if self.actor is None else self._own_view()[0]
         return int(leader or 0) if self._is_node(leader) else None
 
     # Steps
@@ -328,7 +343,7 @@ class ProgramProcess(VirtualProcess):
         """That is costly. A move that is repeated has a choice left if there was any, and live runs take samples."""
         if self.draws or len(self.chosen) >= MAX_EFFECTS:
             return False
-        is_sampled = bool(self._move.event.seed) and not self.sent
+        is_sampled = self._move.event.seed % GARBAGE_SAMPLING == 1 and not self.sent
         return self.schedules is not None or len(self.chosen) < len(self._move.choices) or is_sampled
 
     def _advance_clock(self, event: ActorEvent) -> None:
@@ -338,8 +353,8 @@ class ProgramProcess(VirtualProcess):
         else:
             machine.now += event.now * self.world.tick
 
-        deadlines = (thread.deadline for thread in machine.threads if not thread.is_preempted)
-        machine.is_early = event.kind is EventKind.MESSAGE and machine.now in deadlines
+        due = [thread for thread in machine.threads if thread.deadline == machine.now and not thread.is_preempted]
+        machine.is_early = bool(due) and event.kind is EventKind.MESSAGE
 
     def remains(self) -> Remains:
         return self.files.frozen(), tuple(sorted(self._rounds.items())), self.network.remains()
@@ -604,12 +619,14 @@ class ProgramProcess(VirtualProcess):
         peers = self.network.peers()
         if self._ending and self._ending.is_complete:
             return MachineView(span, listens, peers, exit_status=self._ending.status, last_leader=self._ending.leader)
+        if not self.config.values["pauses"]:
+            return MachineView(span, listens, peers)
 
         first = min((thread.deadline for thread in machine.threads if thread.deadline is not None), default=-1)
         sources = [getattr(thread.is_ready, "__self__", None) for thread in machine.threads if thread.deadline == first]
         awaited = {source.link[0] if isinstance(source, Endpoint) and source.link else None for source in sources}
 
-        if len(awaited) != 1 or None in awaited or not self.config.values["pauses"]:
+        if len(awaited) != 1 or None in awaited:
             return MachineView(span, listens, peers)
         if not world.is_absolute:
             span += 1
@@ -715,16 +732,26 @@ async def _and_go_on(main: Callable[[], Any], asyncio: Any) -> None:
     await asyncio.Event().wait()
 
 
-@contextmanager
-def as_guest(machine: Machine) -> Iterator[None]:
-    """Run code of a program: without the sandbox's monitor, and without a collection that finalizes other processes."""
-    if callable(sys.getprofile()):
-        sys.setprofile(None)
-    try:
-        with without_collector(), using(machine):
-            yield
-    except StepAborted as aborted:
-        raise (aborted.args[0] if aborted.args else aborted) from None
+class as_guest:
+    """Runs code of a program without the sandbox's monitor, and without a collection that finalizes other processes."""
+
+    def __init__(self, machine: Machine) -> None:
+        self._machine = machine
+
+    def __enter__(self) -> None:
+        if callable(sys.getprofile()):
+            sys.setprofile(None)
+        self._had_collector = gc.isenabled()
+        self._before = Machine.current
+        gc.disable()
+        Machine.current = self._machine
+
+    def __exit__(self, kind: object, error: BaseException | None, traceback: object) -> None:
+        Machine.current = self._before
+        if self._had_collector:
+            gc.enable()
+        if isinstance(error, StepAborted) and error.args:
+            raise error.args[0] from None
 
 
 def _not_virtual(error: NotVirtual) -> ModelMistake:

@@ -136,6 +136,9 @@ class World:
             milliseconds += -milliseconds % self.tick  # rounds up
 
         divisor = self._divisor
+        if milliseconds in self.durations and milliseconds <= self._longest and divisor and not milliseconds % divisor:
+            return milliseconds
+
         horizon = self.horizon
         self._divisor = math.gcd(divisor, milliseconds)
         self.durations.add(milliseconds)

@@ -12,8 +12,6 @@ from functools import partial
 
 from conclave.base.deadline import Deadline, GaveUp, check_deadlines, interruptible
 from conclave.base.errors import ConclaveError
-from conclave.checking.verdicts.temporal import describe_violation
-from conclave.counterexamples.confirm import confirm_lasso
 from conclave.counterexamples.reordering import reorder_trace
 from conclave.counterexamples.why_violated import explain_violation
 from conclave.language.data.sizes import resized, size_overrides
@@ -136,6 +134,8 @@ def _reorder_safety(verdict: Verdict, trace: Trace, prop: Property) -> Verdict:
 
 def _reorder_lasso(verdict: Verdict, trace: Trace, prop: TemporalProperty, formula: Formula) -> Verdict:
     """Reorder a lasso and rewrite its reason, which refers to steps by number."""
+    from conclave.checking.verdicts.temporal import describe_violation  # only a lasso needs NumPy
+
     if is_ctl(formula) or trace.loop_start is None:
         return verdict
     trace = reorder_trace(trace, partial(_is_counterexample, formula))
@@ -150,6 +150,8 @@ def _violates(prop: Property, trace: Trace) -> bool:
 
 
 def _is_counterexample(formula: Formula, trace: Trace) -> bool:
+    from conclave.counterexamples.confirm import confirm_lasso
+
     check_deadlines()
     with suppress(ReplayError):
         confirm_lasso(trace, formula)

@@ -5,8 +5,9 @@ from __future__ import annotations
 import gc
 import math
 import sys
-from collections.abc import Hashable, Sequence
-from contextlib import suppress
+from collections.abc import Hashable, Iterator, Sequence
+from contextlib import contextmanager, suppress
+from io import StringIO
 from typing import Any
 
 from conclave.actors.local import EventOutcomes, HiddenState, LocalState
@@ -74,10 +75,10 @@ class LiveBehavior(ProgramBehavior):
         self.moves = 0
         """The number of moves that processes have taken, including those that restore a state."""
         self.max_moves = math.inf
-        self._is_watched = [
+        self._is_users_server = [
             self._is_sandboxed(cls) and not cls.__module__.startswith("conclave.") for cls in config.classes
         ]
-        """The sandbox has to see the calls only of the user's own servers."""
+        self._output: StringIO | None = None
         super().__init__(config, may_crash, modules[0])
 
     def renewed(self) -> LiveBehavior:
@@ -103,12 +104,36 @@ class LiveBehavior(ProgramBehavior):
 
     def close(self) -> None:
         """End all processes. A later step brings them back by their histories."""
+        self.end_run()
+        self._expect_finalizers()
+
+    def end_run(self) -> None:
+        """Like ``close``, if no collection comes before the next run. That spares a comparison of the libraries."""
         with ROW_LOCK, capture_output():
             while self._living:
-                _, (_, process) = self._living.popitem()
+                me, (_, process) = self._living.popitem()
+                modules = self.own_modules[me]
+                is_compared = modules.owner is process and modules.has_run
                 process.close()
+                if is_compared:  # the process is in a cycle, so its objects live until a collection
+                    modules.was_observed = False
             if gc.get_count()[0] > _COLLECTION_THRESHOLD:
                 gc.collect(0)  # the libraries are older, and take long to go through
+                self._expect_finalizers()
+
+    def _expect_finalizers(self) -> None:
+        for modules in self.own_modules:
+            modules.was_observed = True
+
+    @contextmanager
+    def stepping(self) -> Iterator[None]:
+        """Prepare once for all the steps in the block. Nothing can be printed in it."""
+        with ROW_LOCK, self.running(), capture_output() as output:
+            try:
+                self._output = output
+                yield
+            finally:
+                self._output = None
 
     def new_process(self, me: int) -> CheckedProcess:
         if issubclass(self.config.classes[me], Program):
@@ -141,15 +166,23 @@ class LiveBehavior(ProgramBehavior):
 
     def step(self, local: LocalState, event: ActorEvent) -> EventOutcomes:
         outcomes = local.steps.get(event)
-        if outcomes is None:
-            with ROW_LOCK, capture_output() as output:
-                outcomes = local.steps[event] = self._execute(local, event, output)
+        if outcomes is not None:
+            return outcomes
+        if self._output is None:
+            with self.stepping():
+                return self.step(local, event)
+
+        self._output.seek(0)
+        self._output.truncate()
+        outcomes = local.steps[event] = self._execute(local, event, self._output)
         return outcomes
 
-    def _take(self, process: CheckedProcess, move: ActorMove) -> bool:
-        if not self._is_watched[process.me]:
-            sys.setprofile(None)
-        return super()._take(process, move)
+    def _is_watched(self, me: int) -> bool:
+        return self._is_users_server[me]
+
+    def _note_state(self, local: LocalState, process: CheckedProcess) -> None:
+        if self.may_crash[local.me]:
+            super()._note_state(local, process)
 
     def _intern_message(self, value: Any, sender: int) -> InternedMessage:
         if type(value) is Segment or type(value) is Datagram:
@@ -171,8 +204,7 @@ class LiveBehavior(ProgramBehavior):
         self._cuts = {}
         after = None
         try:
-            with self.running():
-                outcome = self.take(local, process, _move_for(event), output)
+            outcome = self.take(local, process, _move_for(event), output)
             after = outcome.after
         finally:
             if after is None:

@@ -6,7 +6,7 @@ without the interpreter, the checks of types, and the table of steps. So there i
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from functools import cache
 from typing import TYPE_CHECKING, Any, ClassVar
 
 from conclave.actors.local import EventOutcomes, LocalState
@@ -20,10 +20,13 @@ from conclave.language.network import FIFO
 from conclave.language.timers import bound_timers
 from conclave.programs.constants import LEADER as TIMED_LEADER
 from conclave.programs.constants import LISTENS, SPAN
+from conclave.programs.links import RESET
 from conclave.programs.live.binding import ALARM, LiveSystem, LiveTables
 from conclave.programs.machine.packets import Alarm
 
 _EVENTS = {START: EventKind.START, MESSAGE: EventKind.MESSAGE, TIMEOUT: EventKind.TIMEOUT}
+_STEADY = ("is_up", "is_paused", "_is_active", "_status")
+"""Only faults and their ends change the answers of these methods. Resets and listening ports change the last, too."""
 
 
 class _Links:
@@ -86,6 +89,8 @@ class _DirectSteps(ActorSystem):
         if outcome.after is None:
             raise Disabled
 
+        if outcome.after.machine.listens != local.machine.listens:
+            vars(self)["_status"].cache_clear()
         numbering.number(outcome)
         self.actor[i] = numbering.numbers[outcome.after]
         for _, left in outcome.ticks:
@@ -129,6 +134,9 @@ class _PlainSystem(LiveSystem):
     def _is_due(self, i: int, timer: int) -> bool:
         return bool(self._states[self.actor[i]].timers) and self._left(i, timer) == 0
 
+    def _is_resetting(self, source: int, target: int) -> bool:
+        return RESET in self.tcp.between(source, target)
+
     def _is_up(self, party: int) -> bool:
         if party < self.n:
             return self.alive[party]
@@ -161,16 +169,27 @@ def plain_class(model: LiveSystem) -> type[_PlainSystem]:
 class EventQueue:
     """One state, which its steps change in place. Properties can read ``system`` like any model."""
 
-    def __init__(self, model: LiveSystem, cls: type[_PlainSystem]) -> None:
+    def __init__(self, model: LiveSystem, cls: type[_PlainSystem], urgent: list[Rule]) -> None:
         self.system = object.__new__(cls)
         self._values = vars(self.system)
         self._values.update(vars(model))
+        self._values.update({name: cache(getattr(self.system, name)) for name in _STEADY})
+        self._urgent = urgent
+        self._pending: list[tuple[str, tuple[int, ...]]] | None = None
+        self._loaded: State | None = None
+        """The state that was loaded, until a step changes it."""
 
     def load(self, state: State) -> None:
-        for (name, typ), value in zip(self.system.variables.items(), state, strict=True):
-            self._values[name] = _thawed(typ, value)
-        for name in self.system.networks:
-            self._values[name] = _Links(self.system, name, self._values[name])
+        system = self.system
+        for k, (name, typ) in enumerate(system.variables.items()):
+            if self._loaded is None or self._loaded[k] is not state[k]:
+                value = _thawed(typ, state[k])
+                self._values[name] = _Links(system, name, value) if name in system.networks else value
+
+        self._loaded = state
+        self._pending = None
+        for name in _STEADY:
+            self._values[name].cache_clear()
 
     def dump(self) -> State:
         return tuple(_frozen(self._values[name]) for name in self.system.variables)
@@ -188,35 +207,43 @@ class EventQueue:
         links: _Links = self._values[network]
         return links.between(source, target)
 
-    def pending(self, rules: list[Rule]) -> Iterator[tuple[str, tuple[int, ...]]]:
-        """Yield the urgent steps that may be enabled, each as its rule and its arguments, with the seed 0."""
-        system = self.system
-        for rule in rules:
+    def pending(self) -> list[tuple[str, tuple[int, ...]]]:
+        """Return the urgent steps that may be enabled, each as its rule and its arguments, with the seed 0."""
+        if self._pending is not None:
+            return self._pending
+
+        system: Any = self.system
+        states = system._states
+        actors = system.actor
+        active = [*filter(system._is_active, system.Member)]
+        steps = self._pending = []
+        for rule in self._urgent:
             if rule.network is not None:
                 links = self._values[rule.network]
-                for i in system.Member:
-                    for j in system.Member:
-                        if links.queues[j][i] and system._is_active(i) and system._may_pass(j, i):
-                            yield from ((rule.name, (i, j, message, 0)) for message in links.arriving(j, i))
+                for i in active:
+                    for j, queues in enumerate(links.queues):
+                        if queues[i] and system._may_pass(j, i):
+                            steps += [(rule.name, (i, j, message, 0)) for message in links.arriving(j, i)]
             elif rule.name == "on_start":
-                for i in system.Member:
-                    if not self.local(i).is_running and system._is_active(i):
-                        yield rule.name, (i, 0)
+                steps += [(rule.name, (i, 0)) for i in active if not states[actors[i]].is_running]
             else:
-                for i in system.Member:
-                    if system._is_due(i, ALARM) and system._is_active(i):
-                        yield rule.name, (i, ALARM, 0)
+                left = system.timer + system.party_timer
+                steps += [(rule.name, (i, ALARM, 0)) for i in active if not left[i][ALARM] and states[actors[i]].timers]
+        return steps
 
     def take(self, rule: Rule, values: tuple[Plain, ...]) -> None:
         """Take an urgent step, or a tick if none is pending.
 
         ``Disabled`` or a ``ModelFault`` says only that the step is unusual, and leaves the state half changed.
         """
+        self._pending = self._loaded = None
         if rule.is_node_step and not self.system._is_active(values[0]):
             raise Disabled
         if rule.network is not None:
             target, source, message = values[:3]
             self._values[rule.network].remove(source, target, message)
+            if message == RESET:
+                self._values["_status"].cache_clear()
         assert rule.function is not None
         rule.function(self.system, *values)
 

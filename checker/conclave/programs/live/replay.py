@@ -89,7 +89,8 @@ class Replayer:
             fresh = rebind(self.model, behavior)
             with suppress(Retuned):  # the libraries have imported a module
                 run = LiveRun(Rules(fresh), (), is_interpreted=True)
-                trace = _followed(run, found.choices)
+                with live_behavior(fresh).stepping():
+                    trace = _followed(run, found.choices)
                 attempts += 1
                 if trace is not None:
                     yield run, trace

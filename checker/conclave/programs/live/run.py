@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from bisect import bisect_left
 from collections.abc import Iterator, Sequence
+from functools import cache
 from itertools import starmap
 from typing import Any, NamedTuple
 
@@ -21,11 +22,10 @@ from conclave.programs.live.events import EventQueue, plain_class
 from conclave.runs.interpreter import Interpreter, StepOutcome
 from conclave.runs.refutation import is_in_scope
 from conclave.runs.replay import rule_signature
+from conclave.specs.election import uniqueness, validity
 
 _RECEIVER, _SOURCE, _MESSAGE = range(3)
 """Places among the arguments of a rule on messages."""
-_OF_LEADERS = ("uniqueness",)
-"""The properties that depend only on who is alive, who leads, and in which term."""
 
 Leadership = tuple[tuple[int, int] | None, ...]
 """For each node that is alive, the number of its leader plus 1 (or 0), and its term."""
@@ -58,13 +58,15 @@ class Rules:
         self.optional = [rule for rule in model.rules if rule is not self.tick and rule not in self.urgent]
         """Faults, and the steps that end them."""
         self.regular = {rule.name for rule in (self.tick, *self.urgent)}
-        self._steps: dict[tuple[str, tuple[Plain, ...]], Step] = {}
+        self.step = cache(self._new_step)
 
-    def step(self, rule: str, values: tuple[Plain, ...]) -> Step:
-        if (rule, values) not in self._steps:
-            pairs = zip(self.signatures[rule], values, strict=True)
-            self._steps[rule, values] = Step(rule, tuple(Argument(name, typ, value) for (name, typ), value in pairs))
-        return self._steps[rule, values]
+    def is_of_leaders(self, prop: Property) -> bool:
+        """Return whether a property depends only on who is alive, who leads, and in which term."""
+        return prop.function is uniqueness or (prop.function is validity and not self.model._constants.has_rightful)
+
+    def _new_step(self, rule: str, values: tuple[Plain, ...]) -> Step:
+        pairs = zip(self.signatures[rule], values, strict=True)
+        return Step(rule, tuple(Argument(name, typ, value) for (name, typ), value in pairs))
 
 
 class Gap(NamedTuple):
@@ -83,7 +85,7 @@ class LiveRun:
 
     def __init__(self, rules: Rules, properties: Sequence[Property], is_interpreted: bool = False) -> None:
         self.rules = rules
-        self.queue = EventQueue(rules.model, rules.plain_class)
+        self.queue = EventQueue(rules.model, rules.plain_class, rules.urgent)
         self.steps: list[Step] = []
         self.choices: list[Choice] = []
         self.last_outcome: StepOutcome | None = None
@@ -100,10 +102,11 @@ class LiveRun:
 
         self._properties = properties
         self._invariants = [prop for prop in properties if prop.scope is Scope.ALWAYS]
+        self._other_invariants = [prop for prop in self._invariants if not rules.is_of_leaders(prop)]
         self._is_interpreted = is_interpreted
         self._leaderless_since: int | None = None
         self._load(rules.initial)
-        self._check_invariants(follows_fault=True)
+        self._check_invariants(_leadership(self.queue.system), follows_fault=True)
 
     def _load(self, state: State) -> None:
         self.queue.load(state)
@@ -128,7 +131,7 @@ class LiveRun:
 
     def urgent_steps(self) -> Iterator[Step]:
         """Yield the starts, arrivals and timeouts that may be enabled. Time passes only if none is."""
-        return starmap(self.rules.step, list(self.queue.pending(self.rules.urgent)))
+        return starmap(self.rules.step, self.queue.pending())
 
     def steps_of(self, rule: Rule) -> list[Step]:
         return list(self.rules.interpreter.steps(self.state, [rule]))
@@ -185,14 +188,26 @@ class LiveRun:
         if self.is_over:
             self.violations[NO_MODEL_ERROR.name] = len(self.steps)
         else:
-            self._check_invariants(follows_fault=step.rule not in self.rules.regular)
+            self._check_invariants(self._leadership_after(choice), follows_fault=step.rule not in self.rules.regular)
         return True
+
+    def _leadership_after(self, choice: Choice) -> Leadership:
+        """The step of a process changes no view but its own."""
+        system = self.queue.system
+        if choice.rule not in self.rules.regular or choice.rule == self.rules.tick.name or not self.leadership:
+            return _leadership(system)
+        i = choice.values[0]
+        if i >= len(self.leadership):
+            return self.leadership
+        local = self.queue.local(i)
+        view = 0 if local.leader is None else local.leader + 1, local.term
+        return *self.leadership[:i], view, *self.leadership[i + 1 :]
 
     def _take_directly(self, step: Step) -> bool:
         rule = self.rules.by_name[step.rule]
         if self._is_interpreted or step.rule not in self.rules.regular:
             return False
-        if rule is self.rules.tick and any(self.queue.pending(self.rules.urgent)):
+        if rule is self.rules.tick and self.queue.pending():
             return False
 
         values = tuple([argument.value for argument in step.arguments])
@@ -240,15 +255,15 @@ class LiveRun:
             return link
         return sorted(link, key=lambda number: repr(model._tables.numbering.messages[number].value))
 
-    def _check_invariants(self, follows_fault: bool) -> None:
+    def _check_invariants(self, leadership: Leadership, follows_fault: bool) -> None:
         before = self.leadership
-        self.leadership = _leadership(self.queue.system)
+        self.leadership = leadership
         is_unchanged = bool(before) and self.leadership == before
         if follows_fault or not is_unchanged:
             self._note_leaders(follows_fault)
 
-        for prop in self._invariants:
-            if not (is_unchanged and prop.name in _OF_LEADERS) and not self._holds(prop):
+        for prop in self._other_invariants if is_unchanged else self._invariants:
+            if not self._holds(prop):
                 self.violations.setdefault(prop.name, len(self.steps))
 
     def _note_leaders(self, follows_fault: bool) -> None:

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import gc
+import math
 import time
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import suppress
@@ -42,8 +43,9 @@ _STATES_PER_MODEL = 20_000
 """The tables of a model keep every state. After so many, the runs go on with a new model."""
 _FIRST_RUN = 60
 """The steps of the first run, for which the programs share one import of their libraries."""
-_RANDOM_SHARE = 1 / 3
-"""Beside a sweep, random runs get this share of the steps: they combine faults, and vary the order of events."""
+_EVEN_STEPS = 500
+"""Beside a sweep, random runs combine faults and vary the order of events. They get as many steps as the sweep when
+that has taken so many, and from there on their steps grow with the square root of the sweep's."""
 
 
 @dataclass
@@ -137,7 +139,7 @@ class LiveSimulation:
         for drive in self._sweep.runs():
             yield from self._to_its_end(drive)
             before = self.tally.steps
-            if drawn < _RANDOM_SHARE * before and possible_faults(self._rules):
+            if drawn < math.sqrt(_EVEN_STEPS * (before - drawn)) and possible_faults(self._rules):
                 yield from self._short_runs(1)
                 drawn += self.tally.steps - before
         self.tally = replace(self.tally, swept=self._sweep.coverage(), is_swept=True)
@@ -182,7 +184,8 @@ class LiveSimulation:
             run = None
             try:
                 run = self._current = self._new_run()
-                drive(run)
+                with live_behavior(run.rules.model).stepping():
+                    drive(run)
                 return run
             except Retuned:
                 run = None
@@ -194,7 +197,7 @@ class LiveSimulation:
     def _new_run(self) -> LiveRun:
         model = self._rules.model
         behavior = live_behavior(model)
-        behavior.close()
+        behavior.end_run()
         if len(behavior.states) > _STATES_PER_MODEL:
             self._rules = Rules(rebind(model, behavior.restarted()))
             gc.collect()

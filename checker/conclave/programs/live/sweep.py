@@ -13,6 +13,7 @@ from conclave.programs.live.behavior import DEVIATION, SEEDS
 from conclave.programs.live.places import CHOICE, WITHIN_STEPS, Place, Survey, with_seed
 from conclave.programs.live.run import LiveRun
 from conclave.programs.live.swarm import idle, is_recovery, seeded
+from conclave.programs.process import GARBAGE_SAMPLING
 from conclave.programs.world import World
 from conclave.runs.scope_text import has_budget
 
@@ -168,7 +169,9 @@ class Sweep:
     def _endure(self, run: LiveRun, place: Place, duration: int, leaders: set[int]) -> None:
         if duration == _UNTIL_SUCCESSOR:
             if place.strikes_leader or not leaders:
-                self._wait(run, 3 * self._longest(), _SURVEY_STEPS, lambda: set(run.leaders()) - leaders)
+                # A successor that polls takes many steps. One place is enough to show that a lease can run out.
+                steps = _WAITING_STEPS if len(self._struck[place.fault]) == 1 else _SURVEY_STEPS
+                self._wait(run, 3 * self._longest(), steps, lambda: set(run.leaders()) - leaders)
         elif duration and not self._wait(run, duration // self._world.tick + 1, _WAITING_STEPS):
             self._too_long[place.fault] = duration
 
@@ -208,7 +211,7 @@ class Sweep:
 def _take_urgent(run: LiveRun, first: int) -> bool:
     length = len(run.steps)
     is_plain = length < first + _PLAIN_STEPS
-    return any(run.take(step if is_plain else seeded(step, length)) for step in run.urgent_steps())
+    return any(run.take(step if is_plain else seeded(step, length * GARBAGE_SAMPLING)) for step in run.urgent_steps())
 
 
 def _is_quiescent(run: LiveRun) -> bool:

@@ -12,7 +12,7 @@ from functools import cache
 from itertools import takewhile
 from pathlib import Path
 from types import BuiltinFunctionType, FrameType, ModuleType
-from typing import NoReturn
+from typing import Any, NoReturn
 
 import conclave
 from conclave.actors.import_draws import is_stdlib
@@ -112,24 +112,22 @@ class CompiledPackages:
         self.switch_on()
         return module
 
-    @contextmanager
-    def guarding(self, machine: Machine) -> Iterator[None]:
-        """Run a step, or a property, of a process."""
+    def begin_guarding(self) -> tuple[Any, bool]:
+        """Called before a step, or a property, of a process. Return what ``end_guarding`` has to restore."""
+        before = kernel.Guard.listener, sys.dont_write_bytecode
         # A debugger reads and writes on the program's thread.
-        is_debugged = sys.gettrace() is not None and ("bdb" in sys.modules or "pydevd" in sys.modules)
-        before = kernel.Guard.listener
-        self._is_wanted = not is_debugged
-        writes_bytecode = not sys.dont_write_bytecode
-        try:
-            self.switch_on()
-            yield
-        finally:
-            self._is_wanted = before is not None
-            sys.dont_write_bytecode = not writes_bytecode
-            if self.imported:
-                machine.world.assumptions.update(f"the compiled package {name} only computes" for name in self.imported)
-                if guard := kernel.guard():
-                    guard.listen(before)
+        self._is_wanted = sys.gettrace() is None or not ("bdb" in sys.modules or "pydevd" in sys.modules)
+        self.switch_on()
+        return before
+
+    def end_guarding(self, machine: Machine, before: tuple[Any, bool]) -> None:
+        listener = before[0]
+        self._is_wanted = listener is not None
+        if self.imported:
+            sys.dont_write_bytecode = before[1]
+            if guard := kernel.guard():
+                guard.listen(listener)
+            machine.world.assumptions.update(f"the compiled package {name} only computes" for name in self.imported)
 
     def switch_on(self) -> None:
         """Guard the rest of the step. Until a compiled package is imported, that is not needed, and costs nothing."""

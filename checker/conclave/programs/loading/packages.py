@@ -31,6 +31,17 @@ def installed_version(package: str, directories: tuple[str, ...]) -> str | None:
         return next((distribution.version for distribution in found), None)
 
 
+@cache
+def _entry_points(directories: tuple[str, ...], group: str) -> tuple[tuple[str, str, str], ...]:
+    """Return the name and the value of each entry point, and the path of its distribution."""
+    with kernel.guarded(None):
+        first: dict[str, Any] = {}
+        for found in importlib.metadata.distributions(path=list(directories)):
+            first.setdefault(found._normalized_name, found)  # type: ignore[attr-defined]
+        points = (point for one in first.values() for point in one.entry_points.select(group=group))
+        return tuple((point.name, point.value, str(point.dist._path)) for point in points)
+
+
 def _adjust_metadata(metadata: Any) -> None:
     """Nothing is installed during a check, so the checker searches once, and no process keeps a cache of that."""
 
@@ -40,6 +51,19 @@ def _adjust_metadata(metadata: Any) -> None:
     def version(distribution_name: str) -> Any:
         return installed_version(distribution_name, tuple(metadata.sys.path)) or exact_version(distribution_name)
 
+    def entry_points(**wanted: Any) -> Any:
+        group = wanted.get("group")
+        finders = [finder for finder in metadata.sys.meta_path if hasattr(finder, "find_distributions")]
+        if type(group) is not str or len(finders) > 1:  # the program has distributions of its own making
+            return exact_entry_points(**wanted)
+        points = [
+            metadata.EntryPoint(name, value, group)._for(metadata.Distribution.at(path))
+            for name, value, path in _entry_points(tuple(metadata.sys.path), group)
+        ]
+        return metadata.EntryPoints(points).select(**wanted)
+
+    exact_entry_points = metadata.entry_points
+    metadata.entry_points = entry_points
     exact_version = metadata.version
     metadata.version = version
     metadata.FastPath.search = search

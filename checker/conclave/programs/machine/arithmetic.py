@@ -8,7 +8,8 @@ from __future__ import annotations
 
 import ast
 import calendar
-from typing import Any, NamedTuple
+from dataclasses import dataclass
+from typing import Any
 
 from conclave.actors.rewriting import HIDDEN
 from conclave.programs.compared import NEVER, UNITS, Site
@@ -24,9 +25,11 @@ _DAY = 86_400
 _UPTIME_AHEAD = 1800
 """Seconds. A number that is further ahead of the monotonic clock belongs to another process, or is no time."""
 _MAX_NUMBER = 1e30
+_SEQUENCES = (str, bytes, tuple, list)
 
 
-class _Quantity(NamedTuple):
+@dataclass(slots=True)
+class _Quantity:
     """unit: its count in a second, if known. ahead: for a timestamp, the seconds from now to it."""
 
     value: float
@@ -95,6 +98,8 @@ def _note_comparison(machine: Machine, site: Site, left: _Quantity, right: _Quan
     machine.last_age = None
     if left.ahead is not None or right.ahead is not None:
         return  # such as the 0 that stands for "never"
+    if age is None and not (left.unit or right.unit or world.follows_gaps):
+        return
 
     for one, other in ((left, right), (right, left)):
         # An age of 0 is the same in any unit. A float keeps a timestamp only to a microsecond.
@@ -107,7 +112,11 @@ def _note_comparison(machine: Machine, site: Site, left: _Quantity, right: _Quan
 
 def _quantity(value: Any, machine: Machine) -> _Quantity | None:
     cls = type(value)
-    if issubclass(cls, int | float):
+    if cls is int or cls is float:
+        return _number(value, machine) if abs(value) < _MAX_NUMBER else None
+    if cls in _SEQUENCES:
+        return None
+    if issubclass(cls, (int, float)):
         number = int.__int__(value) if issubclass(cls, int) else float.__float__(value)
         return _number(number, machine) if abs(number) < _MAX_NUMBER else None
 

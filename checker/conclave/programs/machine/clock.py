@@ -338,9 +338,11 @@ def _read(epoch: int) -> Any:
     note_reading(machine)
 
     is_own = _is_read_by_user()
-    reading: Any = Instant(epoch, machine.now * NANOSECONDS, machine.now)
+    reading: Any
     if machine.world.is_absolute:
         reading = _watched(epoch + _elapsed(machine, epoch, is_own) / 1e9, is_own)
+    else:
+        reading = Instant(epoch, machine.now * NANOSECONDS, machine.now)
     if is_own and machine.running is not None and not machine.is_quiet:
         machine.last_reading = reading
     return reading

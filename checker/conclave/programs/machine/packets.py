@@ -11,6 +11,7 @@ class Alarm(Enum):
     """Names the timer of a process's earliest deadline."""
 
     wait = 0
+    __hash__ = object.__hash__  # that of Enum is written in Python, and each step needs it several times
 
 
 @dataclass(frozen=True)

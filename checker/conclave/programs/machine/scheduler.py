@@ -48,7 +48,7 @@ class Impure(StepAborted):
     """A library uses the machine while it is imported, so that each process has to import it for itself."""
 
 
-@dataclass
+@dataclass(slots=True)
 class Spin:
     """What a thread has done since it last waited, by which ``spinning.py`` recognizes a busy loop. It is no state.
 
@@ -174,7 +174,7 @@ class Machine:
 
     def _switch_threads(self) -> None:
         for _ in range(_MAX_SWITCHES):
-            ready = [thread for thread in self.threads if _is_ready(thread)]
+            ready = [*filter(_is_ready, self.threads)]
             if self.is_halted or not (ready or self.caught):
                 return
             if not ready and _BUSY_FINALIZERS in self.world.features:
@@ -184,7 +184,7 @@ class Machine:
                 self._drop_tracebacks()
                 continue
 
-            thread = self.running = ready[self.process.schedule(len(ready))]
+            thread = self.running = ready[self.process.schedule(len(ready)) if len(ready) > 1 else 0]
             # When the thread ends, control goes to its parent.
             thread.greenlet.parent = self._scheduler
             sys.set_asyncgen_hooks(*thread.generator_hooks)
