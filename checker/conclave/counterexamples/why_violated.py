@@ -44,11 +44,6 @@ def explain_violation(
         return "", trace
 
     counterfactual = Counterfactual(trace, prop, model, cache)
-    if counterfactual.is_invariant and isinstance(prop, Property):
-        own = subject_of(trace.model).explain_invariant(trace, prop)
-        if own is not None:
-            return own, trace
-
     causes = CausalGraph(trace) if len(trace) <= MAX_ANALYZED_STEPS else None
     critical: dict[int, list[StatePath]] = {}
     if causes and isinstance(prop, Property):

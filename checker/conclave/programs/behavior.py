@@ -16,6 +16,7 @@ from collections.abc import Callable, Hashable, Iterator, Sequence
 from contextlib import AbstractContextManager
 from copy import deepcopy
 from dataclasses import replace
+from functools import partial
 from random import Random
 from types import ModuleType
 from typing import Any
@@ -353,14 +354,14 @@ def _search_path(programs: Sequence[type[Program]]) -> list[str]:
 
 
 def _mistakes(cls: type[Program]) -> Iterator[ModelMistake]:
-    place = class_position(cls)
+    place = partial(class_position, cls)  # that parses the file
     file = getattr(sys.modules.get(cls.__module__), "__file__", None)
     if file is None or "<locals>" in cls.__qualname__:
-        yield ModelMistake(f"no process can import {cls.__name__}", "define it at the top level of a file", place)
+        yield ModelMistake(f"no process can import {cls.__name__}", "define it at the top level of a file", place())
     elif (cls.script is None) == (cls.main is Program.main):
         has = "neither a script nor" if cls.script is None else "both a script and"
         problem = f"{cls.__name__} has {has} a main"
-        yield ModelMistake(problem, 'write either script = "node.py" or def main(self)', place)
+        yield ModelMistake(problem, 'write either script = "node.py" or def main(self)', place())
     elif cls.script is not None and not isinstance(cls.script, property):
         yield from script_mistakes(cls, cls.script)
 

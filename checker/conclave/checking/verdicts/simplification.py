@@ -13,11 +13,10 @@ from functools import partial
 from conclave.base.deadline import Deadline, GaveUp, check_deadlines, interruptible
 from conclave.base.errors import ConclaveError
 from conclave.counterexamples.reordering import reorder_trace
-from conclave.counterexamples.why_violated import explain_violation
 from conclave.language.data.sizes import resized, size_overrides
 from conclave.language.formulas.formula import Formula, is_ctl
 from conclave.language.model import Model, State
-from conclave.language.properties import Property, TemporalProperty
+from conclave.language.properties import Property, Scope, TemporalProperty
 from conclave.liveness.resolve import resolve_atoms
 from conclave.runs.absolute_counters import with_absolute_counters
 from conclave.runs.interpreter import StepOutcome
@@ -119,6 +118,13 @@ def _add_explanation(
         model = resized(model, size_overrides(verdict.trace.model))
         cache = {}
     check_deadlines()
+    if isinstance(target, Property) and target.scope is Scope.ALWAYS and verdict.trace.fault is None:
+        own = subject_of(verdict.trace.model).explain_invariant(verdict.trace, target)
+        if own is not None:
+            return replace(verdict, why=own)
+
+    from conclave.counterexamples.why_violated import explain_violation
+
     explanation, trace = explain_violation(verdict.trace, target, model, cache)
     return replace(verdict, why=explanation, trace=trace)
 
@@ -134,7 +140,7 @@ def _reorder_safety(verdict: Verdict, trace: Trace, prop: Property) -> Verdict:
 
 def _reorder_lasso(verdict: Verdict, trace: Trace, prop: TemporalProperty, formula: Formula) -> Verdict:
     """Reorder a lasso and rewrite its reason, which refers to steps by number."""
-    from conclave.checking.verdicts.temporal import describe_violation  # only a lasso needs NumPy
+    from conclave.checking.verdicts.temporal import describe_violation  # it imports NumPy
 
     if is_ctl(formula) or trace.loop_start is None:
         return verdict

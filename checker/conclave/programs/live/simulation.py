@@ -43,9 +43,9 @@ _STATES_PER_MODEL = 20_000
 """The tables of a model keep every state. After so many, the runs go on with a new model."""
 _FIRST_RUN = 60
 """The steps of the first run, for which the programs share one import of their libraries."""
-_EVEN_STEPS = 500
-"""Beside a sweep, random runs combine faults and vary the order of events. They get as many steps as the sweep when
-that has taken so many, and from there on their steps grow with the square root of the sweep's."""
+_SMALL_SWEEP = 2000
+"""Beside a sweep of up to so many steps, random runs get half as many: they combine faults, and vary the order of
+events. Beyond that, their steps grow with the square root, so that a large sweep ends soon."""
 
 
 @dataclass
@@ -139,7 +139,8 @@ class LiveSimulation:
         for drive in self._sweep.runs():
             yield from self._to_its_end(drive)
             before = self.tally.steps
-            if drawn < math.sqrt(_EVEN_STEPS * (before - drawn)) and possible_faults(self._rules):
+            swept = before - drawn
+            if 2 * drawn < min(swept, math.sqrt(_SMALL_SWEEP * swept)) and possible_faults(self._rules):
                 yield from self._short_runs(1)
                 drawn += self.tally.steps - before
         self.tally = replace(self.tally, swept=self._sweep.coverage(), is_swept=True)

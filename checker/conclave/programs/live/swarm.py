@@ -6,6 +6,7 @@ With fixed weights, all runs are alike: a fault is spent early and ends soon. (A
 
 from __future__ import annotations
 
+from collections import defaultdict
 from collections.abc import Callable
 from dataclasses import dataclass
 from random import Random
@@ -114,7 +115,9 @@ class Swarm:
 
         self._levels = random.choice((_PRIORITIES, _PRIORITIES, (1,)))
         """The priorities to draw from. Only processes of equal priority are likely to race for long."""
-        self._priorities = [random.choice(self._levels) for _ in run.rules.model.Member]
+        self._has_slow_links = len(self._levels) > 1 and random.random() < 0.5
+        """Whether each link has a priority of its own. Receivers then disagree on who was first, and votes split."""
+        self._priorities = defaultdict[tuple[int, ...], int](lambda: random.choice(self._levels))
         self._unusual = random.choice((0.0, 0.2, 1.0, 1.0))
         """The probability that a step makes its choices at random, and does not take the first options."""
         self._burst = random.choice((0.0, 0.0, 0.9))
@@ -135,6 +138,7 @@ class Swarm:
         self._recoveries: dict[str, int] = {}
         """For each rule that ends a fault, the tick from which it is taken."""
         self._last_process: int | None = None
+        self._last_senders: list[int] = []
         self._last_event = 0
         """The last step that was a fault or its end."""
 
@@ -205,6 +209,7 @@ class Swarm:
             place = rule.subject
             exposed = {step.arguments[place].value for step in steps}  # a store, for one, is never paused
             victims = [i for i in (self._last_process, *self._run.leaders()) if i in exposed]
+            victims = victims or self._last_senders  # the store that has just granted something
             victim = self._random.choice(victims) if victims else None
             steps.sort(key=lambda step: step.arguments[place].value != victim)
         return any(self._run.take(step) for step in steps)
@@ -251,15 +256,24 @@ class Swarm:
         random = self._random
         steps = list(self._run.urgent_steps())
         while steps:
-            weights = [self._priorities[step.arguments[0].value] for step in steps]
-            [index] = random.choices(range(len(steps)), weights)
+            index = 0
+            if len(steps) > 1:
+                [index] = random.choices(range(len(steps)), [self._priorities[self._lane(step)] for step in steps])
             step = self._seeded(steps.pop(index))
             if self._take_with_crash(step) or self._run.take(step):
-                self._last_process = step.arguments[0].value
+                self._last_process, *self._last_senders = self._ends(step)
                 if random.random() * self._span < 3:  # a few times in each span
-                    self._priorities[step.arguments[0].value] = random.choice(self._levels)
+                    self._priorities[self._lane(step)] = random.choice(self._levels)
                 return True
         return False
+
+    def _ends(self, step: Step) -> tuple[int, ...]:
+        """Return the process that takes a step, and the sender of its message, if any."""
+        count = 1 if self._run.rules.by_name[step.rule].network is None else 2
+        return tuple([argument.value for argument in step.arguments[:count]])
+
+    def _lane(self, step: Step) -> tuple[int, ...]:
+        return self._ends(step) if self._has_slow_links else (step.arguments[0].value,)
 
     def _seeded(self, step: Step) -> Step:
         if self._random.random() >= self._unusual:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import weakref
 from collections import defaultdict
 from collections.abc import Sequence
 from contextlib import suppress
@@ -149,6 +150,17 @@ class Standings:
 
 
 def moments_of(trace: Trace) -> list[Moment]:
+    """The explanation of a run and its timeline both read these, so they are kept while the trace lives."""
+    if id(trace) not in _moments:
+        _moments[id(trace)] = _new_moments(trace)
+        weakref.finalize(trace, _moments.pop, id(trace))
+    return _moments[id(trace)]
+
+
+_moments: dict[int, list[Moment]] = {}
+
+
+def _new_moments(trace: Trace) -> list[Moment]:
     model = system_of(trace)
     standings = Standings(model)
     present = standings.in_state(trace.initial)
