@@ -182,6 +182,7 @@ def _places(code: CodeType) -> dict[int, tuple[int, frozenset[str]]]:
 def _live_variables(instructions: list[Any], handlers: list[Any]) -> dict[int, set[str]]:
     """Return for each offset the variables that some path from there reads before it writes them."""
     live: dict[int, set[str]] = {op.offset: set() for op in instructions}
+    handler_at = {offset: entry.target for entry in handlers for offset in range(entry.start, entry.end, 2)}
     steps = []
     for op, following in zip(instructions, [*instructions[1:], None], strict=True):
         names = []
@@ -194,15 +195,16 @@ def _live_variables(instructions: list[Any], handlers: list[Any]) -> dict[int, s
             onward.append(following.offset)
         if op.opcode in dis.hasjrel:
             onward.append(op.argval)
-        raising = [entry.target for entry in handlers if entry.start <= op.offset < entry.end]
-        steps.append((op.offset, written, names[len(written) :], onward, raising))
+        steps.append((op.offset, written, names[len(written) :], onward, handler_at.get(op.offset)))
 
     # The sets only grow, so the fixed point is reached when their total size stays.
     size = 0
     while True:
-        for offset, written, read, onward, raising in reversed(steps):
-            later = set[str]().union(*(live[k] for k in onward)).difference(written)
-            live[offset].update(later, read, *(live[k] for k in raising))
+        for offset, written, read, onward, handler in reversed(steps):
+            known = live[offset]
+            known.update(read, () if handler is None else live[handler])
+            for k in onward:
+                known |= live[k].difference(written) if written else live[k]
         new_size = sum(map(len, live.values()))
         if new_size == size:
             return live

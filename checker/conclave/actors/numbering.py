@@ -19,6 +19,8 @@ _WARM_UP_RUNS = 200
 _STABLE_RUNS = 15
 _WARM_UP_WORK = 300_000
 """Limits of the random warm-up: total runs, consecutive runs that find nothing new, and work."""
+_FAULTY_WORK = 500_000
+"""Up to this work, the warm-up has all faults. For each need that it misses, the search is compiled and begun again."""
 
 MAX_DEPTH = 100
 MAX_STATES = 30_000
@@ -150,6 +152,8 @@ class Numbering:
 
         for _ in range(_WARM_UP_RUNS):
             walk = self.behavior.random_walk(self.initial, random)
+            if self.behavior.work < _FAULTY_WORK:
+                walk.allow_all_faults()
             before = (len(self.numbers), self._needs, longest)
             for local, outcome in walk.steps():
                 check_deadlines()

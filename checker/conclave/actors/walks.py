@@ -59,6 +59,9 @@ class ActorWalk:
             if outcome.after is None or not self._apply(outcome.after, outcome):
                 return
 
+    def allow_all_faults(self) -> None:
+        """Add the faults that are costly to follow, if there are any."""
+
     def _with_environment(self, local: LocalState, event: ActorEvent) -> ActorEvent | None:
         """Add the time and the failure detector to an event. Return None if the run has reached its horizon."""
         now = self._behavior.time_at(local, self._ticks.get((local.me, Clock.clock), 0))

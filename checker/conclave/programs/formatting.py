@@ -113,12 +113,13 @@ def format_bytes(data: bytes) -> str:
 
 def format_program(process: ProgramProcess) -> dict[str, str]:
     """Return by name the variables and files of a program, and the line at which each thread or task waits."""
-    parts = dict(flatten("", process.variables(), 2, {id(process.actor)}, process.is_own))
+    stacks = process.stacks()  # it walks through all objects
+    parts = dict(flatten("", process.variables(stacks=stacks), 2, {id(process.actor)}, process.is_own))
     if process.actor is not None:
         parts |= election_parts(process.actor)
 
     places = defaultdict[str, list[str]](list)
-    for name, position in process.waits():
+    for name, position in process.waits(stacks):
         source = textwrap.shorten(linecache.getline(position.file, position.line).partition("  #")[0], 60)
         places[f"{name} waits at"].append(f"{os.path.basename(position.file)}:{position.line} `{source}`")
     parts |= {name: " and ".join(sorted(lines)) for name, lines in places.items()}

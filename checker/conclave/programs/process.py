@@ -65,6 +65,7 @@ _FINALIZING = "runs its last finalizers"
 """A trait of a process."""
 
 
+Stacks = list[list[FrameType]]
 Remains = tuple[Any, Any, Any]
 """What survives a crash: the files, the counts that keep random ids fresh, and the ports in TIME_WAIT."""
 
@@ -672,12 +673,12 @@ class ProgramProcess(VirtualProcess):
 
         return [task.get_coro() for task in known_tasks(self.modules) if type(task.get_coro()) is CoroutineType]
 
-    def stacks(self) -> list[list[FrameType]]:
+    def stacks(self) -> Stacks:
         """Return the user's frames of each waiting thread and task, the innermost first."""
         own = ([frame for frame in stack if is_users(frame.f_code.co_filename)] for stack in self.whole_stacks())
         return [stack for stack in own if stack]
 
-    def whole_stacks(self) -> list[list[FrameType]]:
+    def whole_stacks(self) -> Stacks:
         stacks = [frames_of(thread.greenlet.gr_frame) for thread in self.machine.threads]
 
         # A suspended coroutine has no callers. Its stack is the chain of awaits, from one that nothing awaits.
@@ -690,18 +691,18 @@ class ProgramProcess(VirtualProcess):
                 link = link.cr_await
         return stacks
 
-    def waits(self) -> list[tuple[str, Position]]:
+    def waits(self, stacks: Stacks | None = None) -> list[tuple[str, Position]]:
         """Return the name and the line of each thread and task that waits in the user's code."""
-        places = ((stack[-1].f_code.co_name, position_in(stack)) for stack in self.stacks())
+        places = ((stack[-1].f_code.co_name, position_in(stack)) for stack in stacks or self.stacks())
         return [(name.replace("<module>", "main"), position) for name, position in places if position]
 
-    def variables(self, with_callables: bool = False) -> dict[str, Any]:
+    def variables(self, with_callables: bool = False, stacks: Stacks | None = None) -> dict[str, Any]:
         """Return the attributes of the program, the globals of the user's modules, and the locals of waiting calls."""
         scopes = [("", vars(self.actor) if self.actor else {})]
         for module in filter(self._is_own_namespace, self.modules.loaded.values()):
             if is_users(vars(module).get("__file__", "<")) and module.__file__ != self._file:
                 scopes.append(("" if vars(module) is self.globals else f"{module.__name__}.", vars(module)))
-        for stack in self.stacks():
+        for stack in stacks or self.stacks():
             scopes += [(f"{frame.f_code.co_name}.", live_variables(frame)) for frame in stack[::-1]]
 
         variables: dict[str, Any] = {}

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
+from itertools import permutations
 from random import Random
 
 from conclave.actors.local import Behavior, LocalState, MoveOutcome
@@ -11,7 +12,10 @@ from conclave.actors.walks import ActorWalk
 from conclave.language.party import party_argument
 from conclave.programs.config import ProgramConfig
 from conclave.programs.machine.packets import Alarm, FileCall, FileResult, Reset, Segment
+from conclave.programs.program import Program, SharedDirectory
 
+_OF_LINKS = ("partitions", "broken_links", "cut_links")
+_PROBABILITY = 0.1
 _STOPWATCH = object()
 """Stands among the timers of a process for the time since its last step."""
 
@@ -28,12 +32,50 @@ class ProgramWalk(ActorWalk):
             limits = (party_argument(party, fault, config.as_model) for party in config.parties.values())
             self._budgets[f"party {fault}"] = int(any(limits))
 
+        self._networked = [i for i, cls in enumerate(config.classes) if cls is not SharedDirectory]
+        self._loses_segments = False
+        self._broken: set[tuple[int, int]] = set()
+
+    def allow_all_faults(self) -> None:
+        config = self._config
+        assert isinstance(config, ProgramConfig)
+        self._budgets |= {name: config.values[name] for name in _OF_LINKS}
+        self._budgets["preemptions"] = config.setting("preemptions")
+        self._loses_segments = "tcp" in config.world.features
+
+    def _fault(self) -> tuple[int, ActorEvent] | None:
+        """Links fail at most once, and do not heal before the run ends."""
+        for fault in _OF_LINKS:
+            if len(self._networked) > 1 and not self._broken and self._try_fault(fault, _PROBABILITY):
+                i, j = self._random.sample(self._networked, 2)
+                around = {link for link in permutations(self._networked, 2) if i in link}
+                self._broken = around if fault == "partitions" else {(i, j)}
+        for link in self._broken:
+            self._links.pop(link, None)
+        return super()._fault()
+
+    def _environment(self, me: int) -> int:
+        """Return the bits that ``machine/peers.py`` reads."""
+        upper = self._config.size
+        bits = 0
+        for peer in self._states:
+            if (me, peer.me) in self._broken or (peer.me, me) in self._broken:
+                bits |= 1 << upper + peer.me
+            elif not peer.machine.listens and peer.me != me:
+                bits |= 1 << peer.me
+
+        if issubclass(self._config.classes[me], Program):
+            if self._loses_segments and self._try_fault("losses", _PROBABILITY):
+                bits |= 1 << me
+            if self._try_fault("preemptions", _PROBABILITY):
+                bits |= 1 << upper + me
+        return bits
+
     def _with_environment(self, local: LocalState, event: ActorEvent) -> ActorEvent | None:
         now = local.machine.span - self._ticks[local.me, _STOPWATCH]
         if self._has_absolute_time(local.me) and now == local.machine.span:
             return None
-        closed = (peer.me for peer in self._states if not peer.machine.listens and peer.me != local.me)
-        return event._replace(unreachable=sum(1 << j for j in closed), now=now)
+        return event._replace(unreachable=self._environment(local.me), now=now)
 
     def _ticks_to_skip(self) -> int:
         """Programs may wait for hundreds of ticks."""

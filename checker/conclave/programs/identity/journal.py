@@ -12,8 +12,8 @@ from collections import OrderedDict, deque
 from collections.abc import Iterable, Iterator
 from contextlib import suppress
 from functools import cache
-from itertools import chain
-from operator import attrgetter, is_
+from itertools import chain, compress
+from operator import is_
 from types import CellType, GeneratorType
 from typing import Any, NamedTuple
 
@@ -23,12 +23,12 @@ from conclave.actors.snapshot import layout
 from conclave.programs.identity.fingerprint import PLAIN, is_host_class, is_resource, reader_of
 
 _SEQUENCES = (list, deque, bytearray)
-_CHUNK = 100
+_CHUNK = 250
 
 _HAS_VERSIONS = sys.version_info < (3, 13)
 """Whether each change of a dict gives it a new version (PEP 509). Later Pythons can change attributes without that."""
+_POINTER = ctypes.sizeof(ctypes.c_void_p)
 _VERSION_OFFSET = object.__basicsize__ + ctypes.sizeof(ctypes.c_ssize_t)
-_VALUE = attrgetter("value")
 
 
 class Change(NamedTuple):
@@ -63,19 +63,19 @@ class _Chunk:
         keys = (dict.keys(one) for one in dicts if "__builtins__" not in one)
         self._dicts = _Items([*keys, *map(dict.values, dicts)])
         self._rest = _Items(views)
-        self._referents = gc.get_referents(*self._others)
+        self._referents = _Identities(gc.get_referents(*self._others))
 
         self._counters = [ctypes.c_uint64.from_address(id(one) + _VERSION_OFFSET) for one in dicts if _HAS_VERSIONS]
-        self._versions = list(map(_VALUE, self._counters))
+        self._versions = b"".join(self._counters)
         """The versions of the dicts when they last had their first contents."""
 
     def is_unchanged(self) -> bool:
-        versions = list(map(_VALUE, self._counters))
+        versions = b"".join(self._counters)
         if versions != self._versions or not _HAS_VERSIONS:
             if not self._dicts.is_unchanged():
                 return False
             self._versions = versions
-        return self._rest.is_unchanged() and _is_same(gc.get_referents(*self._others), self._referents)
+        return self._rest.is_unchanged() and self._referents.are(gc.get_referents(*self._others))
 
 
 class _Items:
@@ -84,12 +84,26 @@ class _Items:
     def __init__(self, views: list[Any]) -> None:
         self._views = views
         self._lengths = list(map(len, views))
-        self._items = list(chain.from_iterable(views))
+        self._filled = list(compress(views, self._lengths))
+        self._items = _Identities(chain.from_iterable(self._filled))
 
     def is_unchanged(self) -> bool:
-        if list(map(len, self._views)) != self._lengths:
-            return False
-        return all(map(is_, chain.from_iterable(self._views), self._items))
+        return list(map(len, self._views)) == self._lengths and self._items.are(chain.from_iterable(self._filled))
+
+
+class _Identities:
+    """Some objects. Comparing the pointers in two tuples as bytes is several times faster than ``is`` on each pair."""
+
+    def __init__(self, objects: Iterable[Any]) -> None:
+        self._objects = tuple(objects)  # their addresses must not be reused
+        self._pointers = _pointers(self._objects)
+
+    def are(self, objects: Iterable[Any]) -> bool:
+        return _pointers(tuple(objects)) == self._pointers
+
+
+def _pointers(objects: tuple[Any, ...]) -> bytes:
+    return ctypes.string_at(id(objects) + tuple.__basicsize__, _POINTER * len(objects)) if objects else b""
 
 
 def _is_same(items: Any, others: Any) -> bool:

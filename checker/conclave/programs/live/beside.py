@@ -77,6 +77,12 @@ def _take_runs(model: LiveSystem, request: Request, is_alone: bool, channel: Cha
             time.sleep(POLL_SECONDS)
             report()
 
+    def is_exhausted() -> bool:
+        """With all invariants refuted, more runs would only take a core from the search."""
+        asked = request.selection.states
+        is_refuted = all(prop.name in simulation.found for prop in asked) and not all(p.is_witness for p in asked)
+        return is_refuted and simulation.tally.is_swept
+
     world = model._constants.world
     assert isinstance(world, LiveWorld)
     if not request.is_bounded:
@@ -90,6 +96,6 @@ def _take_runs(model: LiveSystem, request: Request, is_alone: bool, channel: Cha
         for finding in simulation.findings():
             if finding is not None:
                 channel.send(finding)
-            elif is_alone and simulation.tally.longest is not None:
+            elif simulation.tally.longest is not None and (is_alone or is_exhausted()):
                 break
     report()

@@ -207,7 +207,7 @@ def _catcher(frames: Sequence[FrameType], asks_user: bool) -> FrameType | None:
             continue
         if not is_installed(file):
             return frame if asks_user and frame.f_lineno in _optional_lines(file) else None
-        if frame.f_lineno in _optional_lines(file):
+        if frame.f_code.co_exceptiontable and frame.f_lineno in _optional_lines(file):
             return frame
     return None
 

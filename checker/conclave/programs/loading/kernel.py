@@ -194,6 +194,8 @@ class Guard:
         # The empty path stands for a descriptor, which is open already.
         self.let_read(["\0", *_SYSTEM_PATHS.split()])
 
+        self._on = [*map(ctypes.c_ulong, (1, self._start, _CALLBACK, 0))]  # calls from the handler's page go through
+        self._off = [ctypes.c_ulong(0)] * 4
         self._switch(False)  # fails if the kernel lacks the feature
         action = struct.pack("4Q", self._start + _HANDLER_OFFSET, _SIGINFO_RESTORER_NODEFER, self._start, 0)
         self._check(self._libc.syscall(_RT_SIGACTION, _SIGSYS, action, None, ctypes.c_long(8)))
@@ -212,9 +214,7 @@ class Guard:
         Guard.listener = listener
 
     def _switch(self, is_on: bool) -> None:
-        # Calls from the handler's own page go through.
-        arguments = (1, self._start, _CALLBACK, 0) if is_on else (0, 0, 0, 0)
-        self._check(self._libc.syscall(_PRCTL, _SET_SYSCALL_USER_DISPATCH, *map(ctypes.c_ulong, arguments)))
+        self._check(self._libc.syscall(_PRCTL, _SET_SYSCALL_USER_DISPATCH, *(self._on if is_on else self._off)))
 
     def _check(self, result: int) -> None:
         if result:

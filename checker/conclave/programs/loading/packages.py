@@ -11,6 +11,7 @@ from pathlib import Path
 from types import SimpleNamespace
 from typing import Any
 
+from conclave.language.diagnostics.source_positions import LIBRARY_DIRS
 from conclave.programs.loading import kernel
 from conclave.programs.machine.clock import WALL
 from conclave.programs.machine.scheduler import current, of_process
@@ -32,14 +33,10 @@ def installed_version(package: str, directories: tuple[str, ...]) -> str | None:
 
 
 @cache
-def _entry_points(directories: tuple[str, ...], group: str) -> tuple[tuple[str, str, str], ...]:
-    """Return the name and the value of each entry point, and the path of its distribution."""
+def _entry_points(record: str) -> tuple[tuple[str, str, str], ...]:
     with kernel.guarded(None):
-        first: dict[str, Any] = {}
-        for found in importlib.metadata.distributions(path=list(directories)):
-            first.setdefault(found._normalized_name, found)  # type: ignore[attr-defined]
-        points = (point for one in first.values() for point in one.entry_points.select(group=group))
-        return tuple((point.name, point.value, str(point.dist._path)) for point in points)
+        points = importlib.metadata.Distribution.at(record).entry_points
+        return tuple((point.name, point.value, point.group) for point in points)
 
 
 def _adjust_metadata(metadata: Any) -> None:
@@ -51,19 +48,14 @@ def _adjust_metadata(metadata: Any) -> None:
     def version(distribution_name: str) -> Any:
         return installed_version(distribution_name, tuple(metadata.sys.path)) or exact_version(distribution_name)
 
-    def entry_points(**wanted: Any) -> Any:
-        group = wanted.get("group")
-        finders = [finder for finder in metadata.sys.meta_path if hasattr(finder, "find_distributions")]
-        if type(group) is not str or len(finders) > 1:  # the program has distributions of its own making
-            return exact_entry_points(**wanted)
-        points = [
-            metadata.EntryPoint(name, value, group)._for(metadata.Distribution.at(path))
-            for name, value, path in _entry_points(tuple(metadata.sys.path), group)
-        ]
-        return metadata.EntryPoints(points).select(**wanted)
+    def entry_points(distribution: Any) -> Any:
+        record = str(distribution._path)
+        if not record.startswith(LIBRARY_DIRS) or type(distribution) is not metadata.PathDistribution:
+            return metadata.Distribution.entry_points.fget(distribution)
+        points = (metadata.EntryPoint(*fields)._for(distribution) for fields in _entry_points(record))
+        return metadata.EntryPoints(points)
 
-    exact_entry_points = metadata.entry_points
-    metadata.entry_points = entry_points
+    metadata.PathDistribution.entry_points = property(entry_points)
     exact_version = metadata.version
     metadata.version = version
     metadata.FastPath.search = search

@@ -7,6 +7,7 @@ import posixpath
 import stat
 import sys
 from collections.abc import Iterable, Mapping
+from functools import cache
 from pathlib import Path
 from zoneinfo import TZPATH
 
@@ -24,6 +25,16 @@ _DIRECTORY = stat.S_IFDIR | 0o755
 def is_below(path: str, directory: str) -> bool:
     """Return whether a normalized path is a directory, or lies in it."""
     return path == directory or path.startswith(directory.rstrip("/") + "/")
+
+
+def _real_mode(path: str) -> int | None:
+    if os.path.isdir(path):
+        return _DIRECTORY
+    return stat.S_IFREG | 0o644 if os.path.isfile(path) and os.access(path, os.R_OK) else None
+
+
+_installed_mode = cache(_real_mode)
+"""A search for plugins looks at each installed package, at each start of a process."""
 
 
 class RealFiles:
@@ -49,10 +60,7 @@ class RealFiles:
             return stat.S_IFREG | 0o644
         if not path.startswith(self._roots):
             return None
-
-        if os.path.isdir(path):
-            return _DIRECTORY
-        return stat.S_IFREG | 0o644 if os.path.isfile(path) and os.access(path, os.R_OK) else None
+        return _installed_mode(path) if path.startswith(LIBRARY_DIRS) else _real_mode(path)
 
     def names_in(self, directory: str) -> set[str]:
         known = (path for path in (*self._directories, *self._given, NULL) if path != "/")
