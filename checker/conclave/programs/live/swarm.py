@@ -209,7 +209,7 @@ class Swarm:
             place = rule.subject
             exposed = {step.arguments[place].value for step in steps}  # a store, for one, is never paused
             victims = [i for i in (self._last_process, *self._run.leaders()) if i in exposed]
-            victims = victims or self._last_senders  # the store that has just granted something
+            victims = victims or [*self._last_senders]  # the store that has just granted something
             victim = self._random.choice(victims) if victims else None
             steps.sort(key=lambda step: step.arguments[place].value != victim)
         return any(self._run.take(step) for step in steps)
