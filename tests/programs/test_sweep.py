@@ -1,5 +1,8 @@
 """A sweep reaches each place and duration, measures the time without a leader, and takes the steps of the rules."""
 
+from functools import partial
+from importlib.metadata import entry_points
+from itertools import islice, repeat
 from random import Random
 
 import pytest
@@ -11,7 +14,9 @@ from conclave.checking.loading.find_model import find_model
 from conclave.command.main import main
 from conclave.programs import behavior
 from conclave.programs.live.run import LiveRun, Rules
-from conclave.programs.live.swarm import Swarm
+from conclave.programs.live.simulation import LiveSimulation
+from conclave.programs.live.swarm import Swarm, run_plainly
+from conclave.runs.subject import subject_of
 from conclave.runs.verdict import Outcome
 from tests.programs.test_live_runs import heartbeats, program
 from tests.random_cases import large, middle
@@ -63,7 +68,7 @@ def test_an_unknown_says_what_was_swept(tmp_path, seed):
 @pytest.mark.parametrize("seed", SEEDS)
 def test_the_time_without_a_leader_is_that_of_the_expiry_and_refutes_a_lower_limit(tmp_path, seed):
     ttl = 2 + seed
-    result = swept(program(tmp_path, lock(f"EX {ttl}", 1)), 15, n=2, crashes=1)
+    result = swept(program(tmp_path, lock(f"EX {ttl}", 1)), 20, n=2, crashes=1)
     assert result.outage.is_swept and ttl <= result.outage.seconds <= ttl + 1
     assert "crash" in [step.step.rule for step in result.outage.trace()]
 
@@ -72,6 +77,70 @@ def test_the_time_without_a_leader_is_that_of_the_expiry_and_refutes_a_lower_lim
     assert refuted.violated and refuted.outage.seconds == result.outage.seconds
     path = program(tmp_path, lock(f"EX {ttl}", 1, f"leader_within = {ttl + 1}"))
     assert not swept(path, 15, n=2, crashes=1).violated
+
+
+@pytest.mark.parametrize("seed", SEEDS)
+def test_a_run_that_refutes_a_limit_has_a_longer_time_without_a_leader(tmp_path, seed):
+    path = program(tmp_path, lock(f"EX {3 + seed % 3}", 1, "leader_within = 2"))
+    options = {"runs": 200, "seed": seed}
+    result = check(
+        path, engine="simulate", options=options, properties="leader within", n=2, crashes=1, pauses=seed % 2
+    )
+    assert result.violated and result.outage.seconds > 2
+
+
+@pytest.mark.middle
+def test_no_note_contradicts_a_limit_that_the_search_has_refuted(tmp_path, monkeypatch):
+    def plain_runs(simulation):
+        return repeat(partial(run_plainly, length=20))
+
+    monkeypatch.setattr(LiveSimulation, "_schedule", plain_runs)
+    result = check(program(tmp_path, lock("EX 3", 1, "leader_within = 2")), properties="leader within", n=2, crashes=1)
+    assert result.violated and result.outage is None
+
+
+@pytest.mark.parametrize("seed", SEEDS)
+def test_a_pause_soon_outlasts_the_lease_although_the_successor_polls(tmp_path, seed):
+    assert swept(program(tmp_path, lock(f"EX {20 + seed}", 0.1)), 5, n=2, pauses=1, properties="uniqueness").violated
+
+
+@pytest.mark.parametrize("seed", SEEDS)
+def test_each_run_begins_with_fresh_libraries(tmp_path, seed):
+    lists = ["mimetypes.knownfiles", "logging.root.filters", "urllib.parse.uses_query", "calendar.mdays"]
+    lines = ["import calendar, logging, mimetypes, urllib.parse"]
+    for name in Random(seed).sample(lists, 3):
+        lines += [f"assert 'mark' not in {name}", f"{name}[-1:] = ['mark']", "time.sleep(1)"]
+    model = find_model(str(program(tmp_path, "def main(self):\n " + "\n ".join(lines))))(n=2, pauses=1)
+    with without_collector():  # a replay would discard what a dirty library has caused, so the runs are asked
+        assert list(islice(LiveSimulation(model, (), seed, 100).findings(), 20)) == [None] * 20
+
+
+def test_a_program_finds_the_installed_entry_points(tmp_path):
+    expected = sorted((one.name, one.value, one.dist.name) for one in entry_points(group="pytest11"))
+    body = f"""
+    def main(self):
+        from importlib.metadata import entry_points
+        if sorted((one.name, one.value, one.dist.name) for one in entry_points(group="pytest11")) == {expected}:
+            self.leader = self.me
+    """
+    assert expected and swept(program(tmp_path, body), 1, n=2).violated
+
+
+@pytest.mark.parametrize("fault", ["partitions", "losses", *map(middle, ("broken_links", "cut_links"))])
+def test_the_warm_up_of_a_search_meets_what_only_a_fault_of_a_link_leads_to(tmp_path, fault):
+    body = """
+    store = Party("redis", actor=RedisServer)
+
+    def main(self):
+        try:
+            link = socket.create_connection(("localhost", 6379), 1)
+            while link.sendall(b"PING\\r\\n") or link.recv(64):
+                time.sleep(1)
+        except TimeoutError:
+            time.sleep(0.25)
+    """
+    model = find_model(str(program(tmp_path, body)))(n=1, **{fault: 1})
+    assert subject_of(model).for_search()._constants.world.tick == 250
 
 
 def test_a_lease_that_ends_between_two_events_counts_from_its_end(tmp_path):
@@ -132,6 +201,9 @@ def test_the_interpreter_takes_each_random_run_through_the_same_states(tmp_path,
             was_taken = super().take(step)
             assert was_taken == (expected is not None)
             assert self.queue.dump() == ((expected and expected.state) or before)
+            model = self.rules.model
+            model.load(self.queue.dump())
+            assert self.leaders() == [i for i in model.Node if model.is_alive(i) and model.is_leader(i)]
 
             urgent = self.rules.interpreter.steps(self.queue.dump(), self.rules.urgent)
             omitted = set(urgent) - set(self.urgent_steps())

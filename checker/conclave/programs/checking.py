@@ -19,6 +19,7 @@ from conclave.base.worker import WorkerFailed, wait_for_message
 from conclave.language.parameter_text import shown_parameters
 from conclave.language.properties import NO_MODEL_ERROR, Property, TemporalProperty
 from conclave.programs.horizon import ends_too_early
+from conclave.programs.leaderless import LEADER_WITHIN
 from conclave.programs.live.beside import SEED as DEFAULT_SEED
 from conclave.programs.live.beside import RunsBeside
 from conclave.programs.live.binding import LiveSystem
@@ -355,6 +356,9 @@ class _Verdicts:
         outage = _outage_of(self._request, leaderless, tally)
         if leaderless is None or outage is None or _has_model_error(result):
             return result
+        limit = self._model._constants.leader_within or 0
+        if LEADER_WITHIN in result.violated and outage.milliseconds <= limit and not outage.is_stalled:
+            return result  # the counterexample shows a longer time
 
         replay = cache(lambda: self._replayer().trace(leaderless))
         result = replace(result, outage=replace(outage, replay=replay))

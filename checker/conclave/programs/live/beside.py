@@ -95,6 +95,7 @@ def _take_runs(model: LiveSystem, request: Request, is_alone: bool, channel: Cha
         threading.Thread(target=keep_reporting, daemon=True).start()
         for finding in simulation.findings():
             if finding is not None:
+                report()  # the finding may end the check
                 channel.send(finding)
             elif simulation.tally.longest is not None and (is_alone or is_exhausted()):
                 break

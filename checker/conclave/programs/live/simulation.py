@@ -107,11 +107,11 @@ class LiveSimulation:
         """Run forever. Yield a shrunk run for each property that is violated, and None after each run."""
         for drive in self._schedule():
             run = self._perform(drive)
+            self._note_outage(run)
             for name in [name for name in run.violations if name not in self.found]:
                 self.found.add(name)
                 yield self._shrunk(name, run.choices[: run.violations[name]])
                 self._open = [prop for prop in self._open if prop.name != name]
-            self._note_outage(run)
             self.tally.is_sample = self.tally.runs >= _SAMPLE_RUNS or self.tally.steps >= LONG_RUN // 2
             yield None
 
