@@ -12,8 +12,8 @@ import conclave
 PACKAGE = Path(conclave.__file__).parent
 PACKAGES = sorted({path.parent.name for path in PACKAGE.glob("*/__init__.py")} - {"models", "specs", "examples"})
 
-FOREIGN = {"_replace", "_fields", "_asdict", "_attributes", "_when", "_loop", "_selector", "_exit"}
-"""Attributes of named tuples, of syntax trees, and of the objects of asyncio and selectors."""
+FOREIGN = {"_replace", "_fields", "_asdict", "_attributes", "_when", "_loop", "_selector", "_exit", "_path", "_for"}
+"""Attributes of named tuples, of syntax trees, and of the objects of asyncio, selectors and importlib.metadata."""
 INHERITED = {"programs": {"_tables", "_runtime"}}
 """``Program`` and its model derive from those of actors. A descriptor and a ``lambda m`` read their own attributes."""
 

@@ -33,8 +33,13 @@ def _real_mode(path: str) -> int | None:
     return stat.S_IFREG | 0o644 if os.path.isfile(path) and os.access(path, os.R_OK) else None
 
 
+def _real_names(directory: str) -> list[str]:
+    return os.listdir(directory) if os.access(directory, os.R_OK) and os.path.isdir(directory) else []
+
+
+# A search for plugins looks at each installed package, at each start of a process.
 _installed_mode = cache(_real_mode)
-"""A search for plugins looks at each installed package, at each start of a process."""
+_installed_names = cache(_real_names)
 
 
 class RealFiles:
@@ -65,8 +70,8 @@ class RealFiles:
     def names_in(self, directory: str) -> set[str]:
         known = (path for path in (*self._directories, *self._given, NULL) if path != "/")
         names = {posixpath.basename(path) for path in known if posixpath.dirname(path) == directory}
-        if f"{directory}/".startswith(self._roots) and os.access(directory, os.R_OK) and os.path.isdir(directory):
-            names.update(os.listdir(directory))
+        if f"{directory}/".startswith(self._roots):
+            names.update(_installed_names(directory) if directory.startswith(LIBRARY_DIRS) else _real_names(directory))
         return names
 
     def size_of(self, path: str) -> int:
