@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import threading
 import time
+from contextlib import suppress
 from functools import partial
 
 from conclave.base.channel import Channel
@@ -75,7 +76,8 @@ def _take_runs(model: LiveSystem, request: Request, is_alone: bool, channel: Cha
     def keep_reporting() -> None:
         while True:  # in a thread, since one run of a large program may take minutes
             time.sleep(POLL_SECONDS)
-            report()
+            with suppress(RuntimeError):  # the run has changed its world while that was read
+                report()
 
     def is_exhausted() -> bool:
         """With all invariants refuted, more runs would only take a core from the search."""
