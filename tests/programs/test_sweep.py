@@ -13,6 +13,7 @@ from conclave.actors.sandbox import Retuned, without_collector
 from conclave.checking.loading.find_model import find_model
 from conclave.command.main import main
 from conclave.programs import behavior
+from conclave.programs.checking import RunThenProve
 from conclave.programs.live.run import LiveRun, Rules
 from conclave.programs.live.simulation import LiveSimulation
 from conclave.programs.live.swarm import Swarm, run_plainly
@@ -113,6 +114,19 @@ def test_each_run_begins_with_fresh_libraries(tmp_path, seed):
     model = find_model(str(program(tmp_path, "def main(self):\n " + "\n ".join(lines))))(n=2, pauses=1)
     with without_collector():  # a replay would discard what a dirty library has caused, so the runs are asked
         assert list(islice(LiveSimulation(model, (), seed, 100).findings(), 20)) == [None] * 20
+
+
+@pytest.mark.middle
+def test_live_runs_that_have_refuted_all_may_end_before_the_search(tmp_path, monkeypatch):
+    def after_the_runs(self, search):
+        self._wait(bool)
+        return original(self, search)
+
+    original = RunThenProve._search
+    monkeypatch.setattr(RunThenProve, "_search", after_the_runs)
+    path = program(tmp_path, "def main(self):\n while int(time.time()):\n  time.sleep(1)\n  self.leader = self.me")
+    result = check(path, n=2, seconds=300)
+    assert result.violated and result.verdict("no model error").outcome is Outcome.HOLDS
 
 
 def test_a_program_finds_the_installed_entry_points(tmp_path):

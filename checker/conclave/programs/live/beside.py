@@ -48,7 +48,8 @@ class RunsBeside(Task):
 
     def prefer_long_runs(self) -> None:
         """Have the long runs come first."""
-        self.process.send(None)
+        if not self.process.is_finished:
+            self.process.send(None)
 
     def listen(self) -> None:
         try:
