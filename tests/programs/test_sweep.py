@@ -129,6 +129,26 @@ def test_live_runs_that_have_refuted_all_may_end_before_the_search(tmp_path, mon
     assert result.violated and result.verdict("no model error").outcome is Outcome.HOLDS
 
 
+@pytest.mark.parametrize("seed", SEEDS)
+def test_random_runs_finalize_garbage(tmp_path, seed):
+    body = f"""
+    def main(node):
+        class Guard:
+            def __init__(self):
+                self.cycle = self
+
+            def __del__(self):
+                node.leader = node.me
+
+        for _ in range({seed}):
+            time.sleep(1)
+        Guard()
+        while True:
+            time.sleep(1)
+    """
+    assert check(program(tmp_path, body), engine="simulate", options={"runs": 60, "steps": 100}, n=2).violated
+
+
 def test_a_program_finds_the_installed_entry_points(tmp_path):
     expected = sorted((one.name, one.value, one.dist.name) for one in entry_points(group="pytest11"))
     body = f"""

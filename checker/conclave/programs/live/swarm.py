@@ -16,6 +16,7 @@ from conclave.language.rules import RuleKind
 from conclave.language.steps import Argument, Step
 from conclave.programs.live.behavior import SEEDS
 from conclave.programs.live.run import LiveRun, Rules
+from conclave.programs.process import GARBAGE_SAMPLING
 from conclave.runs.scope_text import has_budget
 
 CUTS = {
@@ -28,6 +29,8 @@ CUTS = {
 _PRIORITIES = (1, 30, 1000)
 _ATTEMPTS = 12
 """A fault that is due is tried after so many steps, since it may need a message in transit, for example."""
+_LOOKS = 3
+"""So many steps of a span look for garbage. One look may cost as much as twenty steps."""
 _AIMED = 0.8
 """The probability that a fault strikes a leader, or the process that has just taken a step, if it can."""
 _AT_ONCE = 0.5
@@ -278,7 +281,10 @@ class Swarm:
     def _seeded(self, step: Step) -> Step:
         if self._random.random() >= self._unusual:
             return step
-        return seeded(step, self._random.randrange(SEEDS))
+        seed = self._random.randrange(SEEDS)
+        if seed % GARBAGE_SAMPLING == 1 and self._random.random() * self._span > _LOOKS * GARBAGE_SAMPLING:
+            seed += 1
+        return seeded(step, seed)
 
     def _take_with_crash(self, step: Step) -> bool:
         name = CUTS.get(step.rule, "")
