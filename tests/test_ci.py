@@ -44,6 +44,7 @@ def shell(folder: Path, command: str) -> subprocess.CompletedProcess[str]:
     )
 
 
+@pytest.mark.middle
 def test_the_commands_notice_a_change_that_breaks_something(repository: Path) -> None:
     check, diff, *hooks = COMMANDS
     assert hooks == ["conclave check"] * 2

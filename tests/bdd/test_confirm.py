@@ -120,6 +120,7 @@ def test_a_certificate_is_accepted_as_it_was_written_alone(tmp_path) -> None:
         assert not check_certificate(file)[1].accepted
 
 
+@pytest.mark.middle
 def test_cvc5_checks_the_obligations_too(tmp_path, monkeypatch) -> None:
     pytest.importorskip("cvc5")
     file = tmp_path / "proof.smt2"

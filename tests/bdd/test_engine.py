@@ -154,6 +154,7 @@ def test_the_time_limit_interrupts_a_bdd_operation(monkeypatch) -> None:
     assert run.verdict("uniqueness").reason.startswith("out of time")
 
 
+@pytest.mark.sample(2)
 @pytest.mark.parametrize("stage", ["Encoding", "Obligations", "Simulation", "find_escaping_step", "discharge"])
 def test_a_proof_survives_a_deadline_in_any_stage_of_its_confirmation(stage: str, monkeypatch) -> None:
     deadline, original = Deadline(1000), getattr(confirm, stage)

@@ -72,6 +72,7 @@ def proved_with_sets(model, name: str) -> bool:
     return any(name in found.proof.arguments for found in prover.findings())
 
 
+@pytest.mark.middle
 @pytest.mark.parametrize(
     ("mistake", "node", "crashes", "name"),
     [

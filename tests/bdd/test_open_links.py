@@ -113,6 +113,7 @@ def bodies(seed):
         yield text.format(n=count, k=rng.choice([8, 9, rng.randint(10, 40)]))
 
 
+@pytest.mark.sample(1)
 @pytest.mark.parametrize("is_assertion", [False, True])
 @pytest.mark.parametrize("seed", [0, *map(large, range(1, 10))])
 def test_nothing_is_proved_that_fails_with_many_messages(seed, is_assertion):

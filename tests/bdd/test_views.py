@@ -71,6 +71,7 @@ def test_z3_checks_each_part(monkeypatch) -> None:
         assert refuted(subject, replace(proof, conjuncts=parts))
 
 
+@pytest.mark.middle
 def test_a_certificate_keeps_all_parts(tmp_path) -> None:
     file = tmp_path / "proof.smt2"
     run_engine(Request(Ring(n=2, crashes=1), "ring", ["uniqueness"], options={"certificate": file}), "bdd")

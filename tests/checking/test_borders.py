@@ -101,6 +101,7 @@ def trials(*usual: tuple[str, int]) -> list[Any]:
     return [*usual, *(large(*pair) for pair in product(BORDERS, range(3)) if pair not in usual)]
 
 
+@pytest.mark.sample(1)
 @pytest.mark.parametrize(("kind", "seed"), trials(("dead counter", 0), ("spread", 9), ("open int", 0)))
 def test_engines_for_one_size(kind: str, seed: int, tmp_path: Path) -> None:
     trial = Trial(kind, seed, tmp_path)
@@ -115,6 +116,7 @@ def test_proofs_for_every_n(kind: str, seed: int, tmp_path: Path) -> None:
     assert [wrong for name in ("close", "elects") for wrong in trial.false_certificates("every-n", name)] == []
 
 
+@pytest.mark.sample(1)
 @pytest.mark.parametrize(("kind", "seed"), trials(("files", 0), ("open int", 1)))
 def test_certificates(kind: str, seed: int, tmp_path: Path) -> None:
     trial = Trial(kind, seed, tmp_path)
@@ -122,6 +124,7 @@ def test_certificates(kind: str, seed: int, tmp_path: Path) -> None:
     assert [wrong for proof in proofs for wrong in trial.false_certificates(*proof)] == []
 
 
+@pytest.mark.sample(1)
 @pytest.mark.parametrize(("kind", "seed"), trials(("within a range", 0), ("within an int", 0), ("spread", 1)))
 def test_wider_bounds(kind: str, seed: int, tmp_path: Path) -> None:
     trial = Trial(kind, seed, tmp_path)

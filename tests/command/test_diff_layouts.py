@@ -174,6 +174,7 @@ def test_a_submodule(tmp_path: Path, monkeypatch: pytest.MonkeyPatch, capsys: py
     assert "small: holds → violated in 3 steps" in capsys.readouterr().out
 
 
+@pytest.mark.sample(2)
 @pytest.mark.parametrize(
     ("now", "status", "words"),
     [

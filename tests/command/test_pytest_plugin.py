@@ -106,6 +106,7 @@ def test_a_failing_assertion_shows_the_test_and_the_run(project: pytest.Pytester
     result.stdout.no_fnmatch_line("*def assert_holds*")
 
 
+@pytest.mark.middle
 def test_large_configurations_are_checked_on_request_and_the_first_failure_may_be_the_last(
     project: pytest.Pytester,
 ) -> None:

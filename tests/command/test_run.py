@@ -37,6 +37,7 @@ def stop(directory: Path, memory: str, how: signal.Signals) -> str:
     return out
 
 
+@pytest.mark.middle
 @pytest.mark.parametrize("memory", ["6M", large("1G")])
 def test_a_search_goes_on_after_each_kill(memory: str, tmp_path: Path) -> None:
     directory = tmp_path / "kept"

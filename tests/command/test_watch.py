@@ -89,6 +89,7 @@ def test_a_line_for_each_configuration_that_has_changed(tmp_path: Path, capsys: 
     assert capsys.readouterr().out == "changed: holds now: agreement; states: 7 → 8\nchanged: holds now: agreement\n"
 
 
+@pytest.mark.middle
 @pytest.mark.skipif(sys.platform == "win32", reason="needs process groups")
 @pytest.mark.parametrize("names", [large(["."]), large(["suites"]), ["suites", "counter.toml"]])
 def test_folders_of_suites_are_watched(tmp_path: Path, names: list[str]) -> None:

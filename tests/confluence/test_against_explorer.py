@@ -61,6 +61,7 @@ def compare_protocol(seed: int, is_symmetric: bool = False, is_ring: bool = Fals
     return shown
 
 
+@pytest.mark.middle
 @pytest.mark.parametrize("first", [0, *map(large, range(20, 2000, 20))])
 def test_random_protocols(first: int) -> None:
     shown = sum(map(compare_protocol, range(first, first + 20)), Counter())
@@ -109,6 +110,7 @@ def compare_actors(seed: int) -> bool:
     return reduced.figures.states < truth.figures.states
 
 
+@pytest.mark.middle
 @pytest.mark.filterwarnings("ignore:no node leads", "ignore:the model has only one state")
 @pytest.mark.parametrize("seed", [1, *map(large, [0, *range(2, 100)])])
 def test_random_actors(seed: int, monkeypatch: pytest.MonkeyPatch) -> None:

@@ -76,6 +76,7 @@ def test_blocking_steps_are_relevant() -> None:
     assert words == "In step 3, heard[1] becomes 1, after the message 1 from node 0."
 
 
+@pytest.mark.sample(1)
 @pytest.mark.parametrize(
     ("name", "words"),
     [

@@ -72,7 +72,7 @@ def test_two_majorities_have_a_node_in_common() -> None:
         (small.OneVote, {"enough": 3}),
     ],
 )
-@pytest.mark.sample(2)
+@pytest.mark.sample(1)
 def test_a_property_that_fails_for_some_n_is_not_proved(of: type[Model], parameters: dict[str, Any]) -> None:
     assert not proved(of(**parameters))
 

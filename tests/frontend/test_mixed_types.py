@@ -64,6 +64,7 @@ def filled(form: str, chance: random.Random, depth: int) -> str:
     return re.sub("@", operand, form)
 
 
+@pytest.mark.middle
 def test_what_is_accepted_does_what_it_does_in_the_interpreter() -> None:
     accepted = 0
     for seed in range(total := cases(400)):

@@ -120,6 +120,7 @@ def by_spin(table, directory):
     return [re.search(r"errors: (\d+)", text)[1] == "0" for text in printed]
 
 
+@pytest.mark.sample(1)
 @pytest.mark.skipif(not (shutil.which("spin") and shutil.which("gcc")), reason="SPIN is not installed")
 @pytest.mark.parametrize("seed", [*SEEDS, *(pytest.param(seed, marks=pytest.mark.full) for seed in range(100, 120))])
 def test_weak_fairness_per_node_is_that_of_spin(seed, tmp_path):

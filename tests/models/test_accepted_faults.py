@@ -37,7 +37,7 @@ def has_no_model_error(name, **parameters):
         ("itai-rodeh", {"n": 2, "duplicates": UNLIMITED}),
     ],
 )
-@pytest.mark.sample(1)
+@pytest.mark.middle
 def test_where_messages_pile_up(name, parameters):
     assert has_no_model_error(name, **parameters)
 

@@ -38,7 +38,7 @@ def test_every_mutant_is_in_the_table_once(family: str) -> None:
 
 
 @pytest.mark.parametrize("family", [large(family) if family == "lamport" else family for family in CAUGHT])
-@pytest.mark.sample(3)
+@pytest.mark.sample(1)
 def test_without_the_mistake_it_holds(family: str) -> None:
     """What is caught with a configuration of a suite is expected to hold there, and checked by default."""
     asked: dict[str, tuple[Any, set[str]]] = {}

@@ -37,7 +37,7 @@ def test_a_normal_system_rests(n: int) -> None:
         large({"n": 3, "crashes": 1, "restarts": 1, "order": ANY, "duplicates": 1}),
     ],
 )
-@pytest.mark.sample(1)
+@pytest.mark.middle
 def test_assertion_1_survives_restarts_and_the_textbook_form_does_not(given: dict[str, Any]) -> None:
     """All but validity holds: a higher node that is back does not lead at once."""
     assert refuted(GarciaMolina(**given)) == {"validity"}
@@ -75,6 +75,7 @@ def test_one_wrong_time_out_makes_two_coordinators() -> None:
     assert length_of_refutation(GarciaMolina(n=2, wrong_suspicions=1), "assertion 1") == 6
 
 
+@pytest.mark.middle
 def test_assertion_1_needs_answers_that_are_not_mixed_up() -> None:
     given: dict[str, Any] = {"n": 3, "crashes": 1, "restarts": 1, "order": ANY}
     assert length_of_refutation(mutants.MixesUpAnswers(**given), "assertion 1") > 0

@@ -73,5 +73,6 @@ def test_request_and_answer_in_one_step_lose_no_violation(mistake: type, shown: 
     assert violated(RaftLog, mistake, [shown]) == {shown}
 
 
+@pytest.mark.middle
 def test_message_by_message_nothing_is_violated_either() -> None:
     assert violated(RaftLogMessages, Nothing, SAFETY) == set()

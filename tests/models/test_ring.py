@@ -59,6 +59,7 @@ def test_a_message_goes_down_with_its_receiver() -> None:
     assert length_of_refutation(Ring(n=3, crashes=1), "no stuck state") == 4
 
 
+@pytest.mark.middle
 def test_a_message_whose_starter_is_down_circles_forever() -> None:
     given: dict[str, Any] = {"n": 3, "crashes": 1, "time_outs": True}
     verdict = run_of(Ring(**given, removal=Removal.STARTER), "termination").verdict("termination")

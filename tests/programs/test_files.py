@@ -148,6 +148,7 @@ def test_a_lock_ends_with_a_crash_and_a_file_does_not(tmp_path, take, recovers):
     assert run.holds == recovers and bool(run.violated) != recovers
 
 
+@pytest.mark.middle
 @pytest.mark.parametrize("pauses", [large(0), 1])
 def test_a_process_may_be_paused_between_a_look_at_the_clock_and_its_call(tmp_path, pauses):
     main = """

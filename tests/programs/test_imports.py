@@ -106,7 +106,7 @@ _LARGE = ("aiohttp.web", "boto3", "fastapi", "httpx", "kubernetes", "pymongo", "
 
 
 @pytest.mark.parametrize("name", ["flask", "kazoo.client", "pymysql", "requests", "six.moves", *map(large, _LARGE)])
-@pytest.mark.sample(3)
+@pytest.mark.sample(1)
 def test_packages_are_imported_once_for_all_processes(jobs, name):
     top = name.partition(".")[0]
     if importlib.util.find_spec(top) is None:
@@ -397,6 +397,7 @@ def test_the_scope_names_compiled_packages(install, tmp_path):
     assert run.holds and "the compiled package leaky only computes" in str(run.model._tables.behavior.world.assumptions)
 
 
+@pytest.mark.middle
 def test_without_the_guard_a_compiled_package_has_to_be_called_harmless(install, tmp_path, monkeypatch):
     head = install("leaky")
     monkeypatch.setattr(kernel, "guard", lambda: None)

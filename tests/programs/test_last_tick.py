@@ -99,6 +99,7 @@ def takeover(directory, condition):
     return write_program(directory, main, members="claims = ('uniqueness',)")
 
 
+@pytest.mark.middle
 def test_the_search_goes_beyond_twice_the_duration(tmp_path):
     run = check(takeover(tmp_path, "time.time() < start - 15"), n=2)
     assert run.holds and any("last_tick=31" in line for line in run.assumptions)
@@ -120,6 +121,7 @@ def test_the_long_plain_run_finds_a_duration_that_no_operator_shows(tmp_path, en
     assert list(check(path, n=2, engine=engine, **given).violated) == ["uniqueness"]
 
 
+@pytest.mark.middle
 def test_a_long_fault_finds_a_duration_that_no_operator_shows(tmp_path):
     main = """
     link = socket.socket(type=socket.SOCK_DGRAM)
@@ -150,6 +152,7 @@ def test_nothing_holds_if_the_long_runs_fail(tmp_path, monkeypatch):
         check(takeover(tmp_path, "False"), n=2)
 
 
+@pytest.mark.middle
 def test_a_leader_changes_after_the_last_step(tmp_path):
     members = """
     claims = ("uniqueness",)
@@ -168,6 +171,7 @@ def reason_with_store(directory, main, library, server):
     return check(path, n=1).verdict("no model error").reason
 
 
+@pytest.mark.middle
 @pytest.mark.parametrize(
     "condition",
     [

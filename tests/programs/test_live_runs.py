@@ -64,6 +64,7 @@ def heartbeats(seed):
     return body, {**faults, "room": 3}  # heartbeats pile up before a paused node
 
 
+@pytest.mark.sample(1)
 @pytest.mark.parametrize("seed", [0, 1, *map(large, range(2, 30))])
 def test_live_runs_have_the_verdict_of_the_search(tmp_path, seed):
     body, faults = heartbeats(seed)
@@ -149,6 +150,7 @@ def test_a_state_that_cannot_be_read_hides_no_violation(tmp_path, held):
     assert len(run.violated["uniqueness"].trace) == 11  # two starts, then three times a tick and two timeouts
 
 
+@pytest.mark.middle
 def test_a_state_that_cannot_be_read_is_unknown_with_its_variable_and_line(tmp_path, monkeypatch):
     monkeypatch.setattr(checking, "RUN_SECONDS", 3)
     path = program(tmp_path, COUNTING.format(held=UNREADABLE, rounds=200, leader=0))

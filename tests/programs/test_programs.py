@@ -150,6 +150,7 @@ def clear(): box.value = 0; return 0
 """
 
 
+@pytest.mark.middle
 def test_states_that_differ_only_in_a_pending_value_are_told_apart(tmp_path):
     cases = "".join(f"def case_{k}():\n{textwrap.indent(body, ' ')}\n" for k, body in enumerate(PENDING))
     main = f"""
@@ -263,6 +264,7 @@ def test_finalizers_of_a_crashed_process_leave_no_trace_in_the_libraries(tmp_pat
     assert check(ring_with_logging(tmp_path), properties="uniqueness", n=3, crashes=1, restarts=1).holds
 
 
+@pytest.mark.middle
 def test_explaining_a_counterexample_may_run_a_program_where_it_needs_a_finer_tick(tmp_path):
     run = check(ring_with_logging(tmp_path), properties="uniqueness", n=3, bug=True)
     assert "uniqueness" in run.violated and run.model._tables.behavior.world.tick == 1000

@@ -101,6 +101,7 @@ def test_the_state_of_a_seeded_generator_is_read(tmp_path):
     assert outcomes(tmp_path, [body.format(*case) for case in cases]) == expected
 
 
+@pytest.mark.middle
 def test_a_finalizer_under_another_name_ends_silently_with_its_process(tmp_path, monkeypatch):
     def hook(details):  # in place of pytest's
         raised.append(details.exc_type)

@@ -66,6 +66,7 @@ def test_tls_is_transparent(name, given, monkeypatch):
     assert list(check(f"{SAMPLES}:{name}", properties="no answer", **given).violated) == ["no answer"]
 
 
+@pytest.mark.middle
 def test_a_server_may_choose_in_a_live_run():
     assert "no answer" in check(f"{SAMPLES}:Asking", engine="simulate", properties="no answer", n=1).violated
 

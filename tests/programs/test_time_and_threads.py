@@ -331,6 +331,7 @@ def test_a_program_may_have_the_names_of_these_faults(tmp_path):
     assert all(f"assumed: {line}" in run.remarks for line in assumptions)
 
 
+@pytest.mark.middle
 def test_sizes_that_an_earlier_version_recorded_pass_with_a_note(tmp_path, capsys):
     write_program(tmp_path, "time.sleep(1)")
     suite = tmp_path / "suite.toml"

@@ -35,6 +35,7 @@ def is_corrected(model: str, release: str, in_steps: bool = False) -> bool:
     return any(one.after in RELEASES[RELEASES.index(release) :] for one in found)
 
 
+@pytest.mark.sample(2)
 @pytest.mark.parametrize(("release", "name", "parameters", "properties", "recorded"), SUBCLASSES)
 def test_a_subclass_gives_what_it_gave(
     release: str, name: str, parameters: dict, properties: list[str], recorded: dict

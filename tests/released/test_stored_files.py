@@ -60,7 +60,7 @@ def test_the_tests_of_a_new_project_pass(kept: Path) -> None:
 
 
 @pytest.mark.parametrize("certificate", [name if name in OLDEST_OF_EACH_KIND else large(name) for name in CERTIFICATES])
-@pytest.mark.sample(4)
+@pytest.mark.sample(2)
 def test_a_certificate_is_accepted(certificate: str) -> None:
     """By a process of its own, as for users: Z3 may write the same formula in another order after others."""
     path = HERE / certificate

@@ -68,6 +68,7 @@ def test_names_of_a_model_are_data() -> None:
     assert "\x1b" not in page
 
 
+@pytest.mark.middle
 def test_a_long_run_stays_small() -> None:
     trace = busy_run(5, 3, 200)
     assert len(trace) == 200

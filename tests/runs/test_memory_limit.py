@@ -108,6 +108,7 @@ for words in 2, 20, 40, 100, 600:
     subprocess.run([sys.executable, "-c", script], check=True, timeout=200)
 
 
+@pytest.mark.middle
 @pytest.mark.parametrize("calls", [large(0), 1, large(3), large(6)])
 def test_a_failed_reservation_keeps_what_the_search_has_found(calls: int, monkeypatch) -> None:
     from conclave import check

@@ -166,6 +166,7 @@ def small_heap() -> Iterator[None]:
     gc.unfreeze()
 
 
+@pytest.mark.middle
 @pytest.mark.usefixtures("small_heap")
 def test_searches_that_are_garbage_do_not_use_up_the_address_space() -> None:
     request, capacities = Request(ChangRoberts(n=2), memory=64 << 30, threads=1), set()

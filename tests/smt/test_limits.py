@@ -63,6 +63,7 @@ def test_out_of_memory() -> None:
         limits.is_sat(solver)
 
 
+@pytest.mark.middle
 def test_many_queries_do_not_inflate_the_memory_count() -> None:
     def count_after(questions: int) -> int:
         for _ in range(questions):

@@ -149,6 +149,7 @@ def verdict_of(model, name, engine="explorer", **request):
     return simplify_traces(from_bytes(to_bytes(run), lambda: model)).verdict(name)
 
 
+@pytest.mark.sample(1)
 @pytest.mark.parametrize(("term", "bound"), TERMS)
 def test_a_duel_never_ends(draft, term, bound):
     model = draft(DUEL, term=term, bound=bound)
@@ -158,6 +159,7 @@ def test_a_duel_never_ends(draft, term, bound):
     assert verdict_of(model, "termination", is_bounded=True).outcome is HOLDS
 
 
+@pytest.mark.sample(1)
 @pytest.mark.parametrize(("terms", "order", "fair"), some(list(product(TERMS, ["FIFO", "ANY"], ["weak", "strong"])), 6))
 def test_votes_may_be_split_forever(draft, terms, order, fair):
     model = draft(VOTE, term=terms[0], bound=terms[1], order=order, fair=fair)
@@ -175,6 +177,7 @@ ENDINGS = [
 ]
 
 
+@pytest.mark.sample(2)
 @pytest.mark.parametrize(("ending", "last"), some(list(product(ENDINGS, [7, 300, 10**6])), 8))
 def test_a_loop_that_ends_however_late_is_no_counterexample(draft, ending, last):
     body, blanks = ending
@@ -182,6 +185,7 @@ def test_a_loop_that_ends_however_late_is_no_counterexample(draft, ending, last)
     assert verdict_of(model, "termination").outcome is HOLDS
 
 
+@pytest.mark.sample(1)
 @pytest.mark.parametrize(
     "blanks",
     [
@@ -195,6 +199,7 @@ def test_a_loop_is_proved_although_its_rounds_differ(draft, blanks):
     assert verdict_of(draft(DUEL, **blanks), "termination").outcome is VIOLATED
 
 
+@pytest.mark.sample(2)
 @pytest.mark.parametrize(
     "blanks",
     [
@@ -211,6 +216,7 @@ def test_a_loop_without_a_proof_is_unknown(draft, blanks):
     assert "can be repeated" in verdict.trace.remark
 
 
+@pytest.mark.sample(2)
 @pytest.mark.parametrize(("terms", "gap"), some(list(product(TERMS, [4, 6, 12])), 6))
 def test_an_invariant_fails_beyond_the_bound(draft, terms, gap):
     claim = f"self.term[0] - self.term[1] < {gap}"
@@ -256,6 +262,7 @@ def test_a_computation_fails_beyond_the_bound(draft, statement):
     assert (verdict.outcome, len(verdict.trace)) == (Outcome.MODEL_ERROR, 5)
 
 
+@pytest.mark.sample(1)
 @pytest.mark.parametrize(
     "claim",
     [
@@ -269,6 +276,7 @@ def test_a_claim_that_grows_with_the_bound_holds(draft, claim):
     assert verdict_of(model, "claim").outcome is HOLDS
 
 
+@pytest.mark.sample(1)
 @pytest.mark.parametrize(
     ("body", "blanks", "name"),
     [

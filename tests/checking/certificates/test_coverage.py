@@ -62,6 +62,7 @@ def test_a_bound_ends_no_run_for_every_n(family: type[Model], far: int) -> None:
     assert decide(family(far=far), "goal", "every-n").outcome is not Outcome.HOLDS
 
 
+@pytest.mark.sample(1)
 @pytest.mark.parametrize("family", [*BOUNDED, models.BoundedMessage])
 def test_an_invariant_that_needs_a_range_holds_only_up_to_the_horizon(family: type[Model], tmp_path: Path) -> None:
     path = tmp_path / "proof.smt2"
@@ -77,6 +78,7 @@ def test_a_proof_for_one_file_of_each_client_is_withdrawn(tmp_path: Path) -> Non
     assert not [*tmp_path.iterdir()]
 
 
+@pytest.mark.sample(1)
 @pytest.mark.parametrize("path", STORED, ids=lambda path: path.stem)
 def test_a_stored_certificate_of_a_false_claim_is_refused(path: Path) -> None:
     _, check = check_certificate(path, f"{models.__file__}:{path.stem.partition('-')[0]}")
@@ -129,6 +131,7 @@ class FinishesBeforeABound(Finishes):
         self.tries += 1
 
 
+@pytest.mark.sample(1)
 @pytest.mark.parametrize(
     ("family", "engine", "has_horizon"),
     [
@@ -173,6 +176,7 @@ class OwnLatch(Latch):
     pass
 
 
+@pytest.mark.middle
 @pytest.mark.parametrize("model", [JoinsOnce(), pytest.param(OwnLatch(cuts=1), marks=pytest.mark.full)])
 def test_clients_with_one_file_are_proved_for_every_n(model: Model) -> None:
     assert decide(model, "uniqueness", "every-n").outcome is Outcome.HOLDS

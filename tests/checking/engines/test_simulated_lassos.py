@@ -40,6 +40,7 @@ def test_random_protocols(first: int) -> None:
     assert said["holds: unknown"] and said["violated: violated"] > 2 * said["violated: unknown"], said
 
 
+@pytest.mark.middle
 @pytest.mark.parametrize(("variant", "loops"), [large(Unheard, False), (Restless, True)])
 def test_a_variant_of_lamports_that_needs_five_nodes(variant, loops: bool) -> None:
     trace = simulated(variant(n=5, crashes=1), "recovery", runs=5000).verdict("recovery").trace

@@ -126,6 +126,7 @@ def test_a_ring_stabilizes_as_soon_as_published(n: int, rounds: str) -> None:
     assert (found.least, found.most) == (Value.exactly(0), Value.exactly(Fraction(rounds)))
 
 
+@pytest.mark.middle
 def test_root_contention_takes_as_long_as_published() -> None:
     found = check(Contention, properties="no model error", options={"chances": True, "until": "is_done"})
     assert found.figures is not None and found.figures.states == 611

@@ -50,6 +50,7 @@ def _few_nodes(monkeypatch: pytest.MonkeyPatch) -> None:
 SLOW = () if is_full else (endless.GoesRound, endless.SwallowsAll, endless.StandsAgain, endless.NeedNotStand)
 
 
+@pytest.mark.middle
 @pytest.mark.parametrize("of", some([one for one in endless.OF_ELECTIONS if one not in SLOW], 1))
 def test_elections_with_a_mistake_are_not_proved(of: type[Model]) -> None:
     with pytest.raises(NotProved, match="no lemma rules this out"):
