@@ -9,9 +9,13 @@ from pathlib import Path
 import pytest
 
 from conclave.checking.engine import engines
-from conclave.checking.loading.find_model import unload_edited
+from conclave.checking.loading.find_model import find_model, unload_edited
 from conclave.command.main import main
+from conclave.runs.verdict import Outcome
 from conclave.suites import deciding
+from conclave.tolerance.job import Question
+from conclave.tolerance.rows import FaultRow, FaultTable
+from conclave.tolerance.suite_text import suite_text
 from tests.random_cases import large, middle
 
 MODEL = """
@@ -217,6 +221,19 @@ def test_a_new_property_that_the_engine_skips_is_a_difference(check):
     assert "idle: expected to be checked, found that pdr cannot decide it" in check(1)
     assert recorded()["skipped"] == ["idle"]
     check(0)
+
+
+@pytest.mark.middle
+@pytest.mark.parametrize(("holding", "engine"), [(("uniqueness",), "auto"), ((), "simulate")])
+def test_an_unfinished_row_of_faults_is_guarded(holding, engine, check):
+    row = FaultRow("no faults", {}, {"n": "2"}, Outcome.UNKNOWN, "", holding=holding)
+    table = FaultTable("first", (row,), {}, (), (), 0, False)
+    question = Question(find_model("first.py"), "first.py", {}, frozenset(), ["uniqueness"])
+    SUITE.write_text(suite_text(table, question, SUITE))
+    assert recorded()["engine"] == engine
+    check(0)
+    write_model(WRONG)
+    assert "found violated" in check(1)
 
 
 @pytest.mark.parametrize("engine", [middle("auto"), large("every-n"), large("simulate")])

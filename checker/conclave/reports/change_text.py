@@ -162,7 +162,7 @@ def _source_lines(run: DistinguishingRun, side: str) -> Iterator[str]:
 def _describe_verdict(verdict: Verdict | None) -> str:
     if verdict is None:
         return "not checked"
-    if verdict.trace is None:
+    if verdict.trace is None or not verdict.is_final:
         return verdict.outcome.value + verdict.qualifier
     if verdict.trace.loop_start is not None:
         return f"{verdict.outcome.value} by a run that goes on forever"
