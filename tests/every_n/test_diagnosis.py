@@ -18,6 +18,7 @@ from conclave.every_n.diagnosis.facts import parts_of
 from conclave.every_n.invariants.goals import translate_goal
 from conclave.every_n.invariants.proof import ProofGap
 from conclave.every_n.invariants.structures import map_entries
+from conclave.every_n.prover import InvariantProver
 from conclave.every_n.translation.transitions import translate_rules
 from conclave.every_n.validation.compiled_instance import InstanceSize, with_size
 from conclave.language.model import Model
@@ -26,6 +27,7 @@ from conclave.runs.failed_proof import FailedProof
 from conclave.runs.interpreter import Interpreter
 from conclave.runs.property_selection import state_properties
 from conclave.runs.swarm import random_run
+from conclave.specs.election import uniqueness
 from tests.random_cases import cases
 
 
@@ -85,10 +87,14 @@ def test_the_feature_is_what_the_lemma_lacks(seed: int) -> None:
 
 
 @pytest.mark.sample(2)
-@pytest.mark.parametrize("name", [draft.name for draft in DRAFTS if draft.name != "learners"])  # its count is inexact
+@pytest.mark.parametrize("name", [draft.name for draft in DRAFTS])
 def test_no_random_run_of_a_draft_has_the_feature(name: str) -> None:
     model = getattr(importlib.import_module(f"benchmarks.elections.{name}"), name.title().replace("_", ""))()
-    example = explained(model).example
+    gap = None
+    if name == "learners":  # only the detailed translation knows what its count of voters means
+        rules = InvariantProver(model)._detailed.rules
+        gap = ProofGap(rules.steps[0], translate_goal(rules.vocabulary, uniqueness), rules, ())
+    example = explained(model, gap).example
     assert example.is_confirmed
     assert example.feature
 

@@ -35,6 +35,7 @@ from conclave.language.data import types
 from conclave.language.data.counters import counters_in
 from conclave.language.data.data_types import ClassType, field_names, user_attributes
 from conclave.language.data.domains import Domain
+from conclave.language.data.expressions import Expression
 from conclave.language.model import Model
 from conclave.language.params import Parameter
 from conclave.language.party import OneParty
@@ -194,6 +195,8 @@ def _resolve_member(evaluator: Evaluator, base: SelfReference, name: str, node: 
             # The class holds only the declaration. The variable or the parameter's value is found below.
             if isinstance(value, (Domain, Parameter)):
                 break
+            if isinstance(value, Expression):
+                return evaluator.from_python(getattr(model, name), node)
             if owner in Model.__mro__[:-1] and name not in _MODEL_API:
                 raise node.refuse(f"self.{name} belongs to the tool", "a model has its own variables only")
             return _bind_descriptor(evaluator, value, name, SelfReference(), type(model), node)

@@ -9,7 +9,7 @@ import z3
 from conclave.base.errors import ModelMistake, Position
 from conclave.every_n.certificate import DETAILED, certificate_text, verify, with_limits
 from conclave.every_n.coverage import Coverage
-from conclave.every_n.guessing.search import LemmaSearch
+from conclave.every_n.guessing.search import search_proof
 from conclave.every_n.invariants.goals import translate_predicate
 from conclave.every_n.invariants.lemma_selection import LemmaSelector
 from conclave.every_n.invariants.lemma_text import describe_lemma
@@ -102,7 +102,9 @@ class InvariantProver:
         elif stated:
             attempts = [as_stated, from_rules]
         elif (vocabulary.unbounded or vocabulary.has_majorities) and not self._is_preserved(goal):
-            attempts = [from_rules, from_types]
+            # The plain translation does not know whom a number has counted, and its search is slow to fail.
+            counts_votes = self._detailed.rules.vocabulary.tallies and self._detailed.rules.histories
+            attempts = [from_rules, as_stated if counts_votes else from_types]
         else:
             attempts = [from_types, from_rules]
 
@@ -138,9 +140,10 @@ class InvariantProver:
         theory = self._detailed
         goal = theory.goal(function)
         self._theories[goal] = theory
-        if not theory.samples or not theory.simulation.satisfies(theory.samples, goal.closed):
+        if not theory.samples:
             return None
-        return LemmaSearch(theory.rules, [goal, *theory.stated_lemmas(function)], theory.samples).run()
+        is_refuted = not theory.simulation.satisfies(theory.samples, goal.closed)
+        return search_proof(theory.rules, [goal, *theory.stated_lemmas(function)], theory.samples, is_refuted)
 
     def _prove_from_types(self, goal: Lemma) -> Proof | ProofGap:
         """Search among all short clauses over a few nodes, which suits rings and identifiers."""

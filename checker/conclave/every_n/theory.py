@@ -55,7 +55,7 @@ class Theory:
 
     @cached_property
     def samples(self) -> list[Sample]:
-        return sample_runs(self.simulation, self.rules.vocabulary.min_nodes)
+        return sample_runs(self.simulation, self.rules.vocabulary)
 
     def validate(self, function: Callable[[Any], bool], goal: Lemma, lemmas: Sequence[Lemma]) -> str:
         """Compare the rules and the goal with the model, and describe the checks. Raises ``NotValidated``."""

@@ -54,7 +54,8 @@ def _failures(proof: FailedProof) -> Iterator[str]:
 def _introduction(example: InductionStep) -> str:
     return (
         f"A counterexample to induction, with n={example.nodes}. "
-        "Its first state satisfies the property and all lemmas, but need not be reachable."
+        "Its first state need not be reachable. "
+        "It satisfies the property, your lemmas, and the guessed lemmas that the search had kept."
     )
 
 

@@ -22,7 +22,7 @@ from conclave.every_n.invariants.structures import numbers_of
 from conclave.every_n.invariants.wording import Wording
 from conclave.every_n.translation.formulas import symbols_in
 from conclave.every_n.translation.records import constants_of
-from conclave.every_n.translation.signature import BOOL, Term
+from conclave.every_n.translation.signature import BOOL, N, Term
 from conclave.every_n.translation.transitions import TranslatedRules, is_built_in
 from conclave.every_n.validation.compiled_instance import InstanceSize, with_size
 from conclave.language.data.lifted_bounds import LIFTED
@@ -75,7 +75,7 @@ def explain(model: Model, prop: Property | TemporalProperty, first: ProofGap) ->
     rules = first.rules
     claims = _claims(model, prop, rules)
     known = {lemma.closed.get_id() for lemma in claims}
-    assumed = [*claims, *(lemma for lemma in first.proved if lemma.closed.get_id() not in known)]
+    assumed = [*claims, *(lemma for lemma in first.assumed if lemma.closed.get_id() not in known)]
     obligations = [replace(first, step=step, lemma=lemma) for lemma in claims for step in rules.steps]
     obligations = [gap for gap in obligations if gap.step.changes(gap.lemma.formula)]
     obligations.sort(key=lambda gap: (gap.lemma.description != first.lemma.description, gap.step is not first.step))
@@ -131,6 +131,7 @@ class _Example:
         if check(solver) != z3.sat:
             return None
         query = Narrowing(solver)
+        query.prefer(list(self._exact_voter_tests()))
         parts = list(parts_of(self._small, self._rules))
         reachable = ReachableFacts(self._sampled)
         facts = plausible_state(query, parts, reachable, self._roles())
@@ -157,6 +158,13 @@ class _Example:
             samples=len(reachable),
             sampled_nodes=self._sampled[-1].parameters["n"],
         )
+
+    def _exact_voter_tests(self) -> Iterator[Term]:
+        """Yield that a comparison with the number of voters has its result in Python, which an instance can state."""
+        for test in self._rules.vocabulary.voter_tests:
+            total = z3.Sum([z3.If(test.voters(z3.IntVal(node)), 1, 0) for node in range(self._nodes)])
+            condition = z3.substitute(test.condition, (test.total, total))
+            yield test.outcome == z3.substitute(condition, (N, z3.IntVal(self._nodes)))
 
     def _roles(self) -> list[Term]:
         vocabulary = self._rules.vocabulary

@@ -6,13 +6,13 @@ from itertools import combinations, islice, permutations, product
 
 import z3
 
-from conclave.every_n.guessing.relations import Relation, Typed
+from conclave.every_n.guessing.relations import Relation, Typed, maps_of_int_nodes
 from conclave.every_n.invariants.predicates import has_passed
 from conclave.every_n.invariants.structures import OPERATIONS
 from conclave.every_n.translation.majorities import for_majority
 from conclave.every_n.translation.quorums import symbols_of
 from conclave.every_n.translation.signature import NIL, Leaf, N, ScalarKind, Term, as_bool, member_terms
-from conclave.every_n.translation.term_views import TermView, subviews
+from conclave.every_n.translation.term_views import TermView, subviews, view_of
 from conclave.every_n.translation.transitions import TranslatedRules, is_built_in
 
 MAX_INSTANCES = 24
@@ -43,6 +43,7 @@ class Atoms:
         self._relations = relations
         self._families: dict[ScalarKind, str] = {}
         self._maps = [leaf for leaf in vocabulary.leaves.values() if self._is_map(leaf)]
+        self._int_nodes = set(maps_of_int_nodes(rules, relations))
 
         self._comparisons: dict[object, tuple[Term, list[Typed]]] = {}
         for view in subviews(z3.And(goal, *(step.mentioned for step in (rules.initially, *rules.steps)))):
@@ -120,6 +121,25 @@ class Atoms:
             atoms += self._quorums(nodes[0], [pair for pair in numbers if len(variables) == 1 or z3.is_const(pair[0])])
         return list({atom.get_id(): atom for atom in atoms}.values())
 
+    def is_basic(self, atom: Term, voter: Term) -> bool:
+        """Return whether an atom reads no faults, no message in transit, and has no offset or order of nodes.
+
+        It may read what ``voter`` or a majority has sent.
+        """
+        view = view_of(atom)
+        for leaf in filter(None, map(self._rules.leaves.get, symbols_of(atom))):
+            if leaf.is_network:
+                return False
+            if leaf.message is not None and view.name == leaf.name and not view.parts[0].term.eq(voter):
+                return False
+            if leaf in self._maps and is_built_in(self._vocabulary.declaration(leaf).position):
+                return False
+        if view.operator not in _COMPARISONS:
+            return True
+        if all(self._vocabulary.kind_of(part.term) is self._vocabulary.node_kind for part in view.parts):
+            return bool(view.operator == z3.Z3_OP_EQ)
+        return str(N) in symbols_of(atom) or all(part.operator != z3.Z3_OP_ADD for part in view.parts)
+
     def _tuples(self, kinds: Sequence[ScalarKind], terms: Sequence[Typed]) -> Iterator[tuple[Term, ...]]:
         choices = [member_terms(kind.sort) or self._fitting(kind, terms) for kind in kinds]
         return islice(product(*choices), MAX_INSTANCES)
@@ -133,7 +153,8 @@ class Atoms:
         entries: list[Typed] = []
         for leaf in sorted(self._maps, key=lambda leaf: sum(not self.is_node(kind) for kind in leaf.keys)):
             terms = [*variables, *(pair for pair in entries if not self.is_node(pair[1]))]
-            entries += [(leaf(*keys), leaf.value) for keys in self._tuples(leaf.keys, terms)]
+            kinds = [leaf.value, self._vocabulary.node_kind] if leaf in self._int_nodes else [leaf.value]
+            entries += [(leaf(*keys), kind) for keys in self._tuples(leaf.keys, terms) for kind in kinds]
         return entries
 
     def _states_of(self, value: Term, kind: ScalarKind, reach: Reach) -> Iterator[Term]:
@@ -213,9 +234,12 @@ class Atoms:
                     keys = [part.name for part in entry.parts]
                     if names <= {*keys} and (not relation.is_history or keys[0] == str(voter[0])):
                         yield atom
-        for entry, kind in self._entries([voter, *numbers]):
-            if self.is_node(kind) and entry.num_args():
+        for entry, kind in self._entries([voter, owner, *numbers]):
+            if self.is_node(kind) and str(voter[0]) in symbols_of(entry):
                 yield entry == owner[0]
+            elif names <= symbols_of(entry):  # a table of answers
+                yield from self._states_of(entry, kind, Reach.FIELDS)
+                yield from (entry == number for number in self._fitting(kind, numbers))
 
 
 def _may_share(a: ScalarKind, b: ScalarKind) -> bool:

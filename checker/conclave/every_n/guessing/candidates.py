@@ -14,7 +14,7 @@ from conclave.base.deadline import check_deadlines
 from conclave.every_n.guessing.atoms import Atoms
 from conclave.every_n.guessing.relations import relations_of
 from conclave.every_n.guessing.rows import States
-from conclave.every_n.guessing.scopes import Scope, scope_of, sources_of, wider_scopes
+from conclave.every_n.guessing.scopes import Scope, basic_scopes, evident_lemmas, scope_of, sources_of, wider_scopes
 from conclave.every_n.guessing.simulation import Sample
 from conclave.every_n.invariants.lemmas import Lemma
 from conclave.every_n.invariants.structures import Values
@@ -47,13 +47,17 @@ class _Clause(NamedTuple):
 
 
 class Candidates:
-    """The candidates for the proof of one goal. ``rank`` orders those that were made, the most promising first."""
+    """The candidates for the proof of one goal. ``rank`` orders those that were made, the most promising first.
 
-    def __init__(self, rules: TranslatedRules, goal: Term, samples: Sequence[Sample]) -> None:
+    ``effort``: the number of truth values that were compared. Unlike the time, it is the same on all machines.
+    """
+
+    def __init__(self, rules: TranslatedRules, goal: Term, samples: States, is_basic: bool) -> None:
         self._rules = rules
-        self._samples = [States(rules, samples)]
+        self._samples = [samples]
         self._seen: dict[Scope, tuple[set[bytes], Values]] = {}
         self._lemmas: dict[_Clause, Lemma] = {}
+        self.effort = 0
         self.rank: dict[Lemma, tuple[float, ...]] = {}
 
         vocabulary = rules.vocabulary
@@ -61,7 +65,11 @@ class Candidates:
         atoms = Atoms(rules, relations, goal)
         narrow = {source: scope_of(vocabulary, atoms, source) for source in sources_of(vocabulary, relations)}
         occurring = [source for source, scope in narrow.items() if self._samples[0].occurs(scope)]
-        scopes = [*narrow.values(), *wider_scopes(vocabulary, atoms, occurring)]
+        self.evident = [lemma for source in narrow for lemma in evident_lemmas(vocabulary, atoms, source)]
+        if is_basic:
+            scopes = list(basic_scopes(vocabulary, atoms, list(narrow)))
+        else:
+            scopes = [*narrow.values(), *wider_scopes(vocabulary, atoms, occurring)]
         # What a narrow scope can say, a wide one repeats with a needless premise. So the narrow ones come first.
         self._groups = [[scope for scope in scopes if scope.width == width] for width in (1, 2)]
 
@@ -97,6 +105,7 @@ class Candidates:
         for row in _matrix(scope, cti.rows(scope) - known)[:MAX_ROWS]:
             check_deadlines()
             differs = (seen != row) & ~(row & is_quantified)
+            self.effort += differs.size
             for atoms in islice(_hitting_sets(differs, size), MAX_CLAUSES):
                 clause = _Clause(scope, atoms, tuple(bool(row[k]) for k in atoms))
                 if clause not in self._lemmas and clause not in clauses:

@@ -52,15 +52,13 @@ class SamplingInstance(SmallInstance):
             for values in product(*(self.values(kind.sort, kind) for _, kind in relation.slots)):
                 self._add_place(relation.leaf, relation.keys_at(values))
         for leaf, places in self._places.items():
+            if leaf.value is COPIES:  # a node in an int may be outside of the window
+                self._solver.add(*(place >= 0 for place in places.values()))
             if not places:
                 for keys in product(*(self.values(kind.sort, kind) for kind in leaf.keys)):
                     self._add_place(leaf, keys)
                 if leaf.name not in vocabulary.tallies:
                     self._solver.add(*(self._in_window(place, leaf.value) for place in places.values()))
-        for tally in vocabulary.tallies.values():
-            for owner in range(nodes):
-                size = z3.Sum([z3.If(tally.members(owner, node), 1, 0) for node in range(nodes)])
-                self._solver.add(tally.size(owner) == size)
 
     def _add_place(self, leaf: Leaf, keys: Sequence[Term]) -> None:
         self._places[leaf][tuple(self._number(key.ast) for key in keys)] = leaf(*keys)

@@ -1,13 +1,13 @@
 """The things that rules create: messages of each kind, in transit or ever sent, elements of sets, and past values."""
 
 from collections.abc import Iterator, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from itertools import product
 
 import z3
 
 from conclave.every_n.translation.history import LinkHistory
-from conclave.every_n.translation.records import parts_of
+from conclave.every_n.translation.records import constants_of, parts_of
 from conclave.every_n.translation.signature import COPIES, NIL, Leaf, ScalarKind, Term, as_bool, member_terms
 from conclave.every_n.translation.transitions import TranslatedRules
 
@@ -19,12 +19,14 @@ class Relation:
     """The entries of ``leaf`` at ``keys``. Finite keys, such as kinds of messages, are fixed; numbers are ``slots``.
 
     ``is_history``: an entry never goes away.
+    ``int_nodes``: the indices of the slots that are declared as ``int``, but in which the rules send nodes.
     """
 
     leaf: Leaf
     keys: Sequence[Term]
     slots: Sequence[Typed]
     is_history: bool
+    int_nodes: Sequence[int] = ()
 
     @property
     def is_message(self) -> bool:
@@ -50,9 +52,43 @@ def relations_of(rules: TranslatedRules) -> Iterator[Relation]:
                 for (source, target, *parts), slots in _patterns([*leaf.keys[:2], *variant.parts]):
                     if variant is not leaf.message:
                         parts = [z3.simplify(part) for part in parts_of(leaf.message, variant.value(parts))]
-                    yield Relation(leaf, [source, target, *parts], slots, leaf in ghosts)
+                    relation = Relation(leaf, [source, target, *parts], slots, leaf in ghosts)
+                    yield _with_int_nodes(rules, relation, networks.get(leaf, leaf))
         elif is_matrix:
             yield from (Relation(leaf, *pattern, leaf in ghosts) for pattern in _patterns(leaf.keys))
+
+
+def _with_int_nodes(rules: TranslatedRules, relation: Relation, network: Leaf) -> Relation:
+    """Give the type of nodes to a field such as ``candidate: int``."""
+    vocabulary = rules.vocabulary
+    filled = set()
+    for write in (write for step in rules.steps for write in step.writes.get(network.name, ())):
+        pairs = list(zip(relation.keys, map(z3.simplify, write.keys), strict=True))
+        if not any(as_bool(key == sent) is False for key, sent in pairs):
+            filled |= {key.get_id() for key, sent in pairs if vocabulary.kind_of(sent) is vocabulary.node_kind}
+
+    slots = list(relation.slots)
+    indices = [k for k, (slot, kind) in enumerate(slots) if slot.get_id() in filled and kind in vocabulary.unbounded]
+    for k in indices:
+        slots[k] = slots[k][0], vocabulary.node_kind
+    return replace(relation, slots=slots, int_nodes=indices)
+
+
+def maps_of_int_nodes(rules: TranslatedRules, relations: Sequence[Relation]) -> Iterator[Leaf]:
+    """Yield the variables that are declared as ``int``, but to which a rule assigns a node."""
+    vocabulary = rules.vocabulary
+    for step in rules.steps:
+        parts = [part for argument in step.arguments for part in constants_of(argument)]
+        received = set()
+        for relation in relations:
+            if len(parts) == len(relation.keys):  # the arguments are the ends of a link and a message
+                slots = {relation.slots[k][0].get_id() for k in relation.int_nodes}
+                received |= {p.get_id() for p, key in zip(parts, relation.keys, strict=True) if key.get_id() in slots}
+        for name, leaf in rules.leaves.items():
+            if leaf.value.bare in vocabulary.unbounded:
+                values = (z3.simplify(write.value) for write in step.writes.get(name, ()))
+                if any(v.get_id() in received or vocabulary.kind_of(v) is vocabulary.node_kind for v in values):
+                    yield leaf
 
 
 def _patterns(kinds: Sequence[ScalarKind]) -> Iterator[tuple[Sequence[Term], Sequence[Typed]]]:

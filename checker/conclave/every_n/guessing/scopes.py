@@ -7,6 +7,8 @@
 | two messages that were sent | a node sends one for each term, to one receiver |
 | an element of a set | it comes from a message (provenance) |
 | a message in transit, alone or with another one or a node | a token is in one place |
+
+The basic scopes have only what the usual argument about votes needs. In the others, much is true that does not help.
 """
 
 from __future__ import annotations
@@ -16,9 +18,13 @@ from dataclasses import dataclass
 from functools import cached_property
 from itertools import chain, combinations_with_replacement, count, permutations
 
+import z3
+
 from conclave.every_n.guessing.atoms import Atoms, Reach
 from conclave.every_n.guessing.relations import Relation, Typed
-from conclave.every_n.translation.signature import COPIES, Leaf, ScalarKind, Term
+from conclave.every_n.invariants.lemmas import Lemma
+from conclave.every_n.translation.history import LinkHistory
+from conclave.every_n.translation.signature import COPIES, Leaf, N, ScalarKind, Term
 from conclave.every_n.translation.vocabulary import Vocabulary
 
 
@@ -63,10 +69,24 @@ class Scope:
 
     @cached_property
     def atoms(self) -> list[Term]:
-        atoms = self.maker.over(self.variables, self.reach)
+        return [*self.maker.over(self.variables, self.reach), *self._has_copies()]
+
+    def _has_copies(self) -> Iterator[Term]:
         if len(self.premises) == 1 and self.premises[0].leaf.value is COPIES:
-            atoms.append(self.premises[0].leaf(*self.premises[0].keys) > 1)
-        return atoms
+            yield self.premises[0].leaf(*self.premises[0].keys) > 1
+
+
+class _BasicScope(Scope):
+    """Relates a message to variables, to another one of its kind, or to its answer."""
+
+    @cached_property
+    def atoms(self) -> list[Term]:
+        if len(self.premises) > 1:
+            pairs = zip(*(premise.variables[1:] for premise in self.premises), strict=True)
+            return [a == b for (a, _), (b, _) in pairs]
+        voter, _ = self.variables[:2][-1]
+        atoms = self.maker.over(self.variables, self.reach)
+        return [*(atom for atom in atoms if self.maker.is_basic(atom, voter)), *self._has_copies()]
 
 
 class _Names:
@@ -109,6 +129,50 @@ def scope_of(vocabulary: Vocabulary, atoms: Atoms, source: Source) -> Scope:
     """Return the scope of the lemmas about one message or element."""
     reach = Reach.QUORUMS if _is_sent(source[0]) else Reach.MESSAGES
     return Scope([_Names(vocabulary, atoms).premise(*source)], (), reach, 0, atoms)
+
+
+def evident_lemmas(vocabulary: Vocabulary, atoms: Atoms, source: Source) -> Iterator[Lemma]:
+    """Yield that a message in transit was sent, and that it has nodes in its ``int_nodes``."""
+    relation, ends = source
+    if not relation.leaf.is_network:
+        return
+
+    def implies(premise: Premise, claim: Term) -> Lemma:
+        return Lemma(premise.variables, z3.Or(z3.Not(premise.atom), claim), [(premise.atom, False), (claim, True)])
+
+    names = _Names(vocabulary, atoms)
+    premise = names.premise(relation, ends)
+    for history in vocabulary.histories.values():
+        if isinstance(history, LinkHistory) and history.tracked[0] is relation.leaf:
+            yield implies(premise, history.leaf(*premise.keys))
+
+    declared = {key.get_id(): kind for key, kind in zip(relation.keys, relation.leaf.keys, strict=True)}
+    fields = {k: names.variable(declared[relation.slots[k][0].get_id()]) for k in relation.int_nodes}
+    premise = Premise(relation, [fields.get(k, pair) for k, pair in enumerate(premise.variables)])
+    for field, _ in fields.values():
+        yield implies(premise, field >= 0)
+        yield implies(premise, field < N)
+
+
+def basic_scopes(vocabulary: Vocabulary, atoms: Atoms, sources: Sequence[Source]) -> Iterator[Scope]:
+    """Yield the scopes that say that a leader has a majority, that votes come from messages, and are given once."""
+    names = _Names(vocabulary, atoms)
+    nodes = [names.variable(vocabulary.node_kind) for _ in range(2)]
+    yield _BasicScope((), nodes[:1], Reach.QUORUMS, -1, atoms)
+    if any(len(leaf.keys) == 2 and leaf.value.sort != z3.BoolSort() for leaf in vocabulary.leaves.values()):
+        yield _BasicScope((), nodes, Reach.MESSAGES, 0, atoms)
+
+    for source in sources:
+        relation, _ = source
+        names = _Names(vocabulary, atoms)
+        one = names.premise(*source)
+        if not relation.is_message:
+            yield _BasicScope([one], (), Reach.MESSAGES, -1, atoms)
+        elif relation.is_history:
+            yield _BasicScope([one], (), Reach.SETS, 0, atoms)
+            yield _BasicScope([one, names.premise(*source, one.variables[:1])], (), Reach.FIELDS, -1, atoms)
+        elif vocabulary.tallies:  # a vote that is on its way is not counted yet, and a request not answered
+            yield _BasicScope([one], (), Reach.MESSAGES, 0, atoms)
 
 
 def wider_scopes(vocabulary: Vocabulary, atoms: Atoms, sources: Sequence[Source]) -> Iterator[Scope]:

@@ -7,13 +7,17 @@ candidate excludes a counterexample, all those are dropped that are false after 
 from collections.abc import Sequence
 from functools import cache, partial
 
+import z3
+
 from conclave.every_n.guessing.candidates import Candidates
 from conclave.every_n.guessing.instance import NARROW, WIDE, SamplingInstance, TooHard
+from conclave.every_n.guessing.rows import States
 from conclave.every_n.guessing.simulation import Sample, Simulation
 from conclave.every_n.invariants.lemma_selection import LemmaSelector
 from conclave.every_n.invariants.lemmas import Lemma
 from conclave.every_n.invariants.proof import Proof, ProofGap
 from conclave.every_n.translation.transitions import GuardedTransition, TranslatedRules
+from conclave.every_n.translation.vocabulary import Vocabulary
 
 RUNS = {1: 10, 2: 50, 3: 60, 4: 20, 5: 20}
 """Number of sampled runs, by the number of nodes."""
@@ -28,23 +32,58 @@ MAX_COUNTEREXAMPLES = 120
 MAX_FAILURES = 15
 """The search gives up after this many counterexamples to induction, or after this many lemmas without a proof."""
 
+MAX_EFFORT = 7 * 10**9
+"""The limit of ``Candidates.effort``: three times what the hardest draft in ``benchmarks/elections`` needs."""
 
-def sample_runs(simulation: Simulation, min_nodes: int) -> list[Sample]:
-    extra = max(0, min_nodes - NODES)
-    return [state for nodes, runs in RUNS.items() for state in simulation.states(nodes + extra, runs)]
+MAX_PER_GUESS = 12
+"""A guessed lemma is dropped after this many counterexamples for one step. It is rarely the one that is needed."""
+
+MAX_VOTERS = 5
+"""Instances grow with a constant number of voters up to this one."""
+
+
+def _fewest_nodes(vocabulary: Vocabulary) -> int:
+    """Return the size of the smallest telling instance. A constant number of voters needs two candidates besides."""
+    assert vocabulary.detail is not None
+    sizes = [z3.simplify(interval.size) for interval in vocabulary.detail.intervals if vocabulary.electorates]
+    voters = [size.as_long() for size in sizes if z3.is_int_value(size)]
+    return max([vocabulary.min_nodes, *(count + 2 for count in voters if count <= MAX_VOTERS)])
+
+
+def sample_runs(simulation: Simulation, vocabulary: Vocabulary) -> list[Sample]:
+    extra = max(0, _fewest_nodes(vocabulary) - NODES)
+    sizes = dict.fromkeys(range(vocabulary.min_nodes, extra + 1), RUNS[1])
+    sizes |= {nodes + extra: runs for nodes, runs in RUNS.items()}
+    return [state for nodes, runs in sizes.items() for state in simulation.states(nodes, runs)]
+
+
+def search_proof(
+    rules: TranslatedRules, given: Sequence[Lemma], samples: Sequence[Sample], is_refuted: bool
+) -> Proof | ProofGap | None:
+    """Search among the basic candidates if the model has votes, and then among all.
+
+    ``is_refuted``: a sample violates the goal, so only a gap is wanted.
+    """
+    states = States(rules, samples)
+    first = None
+    if rules.vocabulary.has_majorities and rules.histories:
+        first = LemmaSearch(rules, given, Candidates(rules, given[0].formula, states, is_basic=True)).run()
+    if is_refuted or isinstance(first, dict):
+        return first
+    return LemmaSearch(rules, given, Candidates(rules, given[0].formula, states, is_basic=False)).run() or first
 
 
 class LemmaSearch:
     """The search for one proof. ``given`` has the goal, and then the stated lemmas."""
 
-    def __init__(self, rules: TranslatedRules, given: Sequence[Lemma], samples: Sequence[Sample]) -> None:
+    def __init__(self, rules: TranslatedRules, given: Sequence[Lemma], candidates: Candidates) -> None:
         self._rules = rules
         self._given = given
-        self._candidates = Candidates(rules, given[0].formula, samples)
+        self._candidates = candidates
         self._selector = LemmaSelector(rules)
         self._instance = cache(partial(SamplingInstance, rules))
-        self._nodes = max(NODES + rules.vocabulary.has_majorities, rules.vocabulary.min_nodes)
-        self._assumed = list(given)
+        self._nodes = max(NODES + rules.vocabulary.has_majorities, _fewest_nodes(rules.vocabulary))
+        self._assumed = [*given, *candidates.evident]
         self._premises: dict[tuple[Lemma, GuardedTransition], Sequence[Lemma]] = {}
         self._certain: set[tuple[Lemma, GuardedTransition]] = set()
         self._counterexamples = 0
@@ -104,10 +143,13 @@ class LemmaSearch:
         needed = self._needed()
         if (core := instance.core(step, lemma, needed)) is not None:
             return core
+        limit = self._counterexamples + MAX_PER_GUESS
         while instance.violates(step, lemma, self._assumed):
             self._counterexamples += 1
-            if self._counterexamples > MAX_COUNTEREXAMPLES:
+            if self._counterexamples > MAX_COUNTEREXAMPLES or self._candidates.effort > MAX_EFFORT:
                 raise TooHard
+            if self._counterexamples > limit and lemma not in self._given:
+                return None
             lemmas = self._candidates.excluding(instance.state())
             if not lemmas:
                 if lemma not in self._given:

@@ -25,12 +25,15 @@ CANDIDATES_PER_CTI = 12
 
 @dataclass(frozen=True)
 class ProofGap:
-    """The point at which a proof fails: a step that may violate a lemma, although the lemmas ``proved`` hold."""
+    """The point at which a proof fails: a step that may violate a lemma, from a state that satisfies ``assumed``.
+
+    These are the lemmas that the search had not dropped. They include all that it has proved.
+    """
 
     step: GuardedTransition
     lemma: Lemma
     rules: TranslatedRules
-    proved: Sequence[Lemma]
+    assumed: Sequence[Lemma]
 
     @property
     def violation(self) -> list[Term]:

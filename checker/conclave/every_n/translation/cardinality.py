@@ -14,7 +14,7 @@ import z3
 from conclave.every_n.translation.evidence import TermWitness
 from conclave.every_n.translation.formulas import conjuncts, is_unsat, subterms
 from conclave.every_n.translation.majorities import VOTER, for_majority
-from conclave.every_n.translation.quorums import consequences, electorate_of, is_fixed, majority_within
+from conclave.every_n.translation.quorums import consequences, electorate_of, is_fixed, majority_within, voter_tests
 from conclave.every_n.translation.records import AnyKind
 from conclave.every_n.translation.signature import COPIES, Leaf, N, Term, as_bool, is_term, member_terms
 from conclave.every_n.translation.symbolic_state import TranslatorState
@@ -102,7 +102,10 @@ def translate_comparison(ctx: TranslatorState, comparison: Term) -> Term:
             if is_unsat(RLIMIT, number >= 0, N > 0, comparison != form):
                 ctx.vocabulary.has_majorities |= meaning is tests.is_majority
                 return _with_quorums(ctx, comparison, exact) if meaning is tests.is_several else exact
-    return _with_quorums(ctx, comparison, ctx.witness(ctx.havoc(z3.BoolSort()), TermWitness(comparison)))
+    truth = ctx.witness(ctx.havoc(z3.BoolSort()), TermWitness(comparison))
+    if tests.has_voter is not None and z3.is_const(truth) and len([*_cardinalities_in(ctx, comparison)]) == 1:
+        ctx.vocabulary.voter_tests += voter_tests(ctx.vocabulary, truth, comparison, number, tests.members)
+    return _with_quorums(ctx, comparison, truth)
 
 
 def _with_quorums(ctx: TranslatorState, comparison: Term, truth: Term) -> Term:

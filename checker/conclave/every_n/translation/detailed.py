@@ -74,7 +74,7 @@ def _has_threshold(rules: TranslatedRules, number: Leaf) -> bool:
 
 
 def with_tallies(rules: TranslatedRules) -> TranslatedRules:
-    """Add the ghost variables of the tallies. The guards, but not their ``requirements``, get the facts about them."""
+    """Add the ghost variables of the tallies. The guards get the facts about them."""
     vocabulary = rules.vocabulary
     tallies = vocabulary.tallies.values()
     if not tallies:
@@ -86,15 +86,19 @@ def with_tallies(rules: TranslatedRules) -> TranslatedRules:
         constants = [part for argument in step.arguments for part in constants_of(argument)]
         kinds = [vocabulary.kinds[str(part)] for part in constants]
         nodes = [part for part, kind in zip(constants, kinds, strict=True) if kind is vocabulary.node_kind]
+        tests = [test for test in vocabulary.voter_tests if symbols_of(test.outcome) <= symbols_of(step.mentioned)]
         for tally in tallies:
-            update = TallyUpdate(vocabulary, tally)
+            own_tests = [test for test in tests if tally.number.name in symbols_of(test.condition)]
+            update = TallyUpdate(vocabulary, tally, own_tests)
             if step.is_first:
                 update.clear_all()
-            elif nodes and tally.number.name in symbols_in(step.mentioned):
+            elif nodes and (own_tests or tally.number.name in symbols_in(step.mentioned)):
                 update.state_facts(nodes[0])
             update.follow(step.writes.get(tally.number.name, ()), nodes)
 
-            step = replace(step, guard=z3.And(step.guard, *update.facts), leaves=leaves)
+            step = replace(step, guard=z3.And(step.guard, *update.facts, *update.outcomes), leaves=leaves)
+            # Sampled runs draw the result of such a comparison at random, and have to discard an impossible one.
+            step = replace(step, requirements=[*step.requirements, *((fact, None) for fact in update.outcomes)])
             if update.sizes:
                 ghosts = {tally.members.name: tuple(update.members), tally.size.name: tuple(update.sizes)}
                 step = replace(step, writes={**step.writes, **ghosts})

@@ -12,6 +12,7 @@ from conclave.base.errors import ModelMistake
 from conclave.every_n.translation import objects, operators, symbolic_values, variables
 from conclave.every_n.translation.formulas import subterms
 from conclave.every_n.translation.frames import merge_names
+from conclave.every_n.translation.kinds import declared_value
 from conclave.every_n.translation.objects import from_python
 from conclave.every_n.translation.operators import choose, is_boolean, is_concrete, is_sequence, number, term, truth
 from conclave.every_n.translation.records import RecordKind, RecordValue, SetLiteral, as_tuple, is_object
@@ -20,7 +21,8 @@ from conclave.every_n.translation.signature import Term, as_bool, is_term, membe
 from conclave.every_n.translation.symbolic_values import SELF, Closure, Image, Method, Place, Repeated, Untranslatable
 from conclave.every_n.translation.vocabulary import StateVariable
 from conclave.frontend import core
-from conclave.language.data.domains import Domain, Record
+from conclave.language.data.domains import Anything, Domain, Record
+from conclave.language.data.expressions import Expression
 from conclave.language.params import PerNodeParameter
 from conclave.language.party import OneParty
 
@@ -128,6 +130,8 @@ def _bind_member(ctx: RuleTranslator, member: Any) -> Any:
         return ctx.call(member.fget, [SELF])
     if isinstance(member, staticmethod):
         return member.__func__
+    if isinstance(member, Expression) and (value := declared_value(ctx, member)) is not Anything:
+        return value if is_term(value) else from_python(value)
     if hasattr(type(member), "__get__") and not isinstance(member, Record):
         raise Untranslatable
     return from_python(member)

@@ -88,6 +88,30 @@ def majority_within(vocabulary: Vocabulary, members: Members, voters: Members) -
     return z3.Or(has_other, for_majority(node, members(node), electorate_of(vocabulary, voters)))
 
 
+class VoterTest(NamedTuple):
+    """If ``outcome`` holds, so does ``condition``, for each ``total`` up to the size of the fixed set ``voters``."""
+
+    outcome: Term
+    condition: Term
+    total: Term
+    voters: Members
+
+    def shows_majority(self, size: Term) -> Term:
+        """Return a condition under which ``size``, if it is not negative, exceeds half the number of voters."""
+        return z3.And(self.outcome, z3.Not(z3.substitute(self.condition, (self.total, 2 * size))))
+
+
+def voter_tests(
+    vocabulary: Vocabulary, truth: Term, comparison: Term, total: Term, voters: Members
+) -> Iterator[VoterTest]:
+    """Yield the outcomes of a comparison that bound the ``total`` of a fixed set from above."""
+    if not is_fixed(vocabulary, voters):
+        return
+    for outcome, condition in ((truth, comparison), (z3.Not(truth), z3.Not(comparison))):
+        if is_unsat(RLIMIT, total > 0, condition, z3.Not(z3.substitute(condition, (total, total - 1)))):
+            yield VoterTest(outcome, condition, total, voters)
+
+
 def thresholds(
     vocabulary: Vocabulary, size: Term, members: Members, owners: Sequence[Term]
 ) -> Iterator[tuple[Term, Term]]:

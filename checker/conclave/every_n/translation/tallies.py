@@ -13,7 +13,7 @@ from functools import cached_property
 
 import z3
 
-from conclave.every_n.translation.quorums import majority_within, thresholds
+from conclave.every_n.translation.quorums import VoterTest, majority_within, thresholds
 from conclave.every_n.translation.signature import BOOL, FALSE, TRUE, Leaf, N, ScalarKind, Term
 from conclave.every_n.translation.vocabulary import Vocabulary
 from conclave.every_n.translation.writes import LoopVariable, Write, value_after
@@ -56,11 +56,16 @@ def strides(number: Leaf, writes: Sequence[Write]) -> Iterator[int | None]:
 
 
 class TallyUpdate:
-    """The writes of one step to the ghost variables of a tally, and the ``facts`` that the sizes imply on the way."""
+    """The writes of one step to the ghost variables of a tally, and the ``facts`` that the sizes imply on the way.
 
-    def __init__(self, vocabulary: Vocabulary, tally: Tally) -> None:
+    ``tests``: the step's comparisons of the number with a count of voters. The ``outcomes`` restrict their results.
+    """
+
+    def __init__(self, vocabulary: Vocabulary, tally: Tally, tests: Sequence[VoterTest]) -> None:
         self._vocabulary = vocabulary
         self._tally = tally
+        self._tests = tests
+        self.outcomes: list[Term] = []
         self.members: list[Write] = []
         self.sizes: list[Write] = []
         self.facts: list[Term] = []
@@ -97,6 +102,10 @@ class TallyUpdate:
         for interval in vocabulary.detail.intervals:
             is_enough = z3.And(size > 0, 2 * size > interval.size)
             self.facts.append(z3.Implies(is_enough, majority_within(vocabulary, members, interval.contains)))
+        for test in self._tests:
+            is_enough = z3.And(size > 0, test.shows_majority(size))
+            self.outcomes.append(z3.Implies(is_enough, majority_within(vocabulary, members, test.voters)))
+            self.outcomes.append(z3.Implies(test.outcome, z3.Not(test.shows_majority(z3.IntVal(0)))))
 
     def _add(self, write: Write, node: Term) -> None:
         keys = (*write.keys, node)

@@ -54,7 +54,8 @@ class Vocabulary:
     ``ordered``: the types whose values the rules compare by size.
     ``unbounded``: ``int`` and the types of counters. Their bounds are symbolic, like n.
     ``counts``, ``totals``: see ``Cardinality`` and ``MessageTotal``.
-    ``detail``: None, except in the detailed translation. Only that has ``tallies`` and ``electorates``.
+    ``detail``: None, except in the detailed translation. Only that has ``tallies``, ``electorates`` and
+        ``voter_tests``.
     ``persistent_networks``: the networks that keep a message after delivering it.
     ``counts_messages``: whether the formulas track the number of copies of each message.
     ``has_ring``: whether a rule computes modulo n.
@@ -79,6 +80,7 @@ class Vocabulary:
     histories: dict[str, Any] = field(default_factory=dict)
     tallies: dict[str, Any] = field(default_factory=dict)
     electorates: list[Electorate] = field(default_factory=list)
+    voter_tests: list[Any] = field(default_factory=list)
     detail: Detail | None = None
     witnesses: dict[str, Witness] = field(default_factory=dict)
     capacities: dict[str, Term] = field(default_factory=dict)

@@ -28,6 +28,10 @@ class Expression:
     def __repr__(self) -> str:
         return self.text
 
+    def __get__(self, model: Any, owner: type) -> Any:
+        """Let a rule read ``quorum = n // 2 + 1`` as a number. Other objects have no parameters."""
+        return self.compute(model.parameters) if hasattr(model, "parameters") else self
+
     def _unbound_error(self, complaint: str) -> ModelMistake:
         name = re.split(r"\W+", self.text.strip("(-"))[0]
         problem = f"{self.text} {complaint}: parameters are not known yet in the body of the class"

@@ -197,10 +197,8 @@ def translation_error(model: Model) -> str | None:
 
 
 def _is_promising(request: Request) -> bool:
-    """Return whether the model has lemmas, unless ``induction`` proves more from them: its temporal properties, too."""
-    if request.selection.temporal and has_fitting_lemmas(request):
-        return False
-    return bool(request.model.lemma_names)
+    """Return False if ``induction`` proves more from the model's lemmas: its temporal properties, too."""
+    return not (request.selection.temporal and has_fitting_lemmas(request))
 
 
 def _provable(request: Request) -> list[str]:
