@@ -149,6 +149,25 @@ def test_random_runs_finalize_garbage(tmp_path, seed):
     assert check(program(tmp_path, body), engine="simulate", options={"runs": 60, "steps": 100}, n=2).violated
 
 
+@pytest.mark.parametrize("seed", [7, *map(large, range(7))])
+def test_the_sweep_alone_loses_each_segment_of_a_step(tmp_path, monkeypatch, seed):
+    count = 1 + seed % 4
+    body = f"""
+    store = Party("redis", actor=RedisServer)
+
+    def main(self):
+        links = [socket.create_connection(("localhost", 6379)) for _ in range({count + 1})]
+        time.sleep(1)
+        for k, link in enumerate(links[1:]):
+            link.sendall(b"SET key%d x\\r\\n" % k)
+        time.sleep(1)
+        links[0].sendall(b"EXISTS key{Random(seed).randrange(count)}\\r\\n")
+        assert links[0].recv(64) != b":0\\r\\n"
+    """
+    monkeypatch.setattr(Swarm, "run", lambda *_: None)
+    assert "AssertionError" in swept(program(tmp_path, body), 100, n=1, losses=1).verdict("no model error").reason
+
+
 def test_a_program_finds_the_installed_entry_points(tmp_path):
     expected = sorted((one.name, one.value, one.dist.name) for one in entry_points(group="pytest11"))
     body = f"""

@@ -27,6 +27,8 @@ MAX_TICKS = 1 << 30
 SEEDS = 1 << 30
 DEVIATION = SEEDS - MAX_EFFECTS
 """With the seed ``DEVIATION + k``, choice number k of a step takes its last option, and all others take their first."""
+SPARING = DEVIATION - MAX_EFFECTS
+"""With the seed ``SPARING + k``, the first k choices take their last option. It is the first that loses a segment."""
 _COLLECTION_THRESHOLD = 200_000
 """After so many new objects, the garbage of earlier runs is collected."""
 
@@ -226,8 +228,10 @@ class LiveBehavior(ProgramBehavior):
 
 
 def _move_for(event: ActorEvent) -> ActorMove:
-    if event.seed < DEVIATION:
+    if event.seed < SPARING:
         return ActorMove(event)
+    if event.seed < DEVIATION:
+        return ActorMove(event._replace(seed=0), (sys.maxsize,) * (event.seed - SPARING))
     return ActorMove(event._replace(seed=0), (0,) * (event.seed - DEVIATION) + (sys.maxsize,))
 
 

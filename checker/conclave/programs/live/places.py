@@ -12,7 +12,7 @@ from typing import NamedTuple
 from conclave.actors.local import LocalState
 from conclave.language.model import Rule
 from conclave.language.steps import Step
-from conclave.programs.live.behavior import DEVIATION
+from conclave.programs.live.behavior import DEVIATION, SPARING
 from conclave.programs.live.binding import live_behavior
 from conclave.programs.live.run import Choice, LiveRun
 from conclave.programs.live.swarm import CUTS, possible_faults
@@ -20,8 +20,8 @@ from conclave.programs.process import ProgramProcess
 
 CHOICE = "choice"
 """Stands for a fault if there is none. Skewed clocks, random numbers and the order of threads are choices."""
-WITHIN_STEPS = ("lose_segment", "preemption", CHOICE)
-"""These happen as a choice within the next step of a process."""
+WITHIN_STEPS = {"lose_segment": SPARING, "preemption": DEVIATION, CHOICE: DEVIATION}
+"""These happen as a choice within the next step of a process. Each has the seed that puts it at the first choice."""
 _OF_PROCESSES = ("crash", "pause", "start_comes_late", "gain_tick", "miss_tick", "suspect_wrongly")
 _OF_LINKS = ("link_fails", "cut_link")
 
@@ -80,13 +80,12 @@ class Survey:
             self._active = taken.values[1]
 
         event = run.queue.last_event
-        deviation = with_seed(taken, DEVIATION)
         faults: list[tuple[str, tuple[Choice, ...]]] = []
         if self._is_program[i]:
             names = (rule.name for rule in self._faults if rule.name in WITHIN_STEPS)
-            faults += [(name, (Choice(name, (i,)), deviation)) for name in names]
+            faults += [(name, (Choice(name, (i,)), with_seed(taken, WITHIN_STEPS[name]))) for name in names]
         if event.outcomes[0].options and not self._faults:
-            faults.append((CHOICE, (deviation,)))
+            faults.append((CHOICE, (with_seed(taken, DEVIATION),)))
         for cut in range(len(event.cuts)):
             faults.append(("crash", (with_seed(taken._replace(rule=CUTS[taken.rule]), cut),)))
 

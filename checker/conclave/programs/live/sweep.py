@@ -6,10 +6,10 @@ from collections import defaultdict
 from collections.abc import Callable, Hashable, Iterator
 from functools import partial
 
+from conclave.actors.process import MAX_EFFECTS
 from conclave.base.numerals import plural
 from conclave.language.rules import RuleKind
 from conclave.language.steps import Step
-from conclave.programs.live.behavior import DEVIATION, SEEDS
 from conclave.programs.live.places import CHOICE, WITHIN_STEPS, Place, Survey, with_seed
 from conclave.programs.live.run import LiveRun
 from conclave.programs.live.swarm import idle, is_recovery, seeded
@@ -97,10 +97,11 @@ class Sweep:
         yield partial(self._strike, place=place, duration=duration)
 
         *arming, step = place.choices
-        for seed in range(DEVIATION + 1, SEEDS):
-            if seed - DEVIATION >= self._choices:
+        for k in range(1, MAX_EFFECTS):
+            # A step that has lost a segment does not ask about its later ones.
+            if k >= self._choices + (place.fault == "lose_segment"):
                 break
-            later = place._replace(choices=(*arming, with_seed(step, seed)))
+            later = place._replace(choices=(*arming, with_seed(step, WITHIN_STEPS[place.fault] + k)))
             yield partial(self._strike, place=later, duration=duration)
         self._done.add((place.key, duration))
 
@@ -148,7 +149,7 @@ class Sweep:
             return
         if place.fault in WITHIN_STEPS:
             self._choices = len(run.queue.last_event.outcomes[0].options)
-            if not self._choices:
+            if self._choices <= place.choices[-1].values[-1] - WITHIN_STEPS[place.fault]:  # there is no such choice
                 return
         self._struck[place.fault].add(place.key)
 
