@@ -9,12 +9,13 @@ from conclave.command.main import main
 from conclave.every_n.guessing.candidates import Candidates
 from conclave.every_n.prover import InvariantProver
 from conclave.specs.election import uniqueness
+from tests.random_cases import large
 
 DRAFTS = Path(__file__).parents[2] / "benchmarks" / "elections"
 OPTIONS = ["--engine", "every-n", "--property", "uniqueness", "--threads", "1"]
 
 
-@pytest.mark.parametrize("name", ["lend", *(pytest.param(name, marks=pytest.mark.full) for name in ("baton", "tally"))])
+@pytest.mark.parametrize("name", ["lend", *map(large, ("baton", "tally", "arbiter", "learners"))])
 def test_kept_lemmas_prove_the_property_without_guessing(
     name: str, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:

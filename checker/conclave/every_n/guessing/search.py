@@ -11,11 +11,12 @@ import z3
 
 from conclave.every_n.guessing.candidates import Candidates
 from conclave.every_n.guessing.instance import NARROW, WIDE, SamplingInstance, TooHard
+from conclave.every_n.guessing.relations import relations_of
 from conclave.every_n.guessing.rows import States
 from conclave.every_n.guessing.simulation import Sample, Simulation
 from conclave.every_n.invariants.lemma_selection import LemmaSelector
 from conclave.every_n.invariants.lemmas import Lemma
-from conclave.every_n.invariants.proof import Proof, ProofGap
+from conclave.every_n.invariants.proof import Proof, ProofGap, prove_first
 from conclave.every_n.translation.transitions import GuardedTransition, TranslatedRules
 from conclave.every_n.translation.vocabulary import Vocabulary
 
@@ -64,6 +65,12 @@ def search_proof(
 
     ``is_refuted``: a sample violates the goal, so only a gap is wanted.
     """
+    # In a small instance, a stated lemma about an int misses the nodes outside of the window, and seems too weak.
+    if given[1:] and any(relation.int_nodes for relation in relations_of(rules)):
+        proof = prove_first(rules, given)
+        if isinstance(proof, dict):
+            return proof
+
     states = States(rules, samples)
     first = None
     if rules.vocabulary.has_majorities and rules.histories:

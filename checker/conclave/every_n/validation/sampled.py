@@ -21,8 +21,8 @@ from conclave.base.shared_work import shared_map
 from conclave.every_n.invariants.lemmas import Lemma
 from conclave.every_n.invariants.samples import random_value
 from conclave.every_n.translation.evidence import PredicateFormula
-from conclave.every_n.translation.formulas import subterms
-from conclave.every_n.translation.signature import Term, as_term
+from conclave.every_n.translation.formulas import subterms, symbols_in
+from conclave.every_n.translation.signature import COPIES, Term, as_term
 from conclave.every_n.translation.transitions import TranslatedRules
 from conclave.every_n.translation.vocabulary import StateVariable
 from conclave.every_n.validation.coded_steps import CodedStep, PreState
@@ -146,7 +146,10 @@ class SampledValidation:
         self.coder = FormulaCompiler(rules.vocabulary, rules.leaves)
         self.steps = {step.name: CodedStep(step, self.coder) for step in (*rules.steps, *rules.impossible)}
         self._initial = CodedStep(rules.initially, self.coder)
-        self._facts = [self.coder.function(fact) for fact in rules.facts if not _mentions_owner(fact)]
+        # A sample has no negative number of copies, and testing that would go through all possible messages.
+        counted = {name for name, leaf in rules.leaves.items() if leaf.value is COPIES}
+        tested = [fact for fact in rules.facts if counted.isdisjoint(symbols_in(fact))]
+        self._facts = [self.coder.function(fact) for fact in tested if not _mentions_owner(fact)]
 
         vocabulary = rules.vocabulary
         constants = vocabulary.constants.items()
