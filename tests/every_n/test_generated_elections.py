@@ -134,7 +134,10 @@ def test_a_certificate_about_counted_voters_fits_no_mutant(
     # Without the version, only the lemmas are read, so that it is up to the solver to refuse them.
     for limit in ("SHORT_RLIMIT", "LONG_RLIMIT"):
         monkeypatch.setattr(lemma_selection, limit, lemma_selection.EASY_RLIMIT)
-    for mistake in ("none", "outsider", "bonus"):
+    mistakes = ["none", "bonus"]
+    if electorate == "marked":  # the other mutant has no electorate left, so that the lemmas cannot even be read
+        mistakes.append("outsider")
+    for mistake in mistakes:
         file.write_text(text.replace("absent", mistake).replace(TRANSLATION, ""))
         capsys.readouterr()
         is_accepted = main(["verify-certificate", str(file)]) == 0
