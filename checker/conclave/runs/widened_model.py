@@ -11,6 +11,7 @@ from conclave.base.errors import ConclaveError
 from conclave.language.classes.bytecode import functions_of, is_environment_class
 from conclave.language.classes.referenced_names import reachable_names
 from conclave.language.data import types
+from conclave.language.data.ever_sent import SentSetType
 from conclave.language.data.types import Plain, Type
 from conclave.language.model import Model, Rule, State
 from conclave.language.rules import within
@@ -141,6 +142,8 @@ def _with_raised_parameters(model: Model, parameters: set[str], amounts: Sequenc
 
 def _embed_value(value: Plain, narrow: Type, wide: Type, initial: Plain) -> Plain:
     """Convert a value to a wider type. New map keys take their values from ``initial``."""
+    if isinstance(narrow, SentSetType):  # a map only to the compiler: its value lists the messages
+        return value
     if isinstance(narrow, types.MapType) and isinstance(wide, types.MapType):
         old = dict(zip(narrow.keys, value, strict=True))
         return tuple(

@@ -249,6 +249,14 @@ def test_terms_that_wrap_around_meet_in_a_rare_run(draft, term, modulus):
     assert (verdict.outcome, verdict.beyond) == (VIOLATED, "term[i] < 2")
 
 
+def test_a_network_that_keeps_all_messages_is_lifted(draft):
+    network = "net = Network(Election.Node, carries=Term, order=ANY, losses=UNLIMITED, duplicates=UNLIMITED)"
+    receiver = "\n    @receive(net)\n    def on_term(self, i, sender, term):\n        self.leads[i] = term > 3\n"
+    model = draft(CLIMB + receiver, declaration=network, statement="self.net.send(i, 1 - i, self.term[i])")
+    verdict = verdict_of(model, "uniqueness")
+    assert (verdict.outcome, verdict.beyond) == (VIOLATED, "term[i] < 3")
+
+
 @pytest.mark.sample(1)
 @pytest.mark.parametrize("bound", [60, 45, 30])
 def test_a_bound_that_few_runs_reach_is_passed(draft, bound):
