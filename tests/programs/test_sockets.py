@@ -162,6 +162,9 @@ def test_sockets_answer_as_on_linux(tmp_path, n, seed):
             has_accepted = any(earlier[1] == "accept" for earlier, _ in script[:line])
             if has_accepted and call[1] == "bind" and (real, results[number, line]) == ("None", "EADDRINUSE"):
                 break  # whether TIME_WAIT is over is a choice, of which this run takes only the first option
+            is_unbound = any((earlier[1], result) == ("bind", "EADDRINUSE") for earlier, result in script[:line])
+            if n > 1 and is_unbound and (call[1], real, results[number, line]) == ("connect", "ECONNREFUSED", "None"):
+                break  # the peer listens on another port, so a reset comes instead, as docs/network.md says
             if results[number, line] != real:
                 history = "; ".join(f"{' '.join(map(str, call))} -> {result}" for call, result in script[: line + 1])
                 differences.append(f"{history.replace(' -> None', '')}, BUT {results[number, line]}")
