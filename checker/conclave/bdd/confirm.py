@@ -112,7 +112,7 @@ def verify(text: str, subject: ProofSubject, proof: Proof, limits: Limits) -> st
     try:
         return script.smtlib.check_with_cvc5(limits) + sets
     except Undecided as error:  # cvc5 takes several times as long on diagrams, and a limit may suit Z3 alone
-        if limits.is_interrupted:
+        if limits.is_interrupted or limits.needs_cvc5:
             raise
         return f"{plural(len(script.obligations), 'obligation')} proved by Z3{sets}; {error}"
 

@@ -1,6 +1,7 @@
 """Verifies a certificate file against the model that it names."""
 
 from dataclasses import replace
+from importlib.util import find_spec
 from pathlib import Path
 
 from conclave.base.deadline import Deadline
@@ -41,15 +42,20 @@ _MAX_STATES = 5_000_000
 
 
 def check_certificate(
-    path: Path, name: str | None = None, seconds: float | None = None
+    path: Path, name: str | None = None, seconds: float | None = None, solver: str | None = None
 ) -> tuple[CertificateSubject, CertificateCheck]:
     """Return the origin of a certificate and whether it is accepted.
 
     name: where to find the model; by default, the name in the certificate.
     seconds: the time limit of the solvers.
+    solver: "z3" for Z3 alone, or "cvc5" for Z3 and then cvc5; by default, cvc5 is asked if it is installed.
 
     Raise ``UsageError`` if the file or its model cannot be found, and ``ModelMistake`` if the model is invalid.
     """
+    needs_cvc5 = None if solver is None else solver == "cvc5"
+    if needs_cvc5 and find_spec("cvc5") is None:
+        raise UsageError("cvc5 is not installed: run pip install cvc5, or give --solver z3")
+
     try:
         text = path.read_text(encoding="utf-8")
     except (OSError, UnicodeDecodeError) as problem:
@@ -61,7 +67,7 @@ def check_certificate(
     origin = parse_subject(text, title)
     model = _rebuild_model(origin, name or origin.model)
 
-    budget = Limits(seconds)
+    budget = Limits(seconds, needs_cvc5=needs_cvc5)
     check = _check_proof(text, title, origin, model, budget)
     return origin, _require_coverage(check, model, origin.property, budget) if check.accepted else check
 

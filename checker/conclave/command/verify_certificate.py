@@ -10,8 +10,8 @@ def add_to(commands: Subcommands) -> None:
     command = commands.add_parser(
         "verify-certificate",
         help="check the proof in a certificate",
-        description="Make the obligations of an inductive invariant anew from its model, and have them proved by Z3, "
-        "and by cvc5 where it is installed. A certificate is refused if it says anything that its model does not.",
+        description="Derive the proof obligations from the model again, and have Z3 prove them, and then cvc5 if it "
+        "is installed. A certificate that does not match its model is refused.",
         epilog="Example: conclave run chang-roberts n=3 --engine induction --property uniqueness --certificate "
         "proof.smt2 && conclave verify-certificate proof.smt2",
     )
@@ -20,13 +20,18 @@ def add_to(commands: Subcommands) -> None:
         "--model", metavar="MODEL", help="where the model is now (default: where the certificate says)"
     )
     command.add_argument("--seconds", type=float, metavar="S", help="time limit in seconds for the solvers")
+    command.add_argument(
+        "--solver",
+        choices=("z3", "cvc5"),
+        help="z3: ask Z3 alone; cvc5: require a proof by cvc5 as well (default: ask cvc5 if it is installed)",
+    )
     command.set_defaults(action=run)
 
 
 def run(args: argparse.Namespace) -> int:
     from conclave.checking.verify_certificate import check_certificate
 
-    origin, result = check_certificate(Path(args.file), args.model, args.seconds)
+    origin, result = check_certificate(Path(args.file), args.model, args.seconds, args.solver)
     print(" ".join([args.model or origin.model, *origin.parameters]) + f": {origin.property}")
     status = "✓ accepted" if result.accepted else "✗ refused"
     print(f"  {status}: {result.reason}")

@@ -26,6 +26,8 @@ class Limits(Deadline):
     """A deadline, plus a memory limit in megabytes (None for no limit)."""
 
     memory: int | None = None
+    needs_cvc5: bool | None = None
+    """Whether cvc5 has to confirm a certificate after Z3. With None, it is asked if it is installed."""
 
     def check_memory(self) -> None:
         """Raise ``GaveUp`` if Z3 is already at the limit, since it may crash when memory runs out in a constructor."""

@@ -10,11 +10,12 @@ from typing import ParamSpec
 
 import z3
 
-from conclave.base.deadline import Deadline, GaveUp, deadline_scope
+from conclave.base.deadline import GaveUp, deadline_scope
 from conclave.base.numerals import plural
 from conclave.base.worker import FreshWorker
 from conclave.runs.limits import Limit
 from conclave.smt.external_solvers import serve_cvc5
+from conclave.smt.limits import Limits
 from conclave.smt.smtlib import NotSmtLib, commands
 
 P = ParamSpec("P")
@@ -82,17 +83,19 @@ class ProofScript:
             raise NotSmtLib("its last assertion has no check-sat")
         return ProofScript(preamble, obligations)
 
-    def check_with_cvc5(self, deadline: Deadline, options: Sequence[tuple[str, str]] = BIT_BLASTING) -> str:
-        """Recheck with cvc5, if installed, the obligations that Z3 has proved. Return a summary for the user.
+    def check_with_cvc5(self, limits: Limits, options: Sequence[tuple[str, str]] = BIT_BLASTING) -> str:
+        """Recheck with cvc5, if installed and wanted, the obligations that Z3 has proved. Return a summary for the user.
 
         Raise ``Refused`` if cvc5 answers anything but ``unsat``, and ``Undecided`` if it does not finish.
         """
         proved = f"{plural(len(self.obligations), 'obligation')} proved by Z3"
+        if limits.needs_cvc5 is False:
+            return proved
         if find_spec("cvc5") is None:
             return f"{proved}; cvc5 is not installed"
 
         try:
-            with deadline_scope(deadline), FreshWorker("cvc5", serve_cvc5) as cvc5:
+            with deadline_scope(limits), FreshWorker("cvc5", serve_cvc5) as cvc5:
                 for obligation in self.obligations:
                     query = "\n".join([*self.preamble, *obligation.assertions, "(check-sat)"])
                     output = cvc5.ask(query, options)
@@ -127,6 +130,8 @@ def certificate_check(verify: Callable[P, str | CertificateCheck]) -> Callable[P
     def check(*arguments: P.args, **keywords: P.kwargs) -> CertificateCheck:
         try:
             result = verify(*arguments, **keywords)
+        except Undecided as refusal:
+            return CertificateCheck(False, f"{refusal}. Z3 has proved them; --solver z3 accepts that")
         except Refused as refusal:
             return CertificateCheck(False, str(refusal))
         except (NotSmtLib, z3.Z3Exception) as error:
