@@ -84,7 +84,7 @@ def build_parser(command: str = "") -> tuple[argparse.ArgumentParser, dict[str, 
     """Return the top-level parser and the subcommands' parsers. If ``command`` is valid, import only that one."""
     top = _Parser(
         prog="conclave",
-        description="A model checker in plain Python: every interleaving, every fault, and a shortest counterexample.",
+        description="A model checker for leader election in Python: it proves a property, or shows a counterexample.",
         epilog="Example: conclave run bully n=3 crashes=1 restarts=1\n\n"
         "Exit status: 0 as expected, 1 not as expected or unknown, 2 error in the command, suite or model, "
         "3 bug in Conclave.",

@@ -21,7 +21,7 @@ def add_to(commands: Subcommands) -> None:
     )
     command.add_argument("model", metavar="MODEL", help="a shipped name, or path/to/file.py:Class")
     command.add_argument("parameters", nargs="*", metavar="name=value", help="one configuration instead of the suite")
-    command.add_argument("--suite", metavar="SUITE", help="a shipped suite, or a .toml file (those about the model)")
+    command.add_argument("--suite", metavar="SUITE", help="a shipped suite, or a .toml file (default: the model's)")
     command.add_argument("--seconds", type=float, metavar="S", help="time limit in seconds")
     add_cluster(command)
     command.set_defaults(action=run)

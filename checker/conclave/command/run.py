@@ -35,7 +35,7 @@ def add_to(commands: Subcommands) -> None:
     command = commands.add_parser(
         NAME,
         help="check one configuration of a model",
-        description="Check one configuration of a model, over every interleaving.",
+        description="Check one configuration of a model, an actor or a program.",
         epilog="Example: conclave run bully n=3 crashes=1 restarts=1",
     )
 

@@ -24,7 +24,11 @@ def add_to(commands: Subcommands) -> None:
     command.add_argument("--addresses", metavar="HOST:PORT,...", help="of each node and party, in place of loopback")
     command.add_argument("--tick", type=float, default=0.1, metavar="S", help="seconds of a tick (default: 0.1)")
     command.add_argument(
-        "--patience", type=float, default=10, metavar="S", help="seconds that a first start waits for the others (10)"
+        "--patience",
+        type=float,
+        default=10,
+        metavar="S",
+        help="seconds to wait for the others at a first start (default: 10)",
     )
     command.set_defaults(action=run)
 

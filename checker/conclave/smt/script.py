@@ -84,7 +84,7 @@ class ProofScript:
         return ProofScript(preamble, obligations)
 
     def check_with_cvc5(self, limits: Limits, options: Sequence[tuple[str, str]] = BIT_BLASTING) -> str:
-        """Recheck with cvc5, if installed and wanted, the obligations that Z3 has proved. Return a summary for the user.
+        """Recheck with cvc5, if installed and wanted, the obligations that Z3 has proved. Return a summary.
 
         Raise ``Refused`` if cvc5 answers anything but ``unsat``, and ``Undecided`` if it does not finish.
         """

@@ -51,7 +51,7 @@ DEPTH = Option(
     least=0,
 )
 NO_LEMMAS = Option("no_lemmas", False, "prove by plain k-induction, or by the end of all runs")
-TRY_PROOFS = Option("try_proofs", False, "with bmc: also try --engine induction, briefly at first, as auto does")
+TRY_PROOFS = Option("try_proofs", False, "also try the proofs of --engine induction")
 CERTIFICATE = Option[Path | None](
     name="certificate",
     default=None,
