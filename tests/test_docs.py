@@ -1,4 +1,4 @@
-"""What README.md and the pages in docs say is what happens: every command and every piece of Python in them is run.
+"""Runs the commands and the Python in README.md and in the pages of docs, except for blocks that are marked.
 
 The blocks of a page are taken in order, in an empty directory:
 
@@ -6,7 +6,7 @@ The blocks of a page are taken in order, in an empty directory:
 * other Python is executed, and ``pycon`` must print what is shown;
 * commands in ``bash`` must succeed: all is as expected, or holds;
 * those in ``console`` may find something, and must print what is shown (``...``: and more);
-* ``<!-- not run: why -->`` before a block leaves it alone, ``<!-- run with --full -->`` unless all is tested.
+* ``<!-- not run: why -->`` before a block skips it, and ``<!-- run with --full -->`` leaves it to that option.
 
 ``python -m tests.test_docs`` draws the picture of the README anew.
 """
