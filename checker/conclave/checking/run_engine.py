@@ -17,6 +17,7 @@ from conclave.runs.engine_names import AUTO, EXPLORER
 from conclave.runs.limits import ROOM_FOR_DUPLICATES
 from conclave.runs.request import Request
 from conclave.runs.subject import subject_of
+from conclave.runs.trace_text import join_with_or
 from conclave.runs.verdict import Outcome, Run, Stop, Verdict
 
 
@@ -53,7 +54,7 @@ def _validate_options(request: Request, name: str) -> None:
     for option in request.options.keys() - {opt.name for opt in available[name].options}:
         supporting = [e.name for e in available.values() if option in {opt.name for opt in e.options}]
         if supporting:
-            hint = f"it is for --engine {' or '.join(supporting)}"
+            hint = f"it is for --engine {join_with_or(supporting)}"
         else:
             hint = "there is no such option"
         raise UsageError(f"--{option.replace('_', '-')} does not work with --engine {name}: {hint}")

@@ -26,6 +26,7 @@ from conclave.runs.engine_names import AUTO, EVERY_N, EXPLORER
 from conclave.runs.request import Option, Request
 from conclave.runs.subject import subject_of
 from conclave.runs.trace import Trace
+from conclave.runs.trace_text import join_with_or
 from conclave.runs.verdict import Outcome, Run
 
 NAME = "run"
@@ -79,7 +80,7 @@ def _add_engine_options(command: argparse.ArgumentParser) -> None:
 
     groups: dict[str, Any] = {}
     for option, names in _engine_options().items():
-        title = f"for --engine {' or '.join(names)}"
+        title = f"for --engine {join_with_or(names)}"
         if title not in groups:
             groups[title] = command.add_argument_group(title)
         _add_option(groups[title], option)

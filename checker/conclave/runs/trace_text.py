@@ -218,6 +218,12 @@ def join_with_and(names: Iterable[object]) -> str:
     return " and ".join(filter(None, [", ".join(items[:-1]), *items[-1:]]))
 
 
+def join_with_or(names: Iterable[str]) -> str:
+    """Format as ``bmc, induction or pdr``."""
+    items = list(names)
+    return " or ".join(filter(None, [", ".join(items[:-1]), *items[-1:]]))
+
+
 def describe_irrelevant_steps(trace: Trace) -> str:
     numbers = join_with_and(sorted(trace.aside))
     if len(trace.aside) == 1:

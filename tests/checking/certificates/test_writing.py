@@ -134,7 +134,7 @@ def test_no_certificate_for_a_violated_property(tmp_path: Path, capsys: pytest.C
         (["run", "chang-roberts", "n=2", *PROVE, "proof.smt2"], "--certificate is about one property"),
         (
             ["run", "chang-roberts", "n=2", "--certificate", "proof.smt2"],
-            "--certificate does not work with --engine auto: it is for --engine bdd or bmc or",
+            "--certificate does not work with --engine auto: it is for --engine bdd, bmc, every-n, induction or pdr",
         ),
         (["run", "chang-roberts", "n=2", "--no-lemmas"], "it is for --engine induction"),
         (["run", "chang-roberts", "n=2", *PROVE, "no/such/place.smt2"], "name a file in a directory that exists"),
