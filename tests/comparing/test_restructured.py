@@ -42,6 +42,11 @@ RULE = """
         when({guard})
         self.y = 1 + self.x % 2
 """
+FAULT = """
+    @fault
+    def slip(self):
+        self.x = (self.x + 1) % 2
+"""
 
 
 def with_split_rule(random: Random) -> list[str]:
@@ -65,10 +70,25 @@ def with_further_variable(random: Random) -> list[str]:
     return [MODEL.format(variable="", statement="", table=table) + rule, wider]
 
 
-@pytest.mark.parametrize("versions", [with_split_rule, with_further_variable])
-def test_a_proof_is_never_wrong(versions, tmp_path: Path) -> None:
+def with_faults(random: Random) -> list[str]:
+    """Only a fault lets the parts take turns. A rule may refill its budget, and a bound may cut off a step."""
+    statement = random.choice(["", "self.slips_left = 0", "self.slips_left = 1"])
+    table = random.choice([(0, 1, 2), (0, 1, 2), (1, 0, 0)])
+    text = MODEL.format(variable="slips = Param(1)", statement=statement, table=table) + FAULT
+    rule = RULE.replace("1 + self.x % 2", "1")
+    guards = ["self.x == 0", "self.x == 1"]
+    if table[0]:
+        rule = rule.replace("fair=", "k=bool, fair=").replace("(self)", "(self, k)") + "        within(k)\n"
+        guards = ["self.x == 2 if k else self.x == 0", "not k and self.x == 1"]
+    whole = rule.format(fair="weak", name="mark", guard=" or ".join(f"({guard})" for guard in guards))
+    parts = (rule.format(fair="weak", name=f"part{k}", guard=guard) for k, guard in enumerate(guards))
+    return [text + whole, text + "".join(parts)]
+
+
+@pytest.mark.parametrize(("versions", "count"), [(with_split_rule, 60), (with_further_variable, 60), (with_faults, 32)])
+def test_a_proof_is_never_wrong(versions, count: int, tmp_path: Path) -> None:
     answers: Counter[bool] = Counter()
-    for seed in range(cases(60)):
+    for seed in range(cases(count)):
         random = Random(seed)
         models = []
         for k, text in enumerate(random.sample(versions(random), 2)):
@@ -85,4 +105,4 @@ def test_a_proof_is_never_wrong(versions, tmp_path: Path) -> None:
             old, new = ([v.outcome for v in run_engine(request, "explorer").verdicts] for request in requests)
             assert old == new, seed
             assert behavior_difference(*requests, ("properties", "x", "y")).is_none, seed
-    assert min(answers[True], answers[False]) >= cases(12)
+    assert min(answers[True], answers[False]) >= cases(count // 5)

@@ -22,7 +22,7 @@ from conclave.base.deadline import check_deadlines
 from conclave.base.errors import ModelMistake
 from conclave.comparing.correspondence import renamed_rules, scheduling, split_rules
 from conclave.comparing.observations import observed_atoms, temporal_titles
-from conclave.comparing.split_fairness import turn_taking, without_counters
+from conclave.comparing.split_fairness import endless_faults, turn_taking, without_counters
 from conclave.compiler.compile import compile_model
 from conclave.compiler.typed_values import constant_leaf, leaf_expr
 from conclave.language.data.types import FifoLeaf
@@ -227,17 +227,21 @@ class Miter:
         """Try the parts of a split rule in their order, and in reverse."""
         whole, split = (self._old, self._after) if self._split else (self._new, self._before)
         rule = next(rule for rule in whole.system.rules if rule.name == name)
+        if any(parameter.is_random for parameter in rule.parameters):  # the parts may divide the outcomes
+            return []
         if not rule.is_fair or rule.per is FairnessGroup.NODE:
             return [[]]
-        if rule.per is not FairnessGroup.STEP or any(parameter.is_random for parameter in rule.parameters):
+        if rule.per is not FairnessGroup.STEP:
             return []
 
         terms = self._terms
         queues = {block.first: block.queue for block in self.system.blocks}
-        forward = []
-        backward = []
-        for choice in (choice for choice in self._before if choice.rule == name and not choice.is_cut_off):
+        forward = [terms.or_(*endless_faults(self.system, self.read))]
+        backward = forward.copy()
+        for choice in dict.fromkeys(one._replace(is_cut_off=False) for one in self._before if one.rule == name):
             check_deadlines()
+            if choice not in self._before:  # a bound always cuts the step off, but its fairness still counts
+                return []
             own = [effect.step for effect in self._before[choice].values() if effect.step]
             if own[0].message_code is not None:  # a message may move to another slot
                 return []

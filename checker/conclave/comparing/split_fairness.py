@@ -6,12 +6,14 @@ It does if the parts exclude each other, and cannot take turns forever. For that
   rule stays enabled, then eventually one part does. A delivery of another message is another step.
 * Strong fairness: no step enables a part, except the last part. So eventually only one part is ever enabled.
 
-Faults with a budget are exempt, since they end. The argument also holds for conditions that are weaker than the guards.
+Faults with a budget are exempt, since they end if no step refills it.
+The argument also holds for conditions that are weaker than the guards.
 """
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Callable, Iterator, Sequence
 from itertools import combinations
 
+from conclave.language.model import Rule, RuleAction
 from conclave.language.rules import Fairness
 from conclave.transitions.expr import Expr, Op, cells_in
 from conclave.transitions.substitution import substitute
@@ -25,6 +27,29 @@ def without_counters(system: TransitionSystem, guards: Sequence[Expr]) -> Expr:
     shared = [part for part in first if all(part in other for other in others)]
     plain = [part for part in shared if counters.isdisjoint(system.cells[k].variable for k in cells_in([part]))]
     return system.terms.and_(*plain)
+
+
+def endless_faults(system: TransitionSystem, read: Callable[[int], Expr]) -> Iterator[Expr]:
+    """Yield the conditions under which a step raises a budget, or a fault that has one lowers none."""
+    terms = system.terms
+    names = {name for rule in system.rules if rule.is_bounded for name in _budgets(rule)}
+    budgets = [cell.number for cell in system.cells if cell.variable in names]
+    for step in system.instances:
+        changes = [(terms.number(read(k)), terms.number(step.updates[k])) for k in budgets if k in step.updates]
+        is_endless = terms.or_(*(terms.lt(before, after) for before, after in changes))
+        if system.rules[step.rule].is_bounded:
+            is_endless = terms.or_(is_endless, terms.and_(*(terms.eq(*change) for change in changes)))
+        if is_endless is not terms.false:
+            yield terms.and_(without_counters(system, [step.guard]), is_endless)
+
+
+def _budgets(fault: Rule) -> list[str]:
+    """Return the variables that may count a bounded fault."""
+    if fault.action is RuleAction.LOSE:
+        return [f"{fault.network}_losses_left"]
+    if fault.action is RuleAction.DUPLICATE:
+        return [f"{fault.network}_duplicates_left"]
+    return [f"{fault.bound}_left"] if fault.bound else ["party_crashes_left", "party_restarts_left"]
 
 
 def turn_taking(
