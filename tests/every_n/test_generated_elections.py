@@ -74,6 +74,15 @@ class Poll(Election):
         if self.is_enough(self.count[i] if self.in_number else len(self.votes[i])):
             self.leads[i] = True
 
+    @rule(i=Election.Node)
+    def give_up(self, i: int) -> None:
+        when(self.mistake in ("decrement", "reset") and self.n >= 5 and not self.leads[i])
+        if self.mistake == "reset":
+            self.count[i] = 1
+        elif self.count[i] >= 0:  # it may take back a vote that another node has counted
+            self.count[i] -= 1
+            self.has_voted[i] = False
+
     def forget(self, i: int) -> None:
         self.has_voted[i] = False
 
@@ -91,6 +100,8 @@ MISTAKES: list[tuple[int, dict[str, Any]]] = [
     (3, {"duplicates": 1, "in_number": True}),
     (3, {"crashes": 1, "restarts": 1}),
     (6, {"mistake": "three", "electorate": "all"}),
+    (5, {"mistake": "decrement", "electorate": "marked", "in_number": True}),
+    (5, {"mistake": "reset", "electorate": "marked", "in_number": True}),
 ]
 """Parameters, after a number of nodes with which they are wrong."""
 
@@ -116,7 +127,7 @@ def test_no_mutant_is_proved(seed: int) -> None:
     random = Random(seed)
     nodes, mistake = MISTAKES[seed % len(MISTAKES)]
     model = Poll(**{"n": nodes, "electorate": random.choice(ELECTORATES), "in_number": seed % 2 == 0, **mistake})
-    assert outcome(model, "explorer" if nodes < 6 else "simulate") is Outcome.VIOLATED
+    assert outcome(model, "explorer" if nodes < 5 else "simulate") is Outcome.VIOLATED
     assert not is_proved(model)
 
 

@@ -150,14 +150,15 @@ def _lifted(operation: Callable[..., Term]) -> Any:
     """Make a method of ``_SymbolicInt`` from an operation on terms."""
 
     def method(*operands: Any) -> Any:
-        result = operation(*map(_unwrap, operands))
-        return result if z3.is_bool(result) else _SymbolicInt(result)
+        if not all(isinstance(operand, int | _SymbolicInt) for operand in operands):
+            raise TypeError  # Z3 would take a float for a real number, which is never rounded
+        return _SymbolicInt(operation(*map(_unwrap, operands)))
 
     return method
 
 
 class _SymbolicInt:
-    """An integer that depends on n. It supports only the operators that mean the same in Python and in SMT."""
+    """An int or a bool that depends on n. It has only the operators that mean the same in Python and in SMT."""
 
     def __init__(self, term: Term) -> None:
         self.term = term
