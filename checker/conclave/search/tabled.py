@@ -227,15 +227,17 @@ class TabledSystem(NativeSystem):
         return blocks, tuple(rule_start)
 
     def _replaced_heads(self, system: TransitionSystem) -> defaultdict[int, set[int]]:
-        """Return, by label, the FIFO links on which it puts another message in the place of the first."""
+        """Return, by label, the FIFO links whose first message it replaces, and the loss budgets that it raises."""
         replaced: defaultdict[int, set[int]] = defaultdict(set)
         queues = {block.queue for block in system.blocks if block.queue is not None}
+        budgets = [cell.number for cell in system.cells if cell.variable.endswith("_losses_left")]
         for number, edges in enumerate(self._edges if queues else ()):
             before = self._layout.cells_of(number)
             filled = [queue for queue in queues if before[queue]]
             for label, target, _ in edges:
                 after = self._layout.cells_of(target)
                 replaced[label].update(q for q in filled if after[q] and after[q][: len(before[q])] != before[q])
+                replaced[label].update(cell for cell in budgets if after[cell] > before[cell])
         return replaced
 
     def _instance(self, block: LabelBlock, label: int, sends: Mapping[int, int], replaced: set[int]) -> Instance:

@@ -1,6 +1,8 @@
 """Maps the transition labels of a state graph to rules, fairness groups and step names."""
 
+from collections import defaultdict
 from collections.abc import Collection, Iterator, Sequence
+from itertools import combinations
 from typing import Any
 
 import numpy as np
@@ -19,7 +21,8 @@ from conclave.liveness.graph.fairness import FairnessGroups
 from conclave.liveness.graph.step_names import parse_step_names
 from conclave.liveness.horizon.sink import CutStep
 from conclave.runs.horizon import HORIZONS
-from conclave.transitions.expr import Expr, Op, cell_of
+from conclave.transitions.expr import Expr, Op, Sort, Terms, cell_of, cells_in, postorder
+from conclave.transitions.substitution import substitute
 from conclave.transitions.system import LabelBlock, TransitionSystem
 
 MAX_SPARSE_LABELS = 1 << 22
@@ -30,13 +33,16 @@ MAX_UNSCANNED_LABELS = 4096
 labels encode messages, since some codes are invalid.
 """
 
+MAX_KINDS = 64
+"""A field with up to this many values is tried as the kind of a message, by which handlers exclude each other."""
+
 
 class Labels:
     """The labels of a state graph.
 
     Each instance of a fair rule is a fairness group. An instance fixes the rule's parameters, except those chosen at
     random; for a delivery, it is a link and a message. Under weak fairness, a FIFO link alone suffices if its head
-    stays in place until it is delivered. ``Rule.group`` can merge instances into larger groups.
+    stays in place until that instance delivers it. ``Rule.group`` can merge instances into larger groups.
 
     ``of_transitions`` holds the label of each transition. These are the system's labels, unless there are too many or
     they lack a message that matters; then they are renumbered from 0 and ``dense`` is set.
@@ -127,9 +133,7 @@ class Labels:
 
     def _choice_key(self, block: LabelBlock, label: int, message: int) -> tuple[Any, ...]:
         """Return a key that identifies a step up to its random parameters."""
-        random_names = {parameter.name for parameter in self.system.rules[block.rule].parameters if parameter.is_random}
-        chosen = tuple(argument for argument in block.arguments if argument.name not in random_names)
-        return block.rule, chosen, label - block.first, message
+        return *_choice(self.system, block), label - block.first, message
 
     def actors(self) -> tuple[BoolArray, NDArray[np.int64]]:
         """Return, for each label, whether it is a fault, and the index of the acting node or -1."""
@@ -189,6 +193,12 @@ class Labels:
         return (*block.arguments[:2], message, *block.arguments[2:])
 
 
+def _choice(system: TransitionSystem, block: LabelBlock) -> tuple[int, tuple[Argument, ...]]:
+    """Return the rule, and the arguments that are not chosen at random."""
+    random_names = {parameter.name for parameter in system.rules[block.rule].parameters if parameter.is_random}
+    return block.rule, tuple(argument for argument in block.arguments if argument.name not in random_names)
+
+
 def _without_counters(kinds: Collection[CounterType], block: LabelBlock, label: int, message: int) -> list[Plain]:
     """Return the delivered message with its unbounded counters of these types set to 0, or nothing if it has none."""
     if block.message is None:
@@ -229,19 +239,21 @@ def _occurring(used: NDArray[np.uint32], labels: int) -> NDArray[np.int64]:
 
 
 def queues_with_unstable_head(system: TransitionSystem) -> frozenset[int]:
-    """Return the cells of the FIFO links whose head can be replaced infinitely often, other than by a delivery.
+    """Return the cells of the FIFO links whose head can be replaced infinitely often, other than by its only handler.
 
     Fairness must distinguish the messages on these links.
     """
     model = system.model
     links = {block.queue for block in system.blocks if block.queue is not None}
+    methods = (step for step in system.instances if system.rules[step.rule].action is RuleAction.METHOD)
+    assigned = {system.cells[cell].variable for step in methods for cell in step.updates}
     unstable: set[int] = set()
     for instance in system.instances:
         rule = system.rules[instance.rule]
         delivered_queue = system.block_of(instance.label).queue if rule.kind is RuleKind.RECEIVE else None
         if rule.action is RuleAction.LOSE:
             assert rule.network is not None
-            if model.networks[rule.network].losses != UNLIMITED:
+            if model.networks[rule.network].losses != UNLIMITED and f"{rule.network}_losses_left" not in assigned:
                 continue  # finitely many losses replace the head only finitely often
         if rule.action is RuleAction.DUPLICATE:
             continue  # the copy equals the head
@@ -251,7 +263,35 @@ def queues_with_unstable_head(system: TransitionSystem) -> frozenset[int]:
             for cell, update in instance.updates.items()
             if cell in links and cell != delivered_queue and not _keeps_head(update, cell)
         )
-    return frozenset(unstable)
+    return frozenset({*unstable, *_contested_queues(system, links - unstable)})
+
+
+def _contested_queues(system: TransitionSystem, queues: Collection[int]) -> Iterator[int]:
+    """Yield the queues whose head may enable two deliveries. One can then take each message away from the other."""
+    steps = [(system.block_of(instance.label), instance.guard) for instance in system.instances]
+    steps += [(step.block, step.condition) for step in system.cut_off]
+    deliveries = defaultdict(list)
+    for block, guard in steps:
+        if block.queue in queues and system.rules[block.rule].kind is RuleKind.RECEIVE:
+            deliveries[block.queue].append((_choice(system, block), guard))
+
+    terms = system.terms
+    for queue in queues:
+        overlaps = (terms.and_(a, b) for (one, a), (other, b) in combinations(deliveries[queue], 2) if one != other)
+        if not all(_fits_no_message(terms, overlap, queue) for overlap in overlaps):
+            yield queue
+
+
+def _fits_no_message(terms: Terms, condition: Expr, queue: int) -> bool:
+    """Return whether a condition is false for all values of some field of the messages in ``queue``."""
+    parts = condition.args if condition.op is Op.AND else (condition,)
+    on_message = terms.and_(*(part for part in parts if {*cells_in([part])} <= {queue}))
+    for field in postorder([on_message]):
+        if field.op in (Op.ITEM, Op.EXTRACT) and field.kind is Sort.INT and field.high - field.low < MAX_KINDS:
+            values = map(terms.int, range(field.low, field.high + 1))
+            if all(substitute(terms, on_message, {}, {field: value}) is terms.false for value in values):
+                return True
+    return on_message is terms.false
 
 
 def _keeps_head(queue: Expr, cell: int, may_be_empty: bool = True) -> bool:
