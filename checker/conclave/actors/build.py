@@ -11,7 +11,7 @@ from conclave.actors.actor import Actor
 from conclave.actors.binding import new_model_class
 from conclave.actors.config import declarations
 from conclave.actors.model import ActorSystem
-from conclave.actors.subject import ActorSubject
+from conclave.actors.subject import SOURCE_PROPERTY, ActorSubject
 from conclave.actors.tables import GlobalPredicate, predicate_of
 from conclave.base.errors import ModelMistake
 from conclave.language.classes.declarations import SUBJECT
@@ -29,6 +29,7 @@ class _Property(NamedTuple):
     mark: str
     doc: str
     predicate: GlobalPredicate
+    function: Callable[..., Any]
 
 
 @lru_cache(maxsize=16)
@@ -97,7 +98,7 @@ def _properties(cls: type[Actor], parties: Iterable[Parties]) -> Iterator[_Prope
             title = f"{owner.__name__.lower()}_{name}" if name in names else name
             names.add(name)
             predicate = predicate_of(function, owner, owner is not cls, all if marks[0] == INVARIANT else any)
-            yield _Property(title, marks[0], inspect.getdoc(function) or "", predicate)
+            yield _Property(title, marks[0], inspect.getdoc(function) or "", predicate, function)
 
 
 def _property_method(index: int, prop: _Property) -> Callable[[ActorSystem], bool]:
@@ -109,6 +110,7 @@ def _property_method(index: int, prop: _Property) -> Callable[[ActorSystem], boo
 
     holds.__doc__ = fails.__doc__ = prop.doc
     setattr(holds, NEGATION, fails)
+    setattr(holds, SOURCE_PROPERTY, prop)
     return put_mark(holds, prop.mark, True)
 
 

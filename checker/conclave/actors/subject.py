@@ -2,28 +2,37 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Sequence
-from contextlib import AbstractContextManager
-from typing import TYPE_CHECKING, ClassVar
+from collections.abc import Callable, Iterator, Sequence
+from contextlib import AbstractContextManager, ExitStack, closing, contextmanager
+from types import GeneratorType
+from typing import TYPE_CHECKING, Any, ClassVar
 
 from conclave.actors import checking, replay
-from conclave.actors.actor import Actor, overrides
+from conclave.actors.actor import Actor, Actors, overrides
 from conclave.actors.binder import Binder
 from conclave.actors.binding import origin_of
 from conclave.actors.config import ActorConfig
+from conclave.actors.formatting import format_value, has_type
 from conclave.actors.horizon import check_far_enough
+from conclave.actors.local import LocalState
 from conclave.actors.model import ActorSystem
 from conclave.actors.process import REQUEST_NUMBERS
+from conclave.actors.sandbox import capture_output
 from conclave.language.data.sizes import with_large_sizes
 from conclave.language.diagnostics.source_positions import class_position
-from conclave.language.model import Model
+from conclave.language.model import Model, State
+from conclave.language.tables import ROW_LOCK
 from conclave.runs.election_properties import election_property_names, unclaimed_properties
 from conclave.runs.subject import Advice, EngineCall, Subject
 
 if TYPE_CHECKING:
+    from conclave.language.properties import Property
     from conclave.runs.request import Request
     from conclave.runs.trace import Trace, TraceStep
     from conclave.runs.verdict import Run
+
+SOURCE_PROPERTY = "__conclave_source_property__"
+"""Attribute of a property of the model, with the author's ``function`` and the ``predicate`` that calls it."""
 
 
 class ActorSubject(Subject):
@@ -114,6 +123,41 @@ class ActorSubject(Subject):
 
     def prepared_step(self, step: TraceStep) -> AbstractContextManager[Callable[[], object]]:
         return replay.prepared_step(self.model, step)
+
+    @contextmanager
+    def prepared_property(self, prop: Property, trace: Trace) -> Iterator[Callable[[], object]]:
+        tables = self.model._tables
+        predicate = getattr(prop.function, SOURCE_PROPERTY).predicate
+        with ROW_LOCK, capture_output(), ExitStack() as stack:
+            states = self._local_states(trace.states[-1])
+            processes = [stack.enter_context(closing(tables.behavior.replay(local))) for local in states]
+            yield lambda: tables.evaluate(predicate, processes)
+
+    def _local_states(self, state: State) -> list[LocalState]:
+        numbers = state[list(self.model.variables).index("actor")]
+        return [self.model._tables.numbering.states[number] for number in numbers]
+
+    def source_function(self, function: Callable[..., Any]) -> Callable[..., Any]:
+        source = getattr(function, SOURCE_PROPERTY, None)
+        return function if source is None else source.function
+
+    def variables_in(self, trace: Trace) -> set[str]:
+        states = {local for state in trace.states for local in self._local_states(state)}
+        paths = {path for local in states for path in self.model._tables.behavior.parts(local)}
+        changed = {change.variable for step in trace for change in step.changes}
+        return {"leader", "term", *paths, *changed} - {"actor"}
+
+    def value_formatter(self, trace: Trace) -> Callable[[Any], str | None]:
+        return self._format_value
+
+    def _format_value(self, value: Any) -> str | None:
+        if has_type(value, Actors | range):
+            return None
+        if has_type(value, Actor):
+            return self.model._tables.behavior.config.names[int(value.me)]
+        if type(value) in (list, tuple) and any(has_type(element, Actor) for element in value):
+            return f"[{', '.join(str(self._format_value(element)) for element in value)}]"
+        return None if has_type(value, GeneratorType) else format_value(value)
 
     def debugger(self) -> Callable[[Trace], None]:
         return replay.debug

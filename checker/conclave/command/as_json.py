@@ -5,6 +5,7 @@ from typing import Any
 from conclave.base.errors import Position
 from conclave.base.version import VERSION
 from conclave.language.diagnostics.warnings import ModelWarning
+from conclave.runs.condition import Condition
 from conclave.runs.election_properties import unclaimed_among
 from conclave.runs.failed_proof import FailedProof
 from conclave.runs.probabilistic_results import Chances, Value, format_exact
@@ -111,6 +112,8 @@ def verdict_as_dict(verdict: Verdict) -> dict[str, Any]:
         data["failed_proof"] = _failed_proof_as_dict(verdict.failed_proof)
     if verdict.beyond:
         data["beyond"] = verdict.beyond
+    if verdict.false_parts:
+        data["false_parts"] = list(map(_condition_as_dict, verdict.false_parts))
     if verdict.why:
         data["why"] = verdict.why
     if verdict.vacuous:
@@ -120,6 +123,18 @@ def verdict_as_dict(verdict: Verdict) -> dict[str, Any]:
     if verdict.certificate:
         data["certificate"] = str(verdict.certificate)
     return data
+
+
+def _condition_as_dict(condition: Condition) -> dict[str, Any]:
+    return {
+        "position": position_as_dict(condition.position),
+        "expression": condition.expression,
+        "is_true": condition.is_true,
+        "bindings": dict(condition.bindings),
+        "values": dict(condition.values),
+        "parts": list(map(_condition_as_dict, condition.parts)),
+        "omitted": condition.omitted,
+    }
 
 
 def cost_as_dict(cost: Cost) -> dict[str, Any]:

@@ -10,7 +10,9 @@ from contextlib import contextmanager
 from types import TracebackType
 
 from conclave.base.numerals import format_count, plural
+from conclave.command.choose_variables import with_choice
 from conclave.runs.progress import Progress, ProgressCallback
+from conclave.runs.variable_choice import ALL_VARIABLES, VariableChoice
 from conclave.runs.verdict import Run, Verdict
 
 _QUIET_SECONDS = 1.0
@@ -79,10 +81,11 @@ class _LogDisplay(ProgressDisplay):
 class _TerminalDisplay(ProgressDisplay):
     """Keeps one status line up to date, and prints counterexamples above it."""
 
-    def __init__(self, everything: bool, diagram: bool) -> None:
+    def __init__(self, everything: bool, diagram: bool, choice: VariableChoice = ALL_VARIABLES) -> None:
         super().__init__()
         self._everything = everything
         self._diagram = diagram
+        self._choice = choice
         self._is_shown = False
         self._pending: list[Verdict] = []
         self.watch = self._show
@@ -108,7 +111,8 @@ class _TerminalDisplay(ProgressDisplay):
         for verdict in self._pending:
             if verdict.trace is not None and not verdict.has_witness and (self._everything or not self.printed):
                 self.end()
-                shown = simplify_traces(Run(verdict.trace.model, "", {}, (verdict,))).verdicts
+                result = simplify_traces(Run(verdict.trace.model, "", {}, (verdict,)))
+                shown = with_choice(result, self._choice).verdicts
                 print(f"{violations_text(shown, self._everything, self._diagram)}\n", flush=True)
                 print("The search goes on; Ctrl-C ends it.\n", flush=True)
                 self.printed.append(verdict.property)
@@ -121,13 +125,15 @@ class _TerminalDisplay(ProgressDisplay):
 
 
 @contextmanager
-def progress_display(quiet: bool = False, everything: bool = False, diagram: bool = False) -> Iterator[ProgressDisplay]:
+def progress_display(
+    quiet: bool = False, everything: bool = False, diagram: bool = False, choice: VariableChoice = ALL_VARIABLES
+) -> Iterator[ProgressDisplay]:
     """Provide the display that suits the output. ``everything`` and ``diagram`` are as for ``show_run``."""
     is_terminal = sys.stderr.isatty() and os.environ.get("TERM") != "dumb"
     if quiet:
         display = ProgressDisplay()
     elif is_terminal:
-        display = _TerminalDisplay(everything, diagram)
+        display = _TerminalDisplay(everything, diagram, choice)
     else:
         display = _LogDisplay()
 

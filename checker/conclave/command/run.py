@@ -13,6 +13,7 @@ from conclave.base.deadline import Deadline, GaveUp, time_limit
 from conclave.base.errors import UsageError
 from conclave.checking.engine import engines
 from conclave.checking.run_engine import run_engine
+from conclave.command.choose_variables import add_variable_options, check_attributes, parse_choice, with_choice
 from conclave.command.common import EXIT_FAILED, EXIT_OK, Subcommands, add_configuration, add_verbose
 from conclave.command.since_last import PreviousCheck, summarize
 from conclave.command.watch import add_watch
@@ -61,6 +62,7 @@ def add_to(commands: Subcommands) -> None:
         action="store_true",
         help="draw a counterexample as a sequence diagram, also where steps are listed",
     )
+    add_variable_options(command)
     command.add_argument(
         "--debug", action="store_true", help="for an Actor: replay the first counterexample under Python's debugger"
     )
@@ -122,13 +124,14 @@ def run(args: argparse.Namespace) -> int:
             bound = instantiate(model, parse_parameters(model, args.parameters))
     except GaveUp as problem:
         raise UsageError(f"{problem}, while {args.model} was being loaded; give more with --seconds") from None
+    choice = parse_choice(args, bound)
     debugger = subject_of(bound).debugger() if args.debug else None
 
     # Loading the kernels may mean compiling them, which does not count against --seconds.
     with deadline.paused():
         load_kernels(quiet=args.json)
 
-    with progress_display(quiet=args.json, everything=args.all, diagram=args.diagram) as display:
+    with progress_display(quiet=args.json, everything=args.all, diagram=args.diagram, choice=choice) as display:
         request = Request(
             model=bound,
             name=args.model,
@@ -153,6 +156,7 @@ def run(args: argparse.Namespace) -> int:
         result = _suggest_every_n(request, result)
     if any(verdict.trace is not None for verdict in result.verdicts):
         result = _simplified(args, result, display.printed, deadline)
+    result = with_choice(result, choice)
 
     PreviousCheck(args.last).report_changes({result.title: summarize(result)})
     try:
@@ -162,6 +166,7 @@ def run(args: argparse.Namespace) -> int:
     finally:  # print the result even if a report cannot be written
         _print(args, result, display.printed)
     announce_report(args)
+    check_attributes(choice, result)
     if debugger is not None:
         _debug(result, debugger)
 

@@ -168,16 +168,18 @@ def violations_text(verdicts: Sequence[Verdict], everything: bool = False, diagr
             # A lasso with an empty loop has the same steps as the finite trace.
             loop_start = trace.loop_start if trace.loop_start != len(trace) else None
             same = first_use.setdefault((trace.initial, *trace.names, loop_start), verdict.property)
+            heading = _heading(verdict, everything)
             if same != verdict.property:
-                blocks.append(f"{_heading(verdict)}\n  (the same run as for {same})")
+                blocks.append(f"{heading}\n  (the same run as for {same})")
             else:
-                blocks.append(f"{_heading(verdict)}\n\n{_format_trace(verdict, trace, everything, diagram)}")
+                blocks.append(f"{heading}\n\n{_format_trace(verdict, trace, everything, diagram)}")
     return PARAGRAPH.join(blocks)
 
 
-def _heading(verdict: Verdict) -> str:
+def _heading(verdict: Verdict, everything: bool) -> str:
     if verdict.property == NO_MODEL_ERROR.name:  # the trace ends with the reason
-        return colorize("model error (for remedies: conclave help model error)", verdict.outcome)
+        title = colorize("model error (for remedies: conclave help model error)", verdict.outcome)
+        return "\n".join([title, *_false_part_lines(verdict, everything)])
 
     lines = [colorize(f"{verdict.property}: {verdict.outcome.value}", verdict.outcome)]
     if verdict.doc:
@@ -185,9 +187,20 @@ def _heading(verdict: Verdict) -> str:
         lines.append(wrap_text(printable(" ".join(first_paragraph.split())), "  "))
     if verdict.reason:
         lines.append(wrap_text(verdict.reason, "  "))
+    lines += _false_part_lines(verdict, everything)
     if verdict.why:
         lines.append(wrap_text(verdict.why, "  Why: ", piped_width=120))
     return "\n".join(lines)
+
+
+def _false_part_lines(verdict: Verdict, everything: bool) -> list[str]:
+    from conclave.reports.false_parts import false_part_lines
+
+    lines = []
+    for line in false_part_lines(verdict.false_parts, everything):
+        indent = 2 + len(line) - len(line.lstrip())
+        lines.append(wrap_text(line.lstrip(), " " * indent, indent + 4))
+    return lines
 
 
 def _format_trace(verdict: Verdict, trace: Trace, everything: bool, diagram: bool) -> str:
@@ -199,12 +212,12 @@ def _format_trace(verdict: Verdict, trace: Trace, everything: bool, diagram: boo
     views = []
     folded = frozenset[int]()
     holds_objects = subject_of(trace.model).holds_objects
-    if holds_objects and not everything:
+    if holds_objects and not everything and not trace.choice.shown:
         from conclave.reports.flow import message_flow, routine_steps
 
         folded = routine_steps(message_flow(trace))
 
-    if everything or not has_text or holds_objects:  # only the list shows actors' data
+    if everything or not has_text or holds_objects or trace.choice:  # only the list shows variables
         from conclave.reports.text import trace_text
 
         views.append(trace_text(trace, terminal_width(), folded))

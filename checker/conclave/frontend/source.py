@@ -324,6 +324,24 @@ def assignment_at(position: Position) -> ast.Assign | ast.AugAssign | None:
     return matches[0] if len(matches) == 1 else None
 
 
+def assertion_at(position: Position) -> ast.Assert | None:
+    """Return the assertion that covers the line of a position, unless another statement begins on one of its lines."""
+    nodes = _statements("".join(linecache.getlines(position.file)), position.file)
+    statements = [node for node in nodes if isinstance(node, ast.stmt)]
+    for node in statements:
+        if isinstance(node, ast.Assert) and covers_line(node, position.line):
+            return node if sum(covers_line(node, other.lineno) for other in statements) == 1 else None
+    return None
+
+
+def tree_at(code: CodeType) -> ast.FunctionDef | ast.Lambda | None:
+    """Return the function at the place of ``code``. Unlike ``source_of``, this accepts code that was rewritten."""
+    text = "".join(linecache.getlines(code.co_filename))
+    trees = _trees(text, code.co_filename, code.co_name == "<lambda>").get(code.co_firstlineno, [])
+    matches = [tree for tree in trees if _is_tree_of(tree, code)]
+    return matches[0] if len(matches) == 1 else None
+
+
 def is_foreign(function: FunctionType, model: type) -> bool:
     """Return whether a function belongs to a library or to Conclave, and not to the model's author."""
     file = function.__code__.co_filename

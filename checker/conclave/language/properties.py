@@ -26,6 +26,7 @@ from conclave.language.classes.marks import (
     marked_names,
     put_mark,
 )
+from conclave.language.diagnostics.arity import check_takes_model
 from conclave.language.diagnostics.source_positions import mistake_here
 from conclave.language.formulas.formula import Formula, MethodAtom, as_formula, is_ctl
 from conclave.language.model import Model, Rule, position_of
@@ -89,6 +90,7 @@ VACUITY = "__conclave_lacking__"
 
 def told_by(teller: Callable[[Any], str]) -> Callable[[F], F]:
     """Give a state property a function of the model that describes a violating state."""
+    check_takes_model(teller)
     return _marking(DESCRIBER, teller)
 
 
@@ -208,6 +210,7 @@ def temporal(*bare: Any, **telling: Any) -> Any:
     """
     if bare and (len(bare) > 1 or telling or not hasattr(bare[0], "__code__")):
         raise ModelMistake("@temporal is put on a function", "write @temporal, or @temporal(otherwise='...')")
+    check_takes_model(telling.get("told_by"), "told_by=")
 
     def decorate(function: G) -> G:
         return put_mark(function, TEMPORAL, ReportHints(**telling))
@@ -240,6 +243,7 @@ class TemporalProperty:
         return None if isinstance(result, LeftOut) else result
 
     def _build(self, function: Callable[[Any], Any], model: Model) -> Formula | LeftOut:
+        check_takes_model(function)
         position = position_of(function)
         try:
             with redirect_stdout(sys.stderr), model.in_no_state(), _methods_in_formulas(model):
@@ -343,6 +347,8 @@ def witnesses_of(model: Model) -> list[Property]:
 def _negate(goal: Callable[[Any], bool]) -> Callable[[Any], bool]:
     if NEGATION in vars(goal):
         return vars(goal)[NEGATION]  # type: ignore[no-any-return]
+
+    check_takes_model(goal)
 
     def is_elsewhere(model: Any) -> bool:
         return not goal(model)

@@ -42,7 +42,9 @@ from conclave.programs.remarks import corrections_since, describe_leaderless, wi
 from conclave.programs.replaying import replay_tuned
 from conclave.programs.servers.parties import missing_servers
 from conclave.programs.swallowed import remedy_for
-from conclave.programs.timeline.entries import timeline_of
+from conclave.programs.timeline.entries import timeline_of, variables_of
+from conclave.programs.timeline.moments import moments_of
+from conclave.programs.timeline.observation import format_quietly
 from conclave.programs.timeline.why import explain_invariant, in_seconds
 from conclave.programs.world import World
 from conclave.runs.engine_names import AUTO, EXPLORER, POR, SIMULATE
@@ -64,6 +66,7 @@ _SPECULATIVE_MOVES = 1000
 class ProgramSubject(ActorSubject):
     """Unmodified programs, each an actor on a virtual machine."""
 
+    can_explain_assertions = False
     machine_version = 4  # raise it in each release that changes the states of programs
     hidden_variables = frozenset({"stopwatch", "party_stopwatch", "preempting", *BOOKKEEPING, *leaderless.COUNTERS})
     system = ProgramSystem
@@ -162,6 +165,13 @@ class ProgramSubject(ActorSubject):
 
     def timeline(self, trace: Trace, everything: bool = False) -> Timeline:
         return timeline_of(trace, everything)
+
+    def value_formatter(self, trace: Trace) -> Callable[[Any], str | None]:
+        now = max((moment.milliseconds for moment in moments_of(trace)), default=0)
+        return lambda value: format_quietly(self._format_value, value, now)
+
+    def variables_in(self, trace: Trace) -> set[str]:
+        return variables_of(trace)
 
     def explain_invariant(self, trace: Trace, prop: Property) -> str:
         return explain_invariant(trace, prop)

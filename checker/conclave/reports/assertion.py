@@ -5,6 +5,7 @@ from dataclasses import replace
 
 from conclave.checking.verdicts.simplification import simplify_traces
 from conclave.reports.failed_proof import failed_proof_text
+from conclave.reports.false_parts import false_part_lines
 from conclave.reports.sequence.text import diagram_text
 from conclave.reports.text import trace_text
 from conclave.reports.timeline.text import timeline_text
@@ -46,7 +47,8 @@ def _picture(trace: Trace) -> str:
 def _describe_verdicts(verdicts: Iterable[Verdict]) -> Iterator[str]:
     seen: dict[tuple[str, ...], str] = {}  # for each run, the first property that it violates
     for verdict in verdicts:
-        yield f"{verdict.property}: {verdict.outcome.value}\n{verdict.reason}\n{verdict.why}".rstrip()
+        heading = f"{verdict.property}: {verdict.outcome.value}"
+        yield "\n".join([heading, verdict.reason, *false_part_lines(verdict.false_parts), verdict.why]).rstrip()
         if verdict.failed_proof is not None:
             yield failed_proof_text(verdict.failed_proof, WIDTH)
         if verdict.trace is not None:

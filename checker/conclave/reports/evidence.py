@@ -4,6 +4,7 @@ from functools import partial
 
 from conclave.base.numerals import in_units
 from conclave.reports.failed_proof import failed_proof_markup
+from conclave.reports.false_parts import false_parts_markup
 from conclave.reports.flow import MessageFlow, idle_steps, message_flow, routine_steps
 from conclave.reports.markup import EMPTY, Markup, element, embedded_json, join
 from conclave.reports.page import paragraph
@@ -89,6 +90,7 @@ def evidence_body(
         [
             paragraph(doc_summary(verdict.doc), "muted"),
             paragraph(verdict.reason, "reason"),
+            false_parts_markup(verdict.false_parts),
             element("p", element("strong", "Why: "), verdict.why, class_="why") if verdict.why else "",
             extra,
             element("p", position, class_="muted") if position and verdict.trace is None else "",

@@ -8,6 +8,7 @@ import base64
 from collections.abc import Sequence
 
 from conclave.reports.evidence import outcome_badge, probability_section, trace_caption
+from conclave.reports.false_parts import false_parts_markup
 from conclave.reports.markup import EMPTY, Markup, element, join, resource
 from conclave.reports.page import paragraph, warning_boxes
 from conclave.reports.sequence.svg import sequence_svg
@@ -53,6 +54,7 @@ def _verdict_markup(verdict: Verdict) -> Markup:
         [
             element("p", outcome_badge(verdict), " ", name, " ", verdict.doc.replace("``", "")),
             paragraph(verdict.reason),
+            false_parts_markup(verdict.false_parts),
             paragraph(f"Why: {verdict.why}" if verdict.why else ""),
             diagram,
             paragraph(f"It holds vacuously: {verdict.vacuous}" if verdict.vacuous else ""),

@@ -15,6 +15,7 @@ from conclave.language.model import Model, State
 from conclave.language.tables import NumberedType
 from conclave.runs.parties import node_type
 from conclave.runs.trace_text import budget_names, format_variable, printable, short_node_name
+from conclave.runs.variable_choice import ALL_VARIABLES, VariableChoice
 
 _MAX_COLUMNS = 12
 """A map with more keys is shown in a single cell."""
@@ -64,7 +65,8 @@ class TableRow:
 class StateTable:
     """The table layout for the states of a model. The states of a ``run`` determine the rows of actors."""
 
-    def __init__(self, model: Model, run: Sequence[State] = ()) -> None:
+    def __init__(self, model: Model, run: Sequence[State] = (), choice: VariableChoice = ALL_VARIABLES) -> None:
+        self._choice = choice
         nodes = node_type(model)
         self.columns: tuple[str, ...] = ()
         if nodes is not None:
@@ -80,7 +82,10 @@ class StateTable:
                 is_per_node = isinstance(value_type, MapType) and nodes is not None and value_type.domain == nodes
                 is_algorithm = _is_algorithm_variable(model, name)
                 plain = _per_node_rows(cell, self.columns) if is_per_node else _global_rows(cell)
-                for row in list(_attribute_rows(cell, self.columns, run)) or plain:
+                attributes = list(_attribute_rows(cell, self.columns, run, bool(choice.shown)))
+                for row in attributes or plain:
+                    if not choice.shows(row.name.rpartition(": ")[2] if attributes else name):
+                        continue
                     rows.append(replace(row, is_budget=name in budgets, is_algorithm=is_algorithm))
 
         self.rows = sorted(rows, key=lambda row: (row.is_nested, row.is_budget, not row.headings))
@@ -101,6 +106,7 @@ class StateTable:
             row
             for row in self.rows
             if (is_whole and row.is_algorithm)
+            or self._choice.shown
             or any(row.texts(state) != row.texts(self.first) for state in states)
             or isinstance(row.cells[0].value_type, NumberedType)
         ]
@@ -135,7 +141,9 @@ def _per_node_rows(parent: TableCell, columns: tuple[str, ...]) -> Iterator[Tabl
             yield TableRow(name, columns, parts)
 
 
-def _attribute_rows(parent: TableCell, columns: tuple[str, ...], run: Sequence[State]) -> Iterator[TableRow]:
+def _attribute_rows(
+    parent: TableCell, columns: tuple[str, ...], run: Sequence[State], has_constants: bool
+) -> Iterator[TableRow]:
     """Yield the rows of a map of actors: those of the nodes, then those of each party."""
     typ = parent.value_type
     if not (run and isinstance(typ, MapType) and isinstance(typ.element_type, NumberedType)):
@@ -157,7 +165,7 @@ def _attribute_rows(parent: TableCell, columns: tuple[str, ...], run: Sequence[S
         # What an actor holds while it is not running does not count as a change.
         running = [[values for values, is_running in history if is_running] for history in histories]
         changing = [name for name in every if any(len({v.get(name) for v in past}) > 1 for past in running)]
-        return every if len(every) <= _MAX_CONSTANT_ROWS else changing
+        return every if has_constants or len(every) <= _MAX_CONSTANT_ROWS else changing
 
     nodes = actors[: len(columns)]
     for name in names(nodes):

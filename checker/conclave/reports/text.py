@@ -43,12 +43,14 @@ def trace_text(trace: Trace, width: int | None = None, folded: frozenset[int] = 
 def _lines(trace: Trace, folded: frozenset[int]) -> Iterator[tuple[str, int]]:
     """Yield each line with the indentation of its continuation lines."""
     partitions = _partition_changes(trace)
-    lines = [(name, value) for name, value in initial_lines(trace) if name not in partition_variables(trace.model)]
+    hidden = partition_variables(trace.model) - trace.choice.shown
+    lines = [(name, value) for name, value in initial_lines(trace) if name not in hidden]
     if 0 in partitions:
         lines.append(("cut off", partitions[0]))
 
     heading = "initially" if lines else "initially: every variable has its first value"
-    yield heading, 0
+    if lines or not trace.choice:
+        yield heading, 0
     column = min(max((len(name) for name, _ in lines), default=0), _MAX_NAME_COLUMN)
     for name, value in lines:
         yield f"    {name:<{column}}  {value}", 6 + column
@@ -88,7 +90,7 @@ def _step_lines(trace: Trace, step: TraceStep, margin: int) -> Iterator[tuple[st
     text = format_step(trace.model, step)
     if kind:
         text = f"{kind}: {text}"
-    if step.number in trace.aside:
+    if step.number in trace.aside and not trace.choice.shown:
         yield f"{step.number:>{margin}}  ({text})", indent + 4
         return
 
@@ -101,7 +103,8 @@ def _step_lines(trace: Trace, step: TraceStep, margin: int) -> Iterator[tuple[st
     hidden = budget_names(trace.model) | partition_variables(trace.model)
     is_tick = step.rule.timing is Timing.TICK
     for change in step.changes:
-        if change.variable in hidden or (is_tick and change.after != "0"):  # Show only the timers that expire.
+        is_routine = change.variable in hidden or (is_tick and change.after != "0")  # a timer matters when it expires
+        if not trace.choice.shows(change.attribute or change.variable, by_default=not is_routine):
             continue
         yield printable(f"{'':{indent}}    {change.place}: {change.before} → {change.after}"), indent + 6
 

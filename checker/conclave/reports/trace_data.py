@@ -39,7 +39,7 @@ def trace_data(flow: MessageFlow, is_whole: bool = False) -> dict[str, Any]:
         steps.append(_step_data(flow, step) | {"source": source})
     return {
         "steps": steps,
-        "table": StateTable(model, () if is_whole else trace.states).as_data(trace.states, is_whole),
+        "table": StateTable(model, () if is_whole else trace.states, trace.choice).as_data(trace.states, is_whole),
         "messages": [_message_data(flow, arrow) for arrow in flow.arrows],
         "methods": [method.as_data() for method in methods],
         "loop": trace.loop_start,

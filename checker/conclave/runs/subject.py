@@ -15,6 +15,8 @@ from typing import TYPE_CHECKING, Any, ClassVar, NamedTuple, TypeVar
 from conclave.base.errors import UsageError
 from conclave.language.classes.declarations import SUBJECT
 from conclave.language.data.sizes import with_large_sizes
+from conclave.language.data.types import Type
+from conclave.language.data.values import TypeView, show_nested
 from conclave.language.diagnostics.source_positions import position_of
 from conclave.language.election import Election
 from conclave.language.model import Model
@@ -65,6 +67,8 @@ class Subject(ABC):
     """Variables of the model that mean nothing to the author."""
     has_live_runs: ClassVar[bool] = False
     """Whether ``--engine simulate`` finds violations much sooner than a search."""
+    can_explain_assertions: ClassVar[bool] = True
+    """Whether the test of an assertion can be evaluated apart from its step. That of a program may wait."""
     refused_faults: ClassVar[frozenset[str]] = frozenset()
     """The parameters of faults that the model inherits, but that no subject of this kind accepts."""
 
@@ -150,11 +154,29 @@ class Subject(ABC):
     def prepared_step(self, step: TraceStep) -> AbstractContextManager[Callable[[], object]]:
         """Return a context with a function that executes the author's code of one step again."""
 
+    def prepared_property(self, prop: Property, trace: Trace) -> AbstractContextManager[Callable[[], object]]:
+        """Return a context with a function that executes the author's code of a state property at the end of a run."""
+        from conclave.runs.interpreter import Interpreter
+
+        return nullcontext(lambda: Interpreter(self.model).evaluate(prop.function, trace.states[-1]))
+
+    def source_function(self, function: Callable[..., Any]) -> Callable[..., Any]:
+        """Return the function of a property as its author wrote it."""
+        return function
+
     @abstractmethod
     def debugger(self) -> Callable[[Trace], None]:
         """Return the function that replays a trace under ``pdb``. Raise ``UsageError`` if there is none."""
 
     # Descriptions
+
+    def variables_in(self, trace: Trace) -> set[str]:
+        """Return the paths of the author's variables in a run."""
+        return set(self.model.variables)
+
+    def value_formatter(self, trace: Trace) -> Callable[[Any], str | None]:
+        """Return the function that formats values at the end of a run. It returns None for the model and for types."""
+        return lambda value: None if isinstance(value, Model | Type | TypeView | range) else show_nested(value)
 
     @abstractmethod
     def idle_remedy(self, usual: str) -> str:

@@ -20,6 +20,7 @@ from conclave.language.tables import NumberedType
 from conclave.runs.display_hooks import render_picture, render_text
 from conclave.runs.interpreter import Message
 from conclave.runs.parties import node_type
+from conclave.runs.variable_choice import ALL_VARIABLES, VariableChoice
 
 
 @dataclass(frozen=True)
@@ -32,6 +33,8 @@ class Change:
     after: str
     keys: tuple[Plain, ...] = ()
     """The indices into the variable, outermost first: ``(2,)`` for ``status[2]``."""
+    attribute: str = ""
+    """If the variable holds actors, the path within the actor."""
 
 
 @dataclass(frozen=True)
@@ -76,6 +79,7 @@ class Trace:
         and repeat forever. If there are none, the run stays in its last state.
     remark: a note on how the run was produced, for example that its steps were reordered.
     aside: the numbers of the steps that are irrelevant to what the run demonstrates.
+    choice: the variables that reports show.
     """
 
     model: Model
@@ -84,6 +88,7 @@ class Trace:
     loop_start: int | None = None
     remark: str = ""
     aside: frozenset[int] = frozenset()
+    choice: VariableChoice = ALL_VARIABLES
 
     def __len__(self) -> int:
         return len(self.steps)
@@ -188,5 +193,5 @@ def _differences(typ: Type, old: Plain, new: Plain, path: str, variable: str, ke
         return changes
 
     if isinstance(typ, NumberedType) and typ.changes is not None:
-        return [Change(f"{path}.{name}", variable, x, y, keys) for name, x, y in typ.changes(old, new)]
+        return [Change(f"{path}.{name}", variable, x, y, keys, name) for name, x, y in typ.changes(old, new)]
     return [Change(path, variable, typ.show(old), typ.show(new), keys)]

@@ -14,6 +14,7 @@ from conclave.language.data.types import EnumType, MapType, OptionalType, Plain,
 from conclave.language.model import InitialKind, Model, RuleAction, State
 from conclave.language.party import PartyType
 from conclave.language.rules import RuleKind
+from conclave.language.tables import NumberedType
 from conclave.runs.interpreter import Interpreter, Message
 from conclave.runs.parties import is_party_of, party_types
 from conclave.runs.subject import subject_of
@@ -189,13 +190,23 @@ def initial_lines(trace: Trace) -> list[tuple[str, str]]:
     unchanged = model.variables.keys() - hidden - relevant - environment_names(model)
     relevant |= needed_values(trace, unchanged)
 
-    lines = []
+    lines: list[tuple[str, str]] = []
     for (name, typ), value in zip(model.variables.items(), trace.initial, strict=True):
         initial = model.initial_values[name]
         is_default = initial.kind is InitialKind.LISTED and initial.listed == (typ.first,)
-        if name not in hidden and (name in relevant or not is_default):
+        if trace.choice and isinstance(typ, MapType) and getattr(typ.element_type, "parts", None):
+            lines += _chosen_attributes(trace, name, typ, value)
+        elif trace.choice.shows(name, name not in hidden and (name in relevant or not is_default)):
             lines.append((printable(name), printable(format_variable(typ, value))))
     return lines
+
+
+def _chosen_attributes(trace: Trace, name: str, typ: MapType, actors: Plain) -> Iterator[tuple[str, str]]:
+    assert isinstance(typ.element_type, NumberedType) and typ.element_type.parts is not None
+    for key, actor in zip(typ.keys, actors, strict=True):
+        attributes, _ = typ.element_type.parts(actor)
+        if shown := [f"{path}={text}" for path, text in attributes.items() if trace.choice.shows(path)]:
+            yield printable(f"{name}[{typ.domain.show(key)}]"), printable(", ".join(shown))
 
 
 def links_in_use(model: Model, state: State) -> list[tuple[str, str, str]]:

@@ -30,6 +30,7 @@ from conclave.runs.subject import subject_of
 from conclave.runs.trace import Trace
 
 if TYPE_CHECKING:
+    from conclave.runs.condition import Condition
     from conclave.runs.failed_proof import FailedProof
     from conclave.runs.probabilistic_results import Chances
 
@@ -107,6 +108,8 @@ class Verdict:
     """Whether the property is vacuous because no node ever leads."""
     is_hint: bool = False
     """Whether the trace of an unknown only suggests a violation, which more time may confirm or rule out."""
+    false_parts: tuple[Condition, ...] = ()
+    """The conditions that make the author's property or assertion false at the end of the trace."""
 
     def __post_init__(self) -> None:
         cause = None

@@ -81,6 +81,7 @@ def simplify_traces(result: Run, explain: Collection[str] | None = None, deadlin
     cache: dict[State, list[StepOutcome]] = {}
     verdicts = [_denormalize(in_time(reorder, verdict)) for verdict in result.verdicts]
     verdicts = [_reworded(in_time(explained, verdict)) for verdict in verdicts]
+    verdicts = [in_time(partial(_add_false_parts, chosen.states), verdict) for verdict in verdicts]
     return replace(result, verdicts=tuple(verdicts), interrupted=result.interrupted or limit.is_interrupted)
 
 
@@ -99,6 +100,12 @@ def _reworded(verdict: Verdict) -> Verdict:
         return verdict
     reword = partial(subject_of(verdict.trace.model).reworded, trace=verdict.trace)
     return replace(verdict, reason=reword(verdict.reason), why=reword(verdict.why))
+
+
+def _add_false_parts(properties: Collection[Property], verdict: Verdict) -> Verdict:
+    from conclave.counterexamples.false_parts.finding import with_false_parts
+
+    return with_false_parts(verdict, next((prop for prop in properties if prop.name == verdict.property), None))
 
 
 def _denormalize(verdict: Verdict) -> Verdict:

@@ -15,6 +15,7 @@ from conclave.language.data.domains import Domain
 from conclave.language.data.initial_values import InitialValues, declared_values, initial_values
 from conclave.language.data.sizes import SIZES, Overflow
 from conclave.language.data.types import IntType, Type
+from conclave.language.diagnostics.arity import check_takes_model
 from conclave.language.diagnostics.mistakes import did_you_mean, map_all
 from conclave.language.diagnostics.source_positions import as_mistake, is_environment_file
 from conclave.language.diagnostics.warnings import init_warnings
@@ -80,6 +81,7 @@ def bind(model: BoundModel, given: Mapping[str, Any], sizes: Mapping[str, int]) 
         try:
             model.check_parameters()
         except Exception as error:
+            check_takes_model(type(model).check_parameters)
             raise as_mistake(error, "check_parameters", None) from None
         try:
             values = dict(map_all(partial(_initial_values, model, initializers), model.variables))

@@ -8,6 +8,7 @@ from collections.abc import Callable, Mapping
 from typing import Any
 
 from conclave.base.errors import ModelMistake
+from conclave.language.diagnostics.arity import check_takes_model
 from conclave.language.diagnostics.source_positions import mistake_here
 
 _ARITHMETIC = {"add": "+", "sub": "-", "mul": "*", "floordiv": "//", "mod": "%", "pow": "**"}
@@ -85,5 +86,9 @@ def evaluate(value: Any, parameters: Mapping[str, Any], model: Any = None) -> An
     if isinstance(value, Expression):
         return value.compute(parameters)
     if model is not None and callable(value) and not isinstance(value, type):
-        return value(model)
+        try:
+            return value(model)
+        except TypeError:
+            check_takes_model(value)
+            raise
     return value

@@ -7,6 +7,7 @@ from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
 from enum import Enum
 from itertools import permutations, product
+from types import FunctionType
 from typing import Any
 
 from conclave.base.errors import ModelMistake
@@ -17,6 +18,9 @@ from conclave.language.data.domains import Domain
 from conclave.language.data.expressions import evaluate
 from conclave.language.data.types import Plain, Type
 from conclave.language.data.values import to_plain
+from conclave.language.diagnostics.arity import check_takes_model
+from conclave.language.diagnostics.source_positions import position_of
+from conclave.language.diagnostics.warnings import ModelWarning, warn
 
 MAX_LISTED_VALUES = 10_000
 """Maximum number of initial values that are enumerated for a union or a product of parts."""
@@ -68,7 +72,36 @@ class InitialValues:
 
 def initial_values(typ: Type, initial: Any, model: Any) -> InitialValues:
     """Evaluate the ``initial=`` argument of a variable; raise ``ModelMistake`` or ``ModelFault`` if it is invalid."""
-    value = evaluate(initial, model.parameters, model)
+    if not isinstance(initial, FunctionType):
+        return _values_from(typ, evaluate(initial, model.parameters, model), model)
+
+    problem = "the function for initial= is written for a key, but is called with the model"
+    try:
+        values = _values_from(typ, initial(model), model)
+    except Exception:
+        check_takes_model(initial, "initial=", _per_key_remedy(typ, model))
+        if _is_function_of_key(initial, typ):
+            raise ModelMistake(problem, _per_key_remedy(typ, model)) from None
+        raise
+
+    if _is_function_of_key(initial, typ):  # ``lambda i: i == 0`` gives every key False
+        warn(model, ModelWarning("initial", problem, _per_key_remedy(typ, model), position_of(initial)))
+    return values
+
+
+def _is_function_of_key(function: FunctionType, typ: Type) -> bool:
+    """Return whether a function maps the keys of a map to different values, which one of the model cannot."""
+    code = function.__code__
+    if not isinstance(typ, types.MapType) or not code.co_argcount or code.co_varnames[0] in ("m", "model", "self", "_"):
+        return False
+    try:
+        first, *others = map(function, typ.keys)
+        return bool(first == function(typ.keys[0])) and any(value != first for value in others)
+    except Exception:
+        return False
+
+
+def _values_from(typ: Type, value: Any, model: Any) -> InitialValues:
     if value is None and not isinstance(typ, types.OptionalType):
         return InitialValues(InitialKind.LISTED, typ, (typ.first,))
 
@@ -99,6 +132,19 @@ def initial_values(typ: Type, initial: Any, model: Any) -> InitialValues:
     if isinstance(value, domains.Initial):
         raise ModelMistake(f"{value!r} is no initial value", "use Permutations, Anything or Among([...])")
     return InitialValues(InitialKind.LISTED, typ, (_to_initial_value(typ, value, model),))
+
+
+def _per_key_remedy(typ: Type, model: Any) -> str:
+    """Return how to give each key of a map its own initial value; empty for another type."""
+    values = "..."
+    domains_of_keys = []
+    while isinstance(typ, types.MapType):
+        is_nodes = hasattr(type(model), "Node") and model.Node == typ.domain
+        domains_of_keys.append("m.Node" if is_nodes else f"range({len(typ.keys)})")
+        typ = typ.element_type
+    for key, keys in reversed(list(zip("ijklpq", domains_of_keys, strict=False))):
+        values = f"[{values} for {key} in {keys}]"
+    return f"for a value per key, write initial=lambda m: {values}" if domains_of_keys else ""
 
 
 def declared_values(typ: Type, decl: Domain[Any], model: Any) -> InitialValues:
@@ -145,6 +191,9 @@ def _field_values(typ: types.RecordType, decl: domains.Record, model: Any) -> li
 def _to_initial_value(typ: Type, value: Any, model: Any) -> Plain:
     """Convert to a plain value. A map accepts a mapping, a sequence with one value per key, or one value for all."""
     value = evaluate(value, model.parameters)
+    if isinstance(value, FunctionType):
+        remedy = "give one function for the whole variable: initial=lambda m: [...]"
+        raise ModelMistake("a function inside of an initial value", remedy)
     if isinstance(value, domains.Initial):
         problem = f"{value!r} inside of an initial value"
         raise ModelMistake(problem, "give it for the whole variable; list other combinations with Among([...])")

@@ -10,6 +10,7 @@ from __future__ import annotations
 import copy
 import operator
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+from enum import Enum
 from typing import Any, ClassVar
 
 from conclave.base.errors import ModelFault
@@ -169,6 +170,18 @@ def show(value: Any) -> str:
         return str(value._type.show(value._plain))
     name = getattr(value, "name", None)
     return str(name) if isinstance(name, str) else repr(value)
+
+
+def show_nested(value: Any) -> str:
+    """Like ``show``, also for the elements of Python's collections. Sets are sorted, so that the text is stable."""
+    if type(value) is dict:
+        return "{" + ", ".join(f"{show_nested(key)}: {show_nested(part)}" for key, part in value.items()) + "}"
+    if type(value) in (set, frozenset):
+        return "{" + ", ".join(sorted(map(show_nested, value), key=lambda text: (len(text), text))) + "}"
+    if type(value) in (list, tuple):
+        elements = ", ".join(map(show_nested, value))
+        return f"[{elements}]" if type(value) is list else f"({elements})"
+    return show(value) if isinstance(value, Enum) else repr(value)
 
 
 def _to_plain_record(typ: types.RecordType, fields: Mapping[str, Any], is_compared: bool = False) -> Plain:

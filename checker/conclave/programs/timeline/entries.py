@@ -66,6 +66,13 @@ def timeline_of(trace: Trace, everything: bool = False) -> Timeline:
     return _Builder(trace, everything).timeline()
 
 
+def variables_of(trace: Trace) -> set[str]:
+    """Return the paths of all variables that a timeline can show."""
+    moments = moments_of(trace)
+    notes = observe(system_of(trace)._tables.behavior, moments, {moment.number for moment in moments}, True)
+    return {"leader", "term", *(path for note in notes for path in note.changes)}
+
+
 def _traced_steps(moments: Sequence[Moment], everything: bool) -> set[int]:
     if everything or len(moments) <= _TRACED_IN_FULL:
         return {moment.number for moment in moments}
@@ -86,8 +93,9 @@ class _Builder:
         self._everything = everything
 
         self._moments = moments_of(trace)
-        self._traced = _traced_steps(self._moments, everything)
-        self._notes = observe(behavior, self._moments, self._traced, everything)
+        sees_all = everything or bool(trace.choice.shown)
+        self._traced = _traced_steps(self._moments, sees_all)
+        self._notes = observe(behavior, self._moments, self._traced, sees_all)
         self._payloads = Payloads(behavior.config, self._moments)
         self._frequency = Counter(
             (moment.process, name)
@@ -224,7 +232,7 @@ class _Builder:
         entry.details += details
         entry.standing = entry.standing or standing
         entry.lines = [*dict.fromkeys([*entry.lines, *note.lines])]
-        if variables and len(self._moments) <= _TRACED_IN_FULL:
+        if variables and (len(self._moments) <= _TRACED_IN_FULL or self._trace.choice.shown):
             self._singled_out.add(entry)
         if standing is not None and note.turn is not None and note.turn.position is not None:
             self._show_turn(moment, entry, note.turn)
@@ -521,8 +529,9 @@ class _Builder:
     def _variables(self, moment: Moment, is_turn: bool) -> list[str]:
         """Show the variables that rarely change, and all that change where the election turns or the run ends."""
         note = self._note(moment)
-        changes = note.changes
-        if self._everything:
+        choice = self._trace.choice
+        changes = {name: text for name, text in note.changes.items() if choice.shows(name)}
+        if self._everything or choice.shown:
             return [f"{name} = {text}" for name, text in changes.items()]
 
         is_decisive = is_turn or moment is self._moments[-1]

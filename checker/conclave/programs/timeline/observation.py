@@ -26,7 +26,7 @@ from conclave.language.tables import ROW_LOCK
 from conclave.programs.formatting import format_files
 from conclave.programs.machine.clock import UPTIME
 from conclave.programs.machine.packets import Segment
-from conclave.programs.machine.scheduler import Phrase, Unshown, is_users, position_in
+from conclave.programs.machine.scheduler import Machine, Phrase, Unshown, is_users, position_in
 from conclave.programs.machine.traits import uptime_offset
 from conclave.programs.process import ProgramProcess
 from conclave.programs.timeline.holdings import Holding, holdings_of, is_store
@@ -200,6 +200,20 @@ class _Observer:
             words = {word.lstrip("_") for word in re.findall(r"\w+", "".join(lines))}
             self._words = len(process.modules.loaded), words
         return self._words[1].issuperset(re.findall(r"\._*(\w+)(?=[.[]|$)", variable))
+
+
+def format_quietly(formatter: Callable[[Any], str | None], value: Any, now: int) -> str | None:
+    """Format a value that an invariant has just read. A time that the program itself formats would have to be exact."""
+    machine = Machine.current
+    assert machine is not None
+    was_quiet = machine.is_quiet
+    machine.is_quiet = True
+    try:
+        text = formatter(value)
+    finally:
+        machine.is_quiet = was_quiet
+    offset = 0 if machine.process is None else uptime_offset(machine)
+    return text and with_own_times(text, now, UPTIME + offset)
 
 
 def _with_times(process: ProgramProcess, variables: dict[str, str], now: int) -> dict[str, str]:

@@ -1,0 +1,31 @@
+"""The variables that the reader of a trace wants to see."""
+
+import re
+from dataclasses import dataclass
+
+
+@dataclass(frozen=True)
+class VariableChoice:
+    """If ``shown`` has names, only these variables appear. Those in ``hidden`` never do."""
+
+    shown: frozenset[str] = frozenset()
+    hidden: frozenset[str] = frozenset()
+
+    def __bool__(self) -> bool:
+        return bool(self.shown or self.hidden)
+
+    def shows(self, path: str, by_default: bool = True) -> bool:
+        """Return whether a variable appears. The path of an actor's, such as ``lease.owner``, has several names."""
+        names = names_in_path(path)
+        if names & self.hidden:
+            return False
+        return bool(names & self.shown) if self.shown else by_default
+
+
+ALL_VARIABLES = VariableChoice()
+
+
+def names_in_path(path: str) -> set[str]:
+    """Return ``peers``, ``term`` and ``peers.term`` for ``peers[1].term``."""
+    plain = re.sub(r"\[.*?\]", "", path)
+    return {plain, *plain.split(".")}
