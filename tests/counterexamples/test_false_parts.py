@@ -102,6 +102,10 @@ IDIOMS = {
     ),
     "return all((d := i - 1) < 5 for i in self.Node) and d == 0": "d == 0 is false | where d = 1",
     "return any(i for i in [])": "any(i for i in []) is false",
+    "return all(map(lambda i: i < 1, self.Node))": "i < 1 is false for i = 1",
+    "return all(map(self.low, self.Node))": (
+        "low(_) is false for _ = 2 | x[k] < limit is false | where k = 2, x[k] = 2, limit = 2"
+    ),
     "return False": "False is false",
     "return self.x[0] == 0": "",
     "return 1 // self.x[0] == 0": "",
@@ -190,9 +194,9 @@ OTHER_KINDS = {
     "@invariant\ndef p(self):\n    assert self.x[0] < 4 and self.x[2] < 3\n    return True": (
         "x[2] < 3 is false | where x[2] = 3"
     ),
-    "def take(self):\n    self.y[0] -= 1\n    return self.y[0]\n"
-    "@rule\ndef drain(self):\n    for k in range(2):\n        assert (k < 2\n            and self.take() > 0)": (
-        "take() > 0 is false | where take() = 0"
+    "def take(self):\n    y = self.y\n    y[0] -= 1\n    return y[0] > 0\n"
+    "@rule\ndef drain(self):\n    for k in range(2):\n        assert (k < 2\n            and self.take())": (
+        "take() is false | y[0] > 0 is false | where y[0] = 0"
     ),
 }
 

@@ -6,7 +6,7 @@ import ast
 import builtins
 import linecache
 import threading
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass
 from functools import cached_property, lru_cache
 from inspect import iscoroutinefunction
@@ -107,19 +107,7 @@ class FunctionSource:
     @cached_property
     def mutated_names(self) -> frozenset[str]:
         """The names through which the function mutates an object: ``me`` in ``me.term += 1`` or ``me.votes.add(j)``."""
-        names = set()
-        for node in self.nodes:
-            callee = node.func if isinstance(node, ast.Call) else None
-            if isinstance(callee, ast.Attribute) and callee.attr in _MUTATING_METHODS:
-                node = callee
-            elif not isinstance(node, ast.Attribute | ast.Subscript) or isinstance(node.ctx, ast.Load):
-                continue
-
-            while isinstance(node, ast.Attribute | ast.Subscript):
-                node = node.value
-            if isinstance(node, ast.Name):
-                names.add(node.id)
-        return frozenset(names)
+        return mutated_names(self.nodes)
 
     def position(self, node: ast.AST) -> Position:
         return node_position(node, self.file)
@@ -136,6 +124,22 @@ class FunctionSource:
 
         scope = self.function.__globals__
         return global_value(scope, name) if name in scope else vars(builtins)[name]
+
+
+def mutated_names(nodes: Iterable[ast.AST]) -> frozenset[str]:
+    names = set()
+    for node in nodes:
+        callee = node.func if isinstance(node, ast.Call) else None
+        if isinstance(callee, ast.Attribute) and callee.attr in _MUTATING_METHODS:
+            node = callee
+        elif not isinstance(node, ast.Attribute | ast.Subscript) or isinstance(node.ctx, ast.Load):
+            continue
+
+        while isinstance(node, ast.Attribute | ast.Subscript):
+            node = node.value
+        if isinstance(node, ast.Name):
+            names.add(node.id)
+    return frozenset(names)
 
 
 def covers_line(node: ast.stmt | ast.expr, line: int) -> bool:

@@ -81,6 +81,8 @@ def simplify_traces(result: Run, explain: Collection[str] | None = None, deadlin
     cache: dict[State, list[StepOutcome]] = {}
     verdicts = [_denormalize(in_time(reorder, verdict)) for verdict in result.verdicts]
     verdicts = [_reworded(in_time(explained, verdict)) for verdict in verdicts]
+    if not limit.is_interrupted:  # false parts take little time, and explanations may have used up all
+        limit = _time_limit(result, deadline)
     verdicts = [in_time(partial(_add_false_parts, chosen.states), verdict) for verdict in verdicts]
     return replace(result, verdicts=tuple(verdicts), interrupted=result.interrupted or limit.is_interrupted)
 

@@ -20,8 +20,9 @@ from typing import Any, NamedTuple
 from conclave.base.annotations import signature_of
 from conclave.base.deadline import check_deadlines
 from conclave.counterexamples.false_parts.scope import Formatter, Scope, stored_names, text_of
-from conclave.frontend.source import tree_at
+from conclave.frontend.source import mutated_names, tree_at
 from conclave.language.compatibility.shipped_additions import GUARDED_TREE
+from conclave.language.data.values import make_live
 from conclave.runs.condition import Condition, NamedValues
 
 MAX_CASES = 4
@@ -79,7 +80,7 @@ class Evaluator:
         assert tree is not None
         if isinstance(tree, ast.Lambda):
             return self.evaluate(tree.body, scope)
-        return _Body(self, scope).run(tree.body)
+        return _Body(self, scope, _mutated_names(tree)).run(tree.body)
 
     def evaluate(self, node: ast.expr, scope: Scope) -> Result:
         check_deadlines()
@@ -122,10 +123,10 @@ class Evaluator:
         # Looking up the callee has no effects unless it takes a call, so ``_atom`` may do it again.
         if any(isinstance(part, ast.Call) and text_of(part.func) != "super" for part in ast.walk(node.func)):
             return _atom(node, scope)
-        callee, _ = scope.read(node.func)
+        callee, values = scope.read(node.func)
         arguments = []
         if isinstance(callee, MethodType):
-            arguments.append(Result(callee.__self__))
+            arguments.append(Result(callee.__self__, values=values))
             callee = callee.__func__
         if not self._is_helper(callee):
             return _atom(node, scope)
@@ -160,6 +161,8 @@ class Evaluator:
         if isinstance(over, ast.List | ast.Tuple) and over.elts and not _has_stars(over.elts):
             result = _junction(iter([self.evaluate(element, scope) for element in over.elts]), is_all)
             return Result(bool(result.value), result.conditions)
+        if "map" not in scope.names:
+            over = _as_generator(over)
         if not isinstance(over, ast.GeneratorExp | ast.ListComp):
             return _atom(node, scope)
 
@@ -209,7 +212,8 @@ class Evaluator:
 class _Body:
     """Executes the statements of one call. A *path* has the conditions under which a statement is reached."""
 
-    def __init__(self, evaluator: Evaluator, scope: Scope) -> None:
+    def __init__(self, evaluator: Evaluator, scope: Scope, mutated: frozenset[str]) -> None:
+        self._mutated = mutated
         self._evaluator = evaluator
         self._scope = scope
         self._result = Result(None)
@@ -233,6 +237,8 @@ class _Body:
     def _block(self, body: Sequence[ast.stmt], path: Conditions) -> ast.stmt | None:
         """Execute statements, and return the jump that ends them, if any."""
         for k, node in enumerate(body):
+            for name in self._mutated:  # as in the interpreter, such a name sees its own changes
+                make_live(self._scope.names.get(name))
             if isinstance(node, ast.If):
                 test = self._evaluate(node.test)
                 skipped = node.orelse if test.value else node.body
@@ -376,6 +382,25 @@ def _is_supported(tree: ast.AST) -> bool:
         if isinstance(node, ast.Try | ast.With) and _jumps(node):
             return False
     return True
+
+
+@lru_cache(maxsize=1024)
+def _mutated_names(tree: ast.AST) -> frozenset[str]:
+    return mutated_names(ast.walk(tree))
+
+
+@lru_cache(maxsize=1024)
+def _as_generator(node: ast.expr) -> ast.expr:
+    """Rewrite a call of ``map`` with one iterable as a generator, and keep any other expression."""
+    match node:
+        case ast.Call(ast.Name("map"), [ast.Lambda(ast.arguments(args=[parameter]), body), elements]):
+            name = parameter.arg
+        case ast.Call(ast.Name("map"), [ast.Name() | ast.Attribute() as function, elements]):
+            name = "_"
+            body = ast.copy_location(ast.Call(function, [ast.Name(name, ast.Load())], []), node)
+        case _:
+            return node
+    return ast.GeneratorExp(body, [ast.comprehension(ast.Name(name, ast.Store()), elements, [], 0)])
 
 
 def _has_stars(nodes: Sequence[ast.expr]) -> bool:
