@@ -81,8 +81,11 @@ class InvariantProver:
     def _theory_of(self, proof: Proof) -> Theory:
         return self._theories.get(next(iter(proof)), self._plain)
 
-    def prove(self, function: Callable[[Any], bool]) -> Proof | ProofGap:
-        """Return a proof, or the step at which it fails. Lemmas are guessed if the stated ones do not suffice."""
+    def prove(self, function: Callable[[Any], bool], is_false: Callable[[], bool] = lambda: False) -> Proof | ProofGap:
+        """Return a proof, or the step at which it fails. Lemmas are guessed if the stated ones do not suffice.
+
+        is_false: asked when the stated lemmas have failed, since guessing may take minutes for a false property.
+        """
         goal = self._plain.goal(function)
         stated = self._plain.stated_lemmas(function)
         obstacle = self._obstacle_to_guessing(function, goal)
@@ -114,6 +117,8 @@ class InvariantProver:
             if isinstance(result, dict):
                 return result
             if result is not None:
+                if attempt is as_stated and attempt is not attempts[-1] and is_false():
+                    return result
                 gaps.append(result)
         if self._rules.identifiers:  # lemmas from the rules say little about them
             return gaps[0]

@@ -303,8 +303,11 @@ def _prove_invariant(
 
     started = time.perf_counter()
 
+    def is_false() -> bool:
+        return not request.is_beside_explorer and bool(_counterexamples(request, [prop.name]))
+
     try:
-        proof = prover.prove(prop.function)
+        proof = prover.prove(prop.function, is_false)
     except LemmasNeeded:
         if not request.is_beside_explorer and (refuted := _counterexamples(request, [prop.name])):
             return refuted[prop.name], []
