@@ -244,7 +244,7 @@ class BlameAnalysis:
     def _point_of_no_return(self) -> list[str]:
         """Describe the step that makes the violation inevitable."""
         number = self.counterfactual.decisive_step()
-        if number is None:
+        if number is None or number in self.counterfactual.needless:
             return []
 
         step = self.trace.steps[number - 1]

@@ -29,8 +29,8 @@ from conclave.language.formulas.formula import (
     is_propositional,
     steps_of,
 )
-from conclave.language.model import Model, State
-from conclave.language.rules import Fairness
+from conclave.language.model import Model, Rule, State
+from conclave.language.rules import Fairness, FairnessGroup
 from conclave.language.steps import Argument, Step
 from conclave.liveness.graph.step_names import matches_step_name
 from conclave.liveness.horizon.formulas import IN_SINK, TO_SINK, up_to_horizon
@@ -51,13 +51,16 @@ MAX_CONFIRMED_STATES = 150
 class Observer:
     """Evaluates atoms, enabled steps and fairness groups with the interpreter."""
 
-    def __init__(self, model: Model, growing: Collection[str] = ()) -> None:
-        """``growing`` names the counters that grow forever; a message that holds one cannot stay in transit."""
+    def __init__(self, model: Model, growing: Collection[str] = (), is_strong: bool = False) -> None:
+        """``growing`` names the counters that grow forever; a message that holds one cannot stay in transit.
+
+        ``is_strong`` treats all fair rules as if they had ``fair="strong"``.
+        """
         self.model = model
         self.growing = growing
         self.interpreter = Interpreter(model)
         self.kinds: list[Fairness] = []
-        self._rules = {rule.name: rule for rule in model.rules}
+        self._rules = {rule.name: strongly_fair(rule) if is_strong else rule for rule in model.rules}
         self._groups: dict[Hashable, int] = {}
         self._enabled: dict[State, tuple[Step, ...]] = vars(model).setdefault(ENABLED_STEPS, {})
         """Cached on the model, because the counterexamples of its properties share many states."""
@@ -129,6 +132,20 @@ class Observer:
 
     def is_named(self, step: Step, text: str) -> bool:
         return matches_step_name(self.model, text, step.rule, step.arguments)
+
+
+def strongly_fair(rule: Rule) -> Rule:
+    return replace(rule, fairness=Fairness.STRONG, per=FairnessGroup.STEP) if rule.is_fair else rule
+
+
+def rules_owed_by_strong_fairness(trace: Trace) -> list[Rule]:
+    """Return the fair rules with a step that the loop of a run enables, but never takes."""
+    loop = () if trace.loop_start is None else trace.steps[trace.loop_start :]
+    observer = Observer(trace.model, loop_growth(trace), is_strong=True)
+    served = {-1, *(observer.fairness_group(step.step) for step in loop)}
+    enabled = (step for taken in loop for step in observer.enabled(taken.before))
+    names = {step.rule for step in enabled if observer.fairness_group(step) not in served}
+    return [rule for rule in trace.model.rules if rule.name in names]
 
 
 def atom_function(atom: Atom) -> Callable[[Any], Any]:

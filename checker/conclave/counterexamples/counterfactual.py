@@ -224,13 +224,16 @@ class Counterfactual:
         prop: Property | Formula,
         model: Model | None = None,
         cache: dict[State, list[StepOutcome]] | None = None,
+        needless: frozenset[int] = frozenset(),
     ) -> None:
         """Set up the analysis of one counterexample.
 
         prop: the violated property, or a formula with resolved predicates.
         model: the model with normalized counters, if the trace shows their actual values.
         cache: see ``Continuations``.
+        needless: the numbers of the faults that another counterexample does without. They are never a cause.
         """
+        self.needless = needless
         self.trace = trace
         self.prop = prop
         self.model = model or trace.model
@@ -250,6 +253,8 @@ class Counterfactual:
 
     def is_prevented_by(self, *interventions: Intervention) -> bool:
         """Return whether each of the interventions provably prevents the violation."""
+        if self._blames_needless_fault(interventions):
+            return False
         with suppress(ConclaveError):
             return bool(interventions) and all(self._satisfies(self.replay_with(i)) for i in interventions)
         return False
@@ -271,9 +276,14 @@ class Counterfactual:
 
     def may_hold(self, *interventions: Intervention) -> bool:
         """Return whether, after each of the interventions, some continuation provably satisfies the property."""
+        if self._blames_needless_fault(interventions):
+            return False
         with suppress(ConclaveError):
             return all(self._can_hold(self._normalized_run(self.replay_with(i))) for i in interventions)
         return False
+
+    def _blames_needless_fault(self, interventions: Sequence[Intervention]) -> bool:
+        return any(self.needless & {*change.without, *change.frozen} for change in interventions)
 
     def decisive_step(self) -> int | None:
         """Return the number of the step that makes the violation inevitable, if one is found."""

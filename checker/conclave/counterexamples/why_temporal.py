@@ -4,6 +4,7 @@ from collections.abc import Iterator, Sequence
 
 from conclave.counterexamples.confirm import Observer, exit_after, observe_atoms, reachability_goal
 from conclave.language.data.counters import counter_minima
+from conclave.language.data.lifted_bounds import is_lifted
 from conclave.language.data.types import Plain
 from conclave.language.formulas.formula import (
     Always,
@@ -122,7 +123,7 @@ def _describe_loop(trace: Trace, observer: Observer, denormalized: Trace) -> str
     repeated = f"each time with the fault {faults}" if faults else ""
     remarks = [text for text in (repeated, starved, _describe_ignored_message(denormalized)) if text]
     if not remarks and not is_explained:
-        remarks = [_describe_loop_rules(trace, loop)]
+        remarks = [f"the loop contains only {_describe_rules(trace, loop)}"]
 
     if not remarks:
         return f"{subject} forever"
@@ -146,7 +147,14 @@ def describe_zeno(trace: Trace, loop: Sequence[TraceStep]) -> str:
     return "no time passes, because an urgent step (prompt=True) is always enabled"
 
 
-def _describe_loop_rules(trace: Trace, loop: Sequence[TraceStep]) -> str:
+def explain_fair_loop(trace: Trace) -> str:
+    """Return the *Why* of a loop without a single cause: the steps that drive it, which are mostly timeouts."""
+    loop = trace.steps[trace.loop_start :]
+    driving = [step for step in loop if step.received is None and step.rule.timing is not Timing.TICK]
+    return f"Nothing keeps {_describe_rules(trace, driving or loop)} from repeating, and fairness forces no other step."
+
+
+def _describe_rules(trace: Trace, loop: Sequence[TraceStep]) -> str:
     parts = []
     for rule in dict.fromkeys(step.rule.name for step in loop):
         actors = dict.fromkeys(step.actor for step in loop if step.rule.name == rule)
@@ -154,7 +162,7 @@ def _describe_loop_rules(trace: Trace, loop: Sequence[TraceStep]) -> str:
             parts.append(rule)
         else:
             parts.append(f"{rule} at {describe_parties(trace, list(actors))}")
-    return f"the loop contains only {_abbreviated_list(parts)}"
+    return _abbreviated_list(parts)
 
 
 def describe_random_choices(trace: Trace, loop: Sequence[TraceStep]) -> str:
@@ -200,6 +208,8 @@ def _describe_ignored_message(trace: Trace) -> str:
 
 def _describe_starved_steps(denormalized: Trace, loop: Sequence[TraceStep], observer: Observer) -> str:
     """Describe the weakly fair steps that the loop enables intermittently but never takes."""
+    if is_lifted(observer.model):  # A message that arrives in the next round has another number, and is not starved.
+        observer = Observer(observer.model, observer.growing, is_strong=True)
     taken = {observer.fairness_group(step.step) for step in loop}
     names = []
     for loop_step in loop:

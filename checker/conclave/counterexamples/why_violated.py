@@ -35,6 +35,7 @@ def explain_violation(
     prop: Property | Formula,
     model: Model | None = None,
     cache: dict[State, list[StepOutcome]] | None = None,
+    needless: frozenset[int] = frozenset(),
 ) -> tuple[str, Trace]:
     """Return an explanation, and the trace with its irrelevant steps marked. For the arguments, see ``Counterfactual``.
 
@@ -43,7 +44,7 @@ def explain_violation(
     if trace.fault is not None:
         return "", trace
 
-    counterfactual = Counterfactual(trace, prop, model, cache)
+    counterfactual = Counterfactual(trace, prop, model, cache, needless)
     causes = CausalGraph(trace) if len(trace) <= MAX_ANALYZED_STEPS else None
     critical: dict[int, list[StatePath]] = {}
     if causes and isinstance(prop, Property):

@@ -235,7 +235,7 @@ class RowCheck:
     def _row_of(self, result: Run) -> FaultRow:
         question = self._question
         result = replace(result, verdicts=withdraw_uncovered(result.verdicts))
-        result = simplify_traces(result, None if question.renderers else ())
+        result = simplify_traces(result, None if question.renderers else (), may_search=False)
         by_outcome = {outcome: [v for v in result.verdicts if v.outcome is outcome] for outcome in Outcome}
         unknown = by_outcome[Outcome.UNKNOWN]
         holding = [v for v in by_outcome[Outcome.HOLDS] if v.property != NO_MODEL_ERROR.name]

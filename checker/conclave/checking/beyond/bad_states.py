@@ -5,6 +5,7 @@ from contextlib import suppress
 from conclave.base.errors import FailedComputation, ModelFault
 from conclave.base.shrinking import shrink_by_windows
 from conclave.checking.beyond.stepper import LOOK_UP, Move, OutOfWork, Stepper, Vertex, Walk
+from conclave.checking.shrinking.deletion import Candidate, Shrinker
 from conclave.language.properties import NO_MODEL_ERROR, Property, is_checked_if_enabled
 from conclave.language.steps import Step
 from conclave.runs.refutation import is_in_scope
@@ -22,12 +23,24 @@ class BadStateSearch:
 
     def inspect(self, walk: Walk) -> bool:
         """Note the shortest prefix of a walk that violates the property, and return whether there is one."""
-        self._stepper.work.spend(LOOK_UP * len(walk.vertices))
-        for length, vertex in enumerate(walk.vertices):
+        prefix = self.confirm(Candidate(walk, None))
+        if prefix is not None:
+            self.found = prefix.walk
+        return prefix is not None
+
+    def confirm(self, run: Candidate) -> Candidate | None:
+        """Return the shortest prefix of a run that violates the property, or None."""
+        self._stepper.work.spend(LOOK_UP * len(run.walk.vertices))
+        for length, vertex in enumerate(run.walk.vertices):
             if self._violates(vertex):
-                self.found = walk.prefix(length)
-                return True
-        return False
+                return Candidate(run.walk.prefix(length), None)
+        return None
+
+    def delete_faults(self) -> None:
+        """Delete the faults that fair steps can replace."""
+        assert self.found is not None
+        if self.found.faults:
+            self.found = Shrinker(self._stepper, Candidate(self.found, None), self.confirm).shrink().walk
 
     def shorten(self) -> None:
         """Delete steps, and those that depend on them, while the walk still ends in a bad state."""

@@ -182,13 +182,16 @@ class _Search:
         safety = self._safety.get(verdict.property)
         if safety is not None and safety.found is not None:
             safety.shorten()
+            work.steps = _REPORT_WORK
+            safety.delete_faults()
             return findings.of_bad_state(safety.found)
 
         liveness = self._liveness.get(verdict.property)
         if liveness is None or liveness.found is None:
             return verdict
-        liveness.shorten()
-        work.steps = _REPORT_WORK
+        for improve in (liveness.avoid_faults, liveness.shorten, liveness.delete_steps):
+            improve()
+            work.steps = _REPORT_WORK
         revised = findings.of_loop(liveness.found)
         work.steps = _REPORT_WORK
         has_loop = revised.beyond and revised.trace and revised.trace.loop_start not in (None, len(revised.trace))

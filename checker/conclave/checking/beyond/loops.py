@@ -9,6 +9,7 @@ from conclave.base.errors import ModelFault
 from conclave.checking.beyond.induction import Repetition, is_fair, prove_repetition
 from conclave.checking.beyond.schedules import Scheduler
 from conclave.checking.beyond.stepper import LOOK_UP, OutOfWork, Stepper, Vertex, Walk
+from conclave.checking.shrinking.deletion import Candidate, Shrinker
 from conclave.language.formulas.formula import Formula, atoms_of, steps_of
 from conclave.liveness.graph.step_names import parse_step_names
 from conclave.liveness.horizon.obligations import ProgressObligation, progress_obligations
@@ -25,6 +26,7 @@ _PROOF_WORK = 6000
 """The steps that a search gains when it first finds a fair loop."""
 _PREFIX_LENGTHS = (0, 0, 3, 8, 20)
 _SHORTENING_WALKS = 30
+_FAULTLESS_WALKS = 100
 _ESCAPE_WALKS = 30
 _ESCAPE_STEPS = 50
 
@@ -76,7 +78,7 @@ class LoopSearch:
             repetitions += bool(starts)
             if any(self.examine(walk, start) for start in starts) or repetitions > 4:
                 return
-            if self.found is not None and self.is_done and end >= len(self.found.walk.edges):
+            if not self._would_improve(walk):
                 return
             ends.append(end)
 
@@ -91,6 +93,27 @@ class LoopSearch:
                     any(self.examine(walk.prefix(end), start) for start, end in self._returns(walk))
                     searched = self.found
                 self.attempt(walk.prefix(0), has_prefix=False)
+
+    def delete_steps(self) -> None:
+        """Delete faults and other steps from a proved loop. Each smaller loop gets a proof of its own."""
+        if self.found is not None and self.is_done:
+            run = Candidate(self.found.walk, self.found.start)
+            Shrinker(self._stepper, run, self._confirm, self._stepper.outline).shrink()
+
+    def _confirm(self, run: Candidate) -> Candidate | None:
+        assert run.loop_start is not None
+        return run if self.examine(run.walk, run.loop_start) else None
+
+    def avoid_faults(self) -> None:
+        """Search again without faults, if the proved loop has any."""
+        with suppress(OutOfWork, ModelFault), self._stepper.without_faults():
+            for _ in range(_FAULTLESS_WALKS):
+                if self.found is None or not self.is_done or not self.found.walk.faults:
+                    return
+                self.attempt(self.found.walk.prefix(0))
+
+    def _would_improve(self, walk: Walk) -> bool:
+        return self.found is None or not self.is_done or walk.cost < self.found.walk.cost
 
     def _returns(self, walk: Walk) -> Iterator[tuple[int, int]]:
         outlines = [self._stepper.outline(vertex) for vertex in walk.vertices[:-1]]
@@ -116,9 +139,9 @@ class LoopSearch:
         """Note the loop from ``start`` to the end of the walk if it is a better one. Return whether it is proved."""
         stepper = self._stepper
         length = len(walk.edges)
-        if self.found is not None and self.is_done and length >= len(self.found.walk.edges):
+        if not self._would_improve(walk):
             return False
-        if self._starves_an_action(walk, start) or not self._violates(walk, start):
+        if stepper.starves_an_action(walk, start) or not self._violates(walk, start):
             return False
 
         if start == length:
@@ -198,18 +221,6 @@ class LoopSearch:
                 return rounds
             vertex = again.last
         return limit
-
-    def _starves_an_action(self, walk: Walk, start: int) -> bool:
-        """A quick test for the usual reason why a loop is unfair: a step is always enabled, and its rule idle."""
-        stepper = self._stepper
-        taken = {move.action.rule.name for move in walk.moves(start)}
-        for move, edge in list(walk.last.edges.items()):
-            rule = move.action.rule
-            if edge is None or not rule.is_fair or rule.name in taken or rule.fairness_group(edge.step.arguments):
-                continue
-            if all(stepper.take(vertex, move) for vertex in walk.vertices[start:]):
-                return True
-        return False
 
     def _violates(self, walk: Walk, start: int) -> bool:
         self._stepper.work.spend(LOOK_UP * len(walk.vertices) * (10 + len(walk.vertices) / 4))

@@ -1,6 +1,7 @@
-"""Takes steps in a lifted model, remembers their results, and counts the work."""
+"""Takes steps in a model, remembers their results, and counts the work."""
 
 from collections.abc import Container, Iterator, Sequence
+from contextlib import contextmanager
 from dataclasses import dataclass, field
 from itertools import product
 from typing import NamedTuple
@@ -12,6 +13,7 @@ from conclave.language.data.sizes import Overflow
 from conclave.language.data.types import OutOfRange, Plain
 from conclave.language.formulas.formula import Atom, Formula
 from conclave.language.model import Model, Rule, State
+from conclave.language.rules import RuleKind
 from conclave.language.steps import Argument, Step
 from conclave.runs.growth import outline_of
 from conclave.runs.interpreter import Interpreter
@@ -93,6 +95,16 @@ class Walk:
     def last(self) -> Vertex:
         return self.vertices[-1]
 
+    @property
+    def faults(self) -> list[int]:
+        """The places of the faults among the edges."""
+        return [k for k, edge in enumerate(self.edges) if edge.move.action.rule.kind is RuleKind.FAULT]
+
+    @property
+    def cost(self) -> tuple[int, int]:
+        """Orders counterexamples: fewer faults come first, then fewer steps."""
+        return len(self.faults), len(self.edges)
+
     def add(self, edge: Edge) -> None:
         self.edges.append(edge)
         self.vertices.append(edge.target)
@@ -141,7 +153,7 @@ class MeteredInterpreter(Interpreter):
 
 
 class Stepper:
-    """The part of a lifted model's state graph that walks have seen. ``extensible``: see ``TypeTooSmall``."""
+    """The part of a model's state graph that walks have seen. ``extensible``: see ``TypeTooSmall``."""
 
     def __init__(self, model: Model, work: Work, extensible: Container[str]) -> None:
         self.model = model
@@ -161,6 +173,15 @@ class Stepper:
         for choices in product(*ranges):
             self.work.spend(LOOK_UP * len(links))
             yield from (Action(rule, link, choices) for link in links)
+
+    @contextmanager
+    def without_faults(self) -> Iterator[None]:
+        actions = self.actions
+        self.actions = [action for action in actions if action.rule.kind is not RuleKind.FAULT]
+        try:
+            yield
+        finally:
+            self.actions = actions
 
     def vertex(self, state: State) -> Vertex:
         return self._vertices.setdefault(state, Vertex(state))
@@ -219,6 +240,17 @@ class Stepper:
             if not same or not self.follow(walk, same[:1]):
                 break
         return walk
+
+    def starves_an_action(self, walk: Walk, start: int) -> bool:
+        """A quick test for the usual reason why a loop is unfair: a step is always enabled, and its rule idle."""
+        taken = {move.action.rule.name for move in walk.moves(start)}
+        for move, edge in list(walk.last.edges.items()):
+            rule = move.action.rule
+            if edge is None or not rule.is_fair or rule.name in taken or rule.fairness_group(edge.step.arguments):
+                continue
+            if all(self.take(vertex, move) for vertex in walk.vertices[start:]):
+                return True
+        return False
 
     def holds(self, formula: Formula, vertex: Vertex) -> bool:
         """Evaluate a propositional formula, which must outlive the stepper. May raise ``ModelFault``."""

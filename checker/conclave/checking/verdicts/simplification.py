@@ -1,17 +1,19 @@
-"""Prepares counterexamples for display: reorders steps for readability, restores counter values, adds explanations.
+"""Prepares counterexamples for display: shrinks them, reorders their steps, restores counter values, adds explanations.
 
-Each reordered counterexample is confirmed again.
+Each changed counterexample is confirmed again. Suites compare the runs of the engines, not these.
 """
 
 from __future__ import annotations
 
-from collections.abc import Callable, Collection
-from contextlib import ExitStack, suppress
+import math
+from collections.abc import Callable, Collection, Iterator
+from contextlib import ExitStack, contextmanager, suppress
 from dataclasses import replace
 from functools import partial
 
 from conclave.base.deadline import Deadline, GaveUp, check_deadlines, interruptible
 from conclave.base.errors import ConclaveError
+from conclave.checking.shrinking.diagnosis import Diagnosis, keeps_its_length
 from conclave.counterexamples.reordering import reorder_trace
 from conclave.language.data.sizes import resized, size_overrides
 from conclave.language.formulas.formula import Formula, is_ctl
@@ -19,6 +21,7 @@ from conclave.language.model import Model, State
 from conclave.language.properties import Property, Scope, TemporalProperty
 from conclave.liveness.resolve import resolve_atoms
 from conclave.runs.absolute_counters import with_absolute_counters
+from conclave.runs.engine_names import REPLAY
 from conclave.runs.interpreter import StepOutcome
 from conclave.runs.property_selection import select_properties
 from conclave.runs.refutation import describe_violation as why_refuted
@@ -26,25 +29,31 @@ from conclave.runs.refutation import holds_at_end
 from conclave.runs.replay import ReplayError
 from conclave.runs.subject import subject_of
 from conclave.runs.trace import Trace
+from conclave.runs.trace_text import join_with_and
 from conclave.runs.verdict import Outcome, Run, Verdict
 
 _GRACE_SECONDS = 0.5
 """Time allowed for simplification after the deadline or Ctrl-C."""
 
 
-def simplify_traces(result: Run, explain: Collection[str] | None = None, deadline: Deadline | None = None) -> Run:
+def simplify_traces(
+    result: Run, explain: Collection[str] | None = None, deadline: Deadline | None = None, may_search: bool = True
+) -> Run:
     """Return ``result`` with simplified counterexamples.
 
     explain: the properties whose counterexamples also get an explanation, the slowest part. None means all.
     deadline: the command's deadline. After it, or after Ctrl-C, counterexamples are left unchanged.
+    may_search: whether to search the model again, with fewer faults or with stronger fairness.
     """
     if all(verdict.trace is None for verdict in result.verdicts):
         return result
 
     if others := result.in_other_instances:  # a formula about single nodes fits one number of nodes
         alone = (replace(result, model=others.get(v.property, result.model), verdicts=(v,)) for v in result.verdicts)
-        return replace(result, verdicts=tuple(simplify_traces(run, explain, deadline).verdicts[0] for run in alone))
+        simplified = (simplify_traces(run, explain, deadline, may_search) for run in alone)
+        return replace(result, verdicts=tuple(run.verdicts[0] for run in simplified))
 
+    result, diagnoses = _shrink_all(result, explain, deadline, may_search)
     chosen = select_properties(result.model, [verdict.property for verdict in result.verdicts])
     states = {prop.name: prop for prop in chosen.states if not prop.is_about_steps}
     temporal = {prop.name: (prop, resolve_atoms(result.model, formula)) for prop, formula in chosen.temporal}
@@ -67,24 +76,89 @@ def simplify_traces(result: Run, explain: Collection[str] | None = None, deadlin
     limit = _time_limit(result, deadline)
 
     def in_time(change: Callable[[Verdict], Verdict], verdict: Verdict) -> Verdict:
-        with ExitStack() as stack:
-            stack.enter_context(subject_of(result.model).speculation())
-            if deadline is not None:
-                stack.enter_context(suppress(GaveUp))
-                stack.enter_context(interruptible(limit))
+        with _attempt(result.model, None if deadline is None else limit):
             return change(verdict)
         return verdict  # the time has ended
 
     def explained(verdict: Verdict) -> Verdict:
-        return _add_explanation(verdict, targets.get(verdict.property), result.model, cache)
+        target = targets.get(verdict.property)
+        diagnosis = diagnoses.get(verdict.property, Diagnosis())
+        if diagnosis.model is not None:  # the new run needs larger sizes
+            return _add_explanation(verdict, target, diagnosis.model, {}, diagnosis.needless)
+        return _add_explanation(verdict, target, result.model, cache, diagnosis.needless)
+
+    def completed(verdict: Verdict) -> Verdict:
+        if verdict.property not in diagnoses or (explain is not None and verdict.property not in explain):
+            return verdict
+        return replace(verdict, why=diagnoses[verdict.property].complete(verdict))
 
     cache: dict[State, list[StepOutcome]] = {}
     verdicts = [_denormalize(in_time(reorder, verdict)) for verdict in result.verdicts]
-    verdicts = [_reworded(in_time(explained, verdict)) for verdict in verdicts]
+    verdicts = [_reworded(completed(in_time(explained, verdict))) for verdict in verdicts]
     if not limit.is_interrupted:  # false parts take little time, and explanations may have used up all
         limit = _time_limit(result, deadline)
     verdicts = [in_time(partial(_add_false_parts, chosen.states), verdict) for verdict in verdicts]
     return replace(result, verdicts=tuple(verdicts), interrupted=result.interrupted or limit.is_interrupted)
+
+
+def _shrink_all(
+    result: Run, explain: Collection[str] | None, deadline: Deadline | None, may_search: bool
+) -> tuple[Run, dict[str, Diagnosis]]:
+    """Return the result with smaller counterexamples, and what that has shown about each."""
+    explained = [v.property for v in result.verdicts if explain is None or v.property in explain]
+    todo = [v for v in result.verdicts if _may_shrink(v) and (v.property in explained or not keeps_its_length(v))]
+    if not todo:
+        return result, {}
+
+    from conclave.checking.shrinking.fairness_hint import strong_fairness_hint
+    from conclave.checking.shrinking.smallest import shrink
+    from conclave.checking.shrinking.variants import VariantSearch
+
+    limit = _time_limit(result, deadline)
+    seconds = math.inf if limit.remaining is None else max(limit.remaining / 2 - _GRACE_SECONDS, 0)
+    search = VariantSearch(result.model, [v.property for v in todo], seconds if may_search else 0)
+    verdicts = {verdict.property: verdict for verdict in result.verdicts}
+    diagnoses = {verdict.property: Diagnosis() for verdict in todo}
+    for name in diagnoses:
+        with _attempt(result.model, None if deadline is None else limit):
+            verdicts[name], diagnoses[name] = shrink(verdicts[name], search)
+            if name in explained:
+                diagnoses[name] = replace(diagnoses[name], hint=strong_fairness_hint(verdicts[name], search))
+
+    interrupted = result.interrupted or limit.is_interrupted or search.deadline.is_interrupted
+    notes = (*result.notes, *_notes_on_replaced_ends(todo, verdicts))
+    return replace(result, verdicts=tuple(verdicts.values()), notes=notes, interrupted=interrupted), diagnoses
+
+
+def _notes_on_replaced_ends(found: list[Verdict], shown: dict[str, Verdict]) -> list[str]:
+    """A loop may be mere bad luck, so it must not hide that a fault can stop the algorithm."""
+
+    def ends(verdict: Verdict) -> bool:
+        return verdict.trace is not None and verdict.trace.loop_start in (None, len(verdict.trace))
+
+    names = [verdict.property for verdict in found if ends(verdict) and not ends(shown[verdict.property])]
+    if not names:
+        return []
+    return [f"with more faults than the loop has, a run that ends also violates {join_with_and(names)}"]
+
+
+def _may_shrink(verdict: Verdict) -> bool:
+    """Return whether a counterexample has a loop or a fault. A saved run is shown as it was saved."""
+    trace = verdict.trace
+    if trace is None or verdict.outcome not in (Outcome.VIOLATED, Outcome.MODEL_ERROR) or verdict.engine == REPLAY:
+        return False
+    return trace.loop_start is not None or any(step.is_fault_of_environment for step in trace)
+
+
+@contextmanager
+def _attempt(model: Model, limit: Deadline | None) -> Iterator[None]:
+    """Abandon the block if the time ends, or the subject gives it up."""
+    with ExitStack() as stack:
+        stack.enter_context(subject_of(model).speculation())
+        if limit is not None:
+            stack.enter_context(suppress(GaveUp))
+            stack.enter_context(interruptible(limit))
+        yield
 
 
 def _time_limit(result: Run, deadline: Deadline | None) -> Deadline:
@@ -117,7 +191,11 @@ def _denormalize(verdict: Verdict) -> Verdict:
 
 
 def _add_explanation(
-    verdict: Verdict, target: Property | Formula | None, model: Model, cache: dict[State, list[StepOutcome]]
+    verdict: Verdict,
+    target: Property | Formula | None,
+    model: Model,
+    cache: dict[State, list[StepOutcome]],
+    needless: frozenset[int],
 ) -> Verdict:
     if verdict.trace is None or verdict.outcome is not Outcome.VIOLATED or target is None:
         return verdict
@@ -130,11 +208,11 @@ def _add_explanation(
     if isinstance(target, Property) and target.scope is Scope.ALWAYS and verdict.trace.fault is None:
         own = subject_of(verdict.trace.model).explain_invariant(verdict.trace, target)
         if own is not None:
-            return replace(verdict, why=own)
+            return replace(verdict, why="" if needless else own)
 
     from conclave.counterexamples.why_violated import explain_violation
 
-    explanation, trace = explain_violation(verdict.trace, target, model, cache)
+    explanation, trace = explain_violation(verdict.trace, target, model, cache, needless)
     return replace(verdict, why=explanation, trace=trace)
 
 

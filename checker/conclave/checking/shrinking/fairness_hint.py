@@ -1,0 +1,32 @@
+"""Says what fairness has to do with a loop, and whether ``fair="strong"`` ends it."""
+
+from conclave.checking.shrinking.variants import Variant, VariantSearch
+from conclave.counterexamples.confirm import rules_owed_by_strong_fairness
+from conclave.runs.scope_text import belongs_to_environment
+from conclave.runs.subject import subject_of
+from conclave.runs.trace import Trace
+from conclave.runs.trace_text import join_with_and
+from conclave.runs.verdict import Outcome, Verdict
+
+
+def strong_fairness_hint(verdict: Verdict, search: VariantSearch) -> str:
+    """Name the rules whose strong fairness ends a loop, unless a search finds that another run would fail then."""
+    trace = verdict.trace
+    if trace is None or not subject_of(trace.model).has_editable_rules:
+        return ""
+    strong = _starved_rules(trace)
+    if not strong:
+        return ""
+
+    while (found := search.verdict(Variant(strong=strong), verdict.property)) is not None:
+        if found.outcome is not Outcome.VIOLATED or found.trace is None:
+            break
+        further = _starved_rules(found.trace)
+        if not further:
+            return ""
+        strong += further
+    return f'Weak fairness lets the loop starve a step; fair="strong" on {join_with_and(strong)} would end this loop.'
+
+
+def _starved_rules(trace: Trace) -> tuple[str, ...]:
+    return tuple(rule.name for rule in rules_owed_by_strong_fairness(trace) if not belongs_to_environment(rule))

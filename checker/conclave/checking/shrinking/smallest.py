@@ -1,0 +1,137 @@
+"""Finds the counterexample with the fewest faults: by deleting steps, and by searches with lower budgets."""
+
+from collections import Counter
+from contextlib import suppress
+from dataclasses import replace
+from functools import partial
+
+from conclave.base.numerals import plural
+from conclave.checking.beyond.bad_states import BadStateSearch
+from conclave.checking.beyond.stepper import OutOfWork, Stepper, Work
+from conclave.checking.saved.judging import NoViolation, judge
+from conclave.checking.saved.replaying import replay_saved
+from conclave.checking.saved.saved_run import save
+from conclave.checking.shrinking.deletion import Candidate, Shrinker
+from conclave.checking.shrinking.diagnosis import Diagnosis, keeps_its_length
+from conclave.checking.shrinking.fault_counts import count_faults, kind_of, limited_to, lower_counts
+from conclave.checking.shrinking.variants import Variant, VariantSearch
+from conclave.runs.absolute_counters import with_absolute_counters
+from conclave.runs.property_selection import select_properties
+from conclave.runs.subject import subject_of
+from conclave.runs.trace import Trace
+from conclave.runs.verdict import Outcome, Run, Verdict
+
+_WORK = 12_000
+"""The steps that one attempt at deleting may execute."""
+_JUDGING_WORK = 30
+"""The work of judging a run against a formula, for each of its states."""
+
+
+def shrink(verdict: Verdict, search: VariantSearch) -> tuple[Verdict, Diagnosis]:
+    """Give a verdict a smaller counterexample. If it has a shortest one, find out which faults that does not need."""
+    # The searches that find runs beyond the horizon, and live runs, shrink them themselves.
+    if verdict.beyond or subject_of(search.model).has_live_runs:
+        return verdict, Diagnosis()
+
+    best = verdict if keeps_its_length(verdict) else _after_deletions(verdict)
+    best, contrast = _with_fewest_faults(best, search)
+    if not keeps_its_length(verdict):
+        model = _trace_of(best).model
+        diagnosis = Diagnosis(contrast=contrast, model=None if model is _trace_of(verdict).model else model)
+        return replace(verdict, trace=best.trace, reason=best.reason, position=best.position), diagnosis
+
+    shortest = _trace_of(verdict)
+    other = _trace_of(best)
+    needed = count_faults(other)
+    spare = count_faults(shortest) - needed
+    if not spare:
+        return verdict, Diagnosis()
+
+    faults = (step for step in shortest if step.is_fault_of_environment)
+    needless = frozenset(step.number for step in faults if kind_of(shortest.model, step.rule) in spare)
+    claim = "Fewer faults suffice" if needed else "No fault is needed"
+    condition = limited_to(needed, shortest, verdict.property).describe_faults() or "with fewer of them"
+    return verdict, Diagnosis(needless, f"{claim}: {condition}, a run of {plural(len(other), 'step')} fails, too.")
+
+
+def _with_fewest_faults(verdict: Verdict, search: VariantSearch) -> tuple[Verdict, str]:
+    """Return the best counterexample, and a remark if the property holds with fewer faults."""
+    trace = _trace_of(verdict)
+    holding: list[tuple[Variant, Verdict]] = []
+    lowered = lower_counts(trace)
+    for counts in (*lowered, Counter[str]()):  # The search without faults may fit if the others do not.
+        if len(holding) == len(lowered):
+            break
+        variant = limited_to(counts, trace, verdict.property)
+        found = search.verdict(variant, verdict.property, is_smallest=not counts.total())
+        if found is None:
+            continue
+        if found.outcome is Outcome.HOLDS and counts in lowered:
+            holding.append((variant, found))
+        elif (better := _transferred(found, verdict)) is not None:
+            return _with_fewest_faults(better if keeps_its_length(better) else _after_deletions(better), search)
+
+    if len(holding) < len(lowered) and keeps_its_length(verdict):
+        return _after_deletions(verdict), ""
+
+    # Nothing has tested these verdicts beyond a horizon, or by live runs.
+    certain = [variant.describe_faults() for variant, found in holding if not found.limits]
+    if not certain or not subject_of(trace.model).has_compiled_steps:
+        return verdict, ""
+    return verdict, f"The property holds {', and '.join(certain)}."
+
+
+def _transferred(found: Verdict, original: Verdict) -> Verdict | None:
+    """Replay the counterexample of a variant in the original model, if it has fewer faults and fails there, too."""
+    trace = _trace_of(original)
+    if found.outcome is not original.outcome or found.trace is None:
+        return None
+    if original.outcome is Outcome.MODEL_ERROR and found.position != original.position:
+        return None
+
+    absolute = replace(found, trace=with_absolute_counters(found.trace))
+    replayed = replay_saved(trace.model, save(Run(found.trace.model, "", {}, ()), absolute), is_bounded=True)
+    verdict = replayed.verdict
+    if replayed.is_unknown and keeps_its_length(original):
+        # Only a search confirms a large dead end. This run is not shown, and the remark names the variant.
+        verdict = replace(found, trace=replayed.followed.trace)
+    if verdict is None or verdict.outcome is not original.outcome:
+        return None
+    has_fewer = count_faults(_trace_of(verdict)) < count_faults(trace)
+    return replace(verdict, is_shortest=keeps_its_length(original)) if has_fewer else None
+
+
+def _after_deletions(verdict: Verdict) -> Verdict:
+    """Delete steps from a lasso. The engines have shortened a finite run, so only its faults are tried."""
+    trace = _trace_of(verdict)
+    selection = select_properties(trace.model, [verdict.property])
+    with suppress(OutOfWork, NoViolation):
+        stepper = Stepper(trace.model, Work(_WORK), extensible=())
+        run = Candidate(stepper.repeat(trace), trace.loop_start)
+        if len(run.walk.edges) < len(trace) or verdict.outcome is not Outcome.VIOLATED:
+            return verdict
+
+        if selection.states:
+            shrinker = Shrinker(stepper, run, BadStateSearch(stepper, selection.states[0]).confirm)
+        else:
+            shrinker = Shrinker(stepper, run, partial(_confirm_temporal, stepper, verdict.property))
+        if trace.loop_start is not None or shrinker.delete_faults() is not run:
+            shrinker.shrink()
+        if shrinker.best is not run:
+            return judge(shrinker.best.walk.trace(trace.model, shrinker.best.loop_start), verdict.property)
+    return verdict
+
+
+def _confirm_temporal(stepper: Stepper, name: str, run: Candidate) -> Candidate | None:
+    if run.loop_start is not None and stepper.starves_an_action(run.walk, run.loop_start):
+        return None
+    stepper.work.spend(_JUDGING_WORK * len(run.walk.vertices))
+    with suppress(NoViolation):
+        judge(run.walk.trace(stepper.model, run.loop_start), name)
+        return run
+    return None
+
+
+def _trace_of(verdict: Verdict) -> Trace:
+    assert verdict.trace is not None
+    return verdict.trace
