@@ -9,6 +9,7 @@ from collections.abc import Iterator
 from contextlib import contextmanager
 from types import TracebackType
 
+from conclave.base.deadline import check_deadlines
 from conclave.base.numerals import format_count, plural
 from conclave.command.choose_variables import with_choice
 from conclave.runs.progress import Progress, ProgressCallback
@@ -116,6 +117,9 @@ class _TerminalDisplay(ProgressDisplay):
                 print(f"{violations_text(shown, self._everything, self._diagram)}\n", flush=True)
                 print("The search goes on; Ctrl-C ends it.\n", flush=True)
                 self.printed.append(verdict.property)
+                if result.interrupted:  # a search with fewer faults has caught what is meant for this one
+                    check_deadlines()
+                    raise KeyboardInterrupt
         self._pending = []
 
     def end(self) -> None:
