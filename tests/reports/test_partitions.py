@@ -6,8 +6,9 @@ from itertools import product
 
 import pytest
 
-from conclave import check
+from conclave import Election, check, fault
 from conclave.reports.flow import PartitionSpan, partition_spans, wrap_partition_labels
+from conclave.reports.live.session import ExplorerSession
 from conclave.reports.sequence.svg import sequence_svg
 from conclave.reports.sequence.text import diagram_text
 from conclave.reports.text import trace_text
@@ -38,7 +39,7 @@ def test_labels(broken: str, words: str) -> None:
 
 def test_partitions_in_the_step_list() -> None:
     told = trace_text(split())
-    assert "2  fault: partition(apart=2)\n       cut off: 0, 2 | 1\n" in told
+    assert "2  fault: partition 0, 2 | 1\n3" in told
     assert "4  heal()\n       cut off: none\n" in told
     assert "broken" not in told
 
@@ -76,3 +77,47 @@ def test_long_partitions_get_narrow_labels() -> None:
         (PartitionSpan(pairs, 0, 3), 1, ["2–3, 2–4,", "3–4, 5–6"]),
     ]:
         assert wrap_partition_labels((cut,), 24, most) == {cut: lines}
+
+
+@pytest.mark.parametrize("n", [2, 3, 5, 6])
+def test_every_view_names_the_sides_that_the_step_separates(n: int) -> None:
+    model = Hasty(n=n, partitions=1)
+    offered = {step["name"]: step["words"] for step in ExplorerSession(model).next({})["possible"]}
+    for apart in range(1, 2 ** (n - 1), 3):
+        name = f"partition(apart={apart})"
+        trace = run(model, name, "ask(i=0)")
+        near = [i for i in range(n) if trace.view(trace.states[1], "reaches", 0, i)]
+        sides = [", ".join(str(i) for i in range(n) if (i in near) is is_near) for is_near in (True, False)]
+
+        diagram = diagram_text(trace, 100)
+        for view in (trace_text(trace), diagram, sequence_svg(trace), offered[name]):
+            assert f"partition {' | '.join(sides)}" in view and "apart=" not in view
+        assert not any(line.endswith(",") for line in diagram.splitlines())
+        assert trace.names[0] == name
+
+
+class Isolating(Election):
+    @fault(apart=Election.Node)
+    def partition(self, apart: int) -> None:
+        self.break_link(0, apart)
+
+    def is_leader(self, i: int) -> bool:
+        return not self.reaches(0, i)
+
+
+@pytest.mark.parametrize("node", [1, 2, 3])
+def test_a_models_own_partition_keeps_its_argument(node: int) -> None:
+    trace = run(Isolating(n=4, partitions=1), f"partition(apart={node})")
+    assert f"partition(apart={node})" in trace_text(trace)
+
+
+class Minority(Election):
+    def is_leader(self, i: int) -> bool:
+        return not self.reaches(4, i)
+
+
+@pytest.mark.parametrize("apart", [1, 2, 9, 15])
+def test_a_star_marks_each_node_that_leads_through_a_step_of_another(apart: int) -> None:
+    trace = run(Minority(n=5, partitions=1), f"partition(apart={apart})")
+    assert diagram_text(trace, 100).count("★") == apart.bit_count()
+    assert sequence_svg(trace).count('class="star"') == 2 * apart.bit_count()  # the footer has the others

@@ -203,6 +203,7 @@ def explore(model: type[Model | Actor] | Model | str | PathLike[str], **asked: A
     """
     from conclave.checking.sizes.sizing import fit_sizes
     from conclave.reports.standalone.standalone_page import standalone_page
+    from conclave.runs.subject import subject_of
 
     name, cls = _resolve_model(model)
     parameters = {key: value for key, value in asked.items() if key in cls.declared_parameters}
@@ -210,7 +211,9 @@ def explore(model: type[Model | Actor] | Model | str | PathLike[str], **asked: A
 
     limits = {"seconds": _EXPLORE_SECONDS, **{key: value for key, value in asked.items() if key not in parameters}}
     given = {key: bound.parameters[key] for key in cls.declared_parameters}
-    return standalone_page(name, fit_sizes(bound), lambda names: check(cls, properties=names, **limits, **given))
+    if not subject_of(bound).has_timeline:  # programs are bound anew, and get their sizes then
+        bound = fit_sizes(bound)
+    return standalone_page(name, bound, lambda names: check(cls, properties=names, **limits, **given))
 
 
 @API_LOCK.synchronized

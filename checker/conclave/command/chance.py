@@ -22,7 +22,7 @@ def add_to(commands: Subcommands) -> None:
         "--until",
         default="",
         metavar="NAME",
-        help="a method that defines the goal, for a model that is not an election",
+        help="the goal: a method of the model, or elected for any live leader (default: agreement on a leader)",
     )
     command.add_argument("--seconds", type=float, metavar="S", help="time limit in seconds")
     command.add_argument("--memory", metavar="SIZE", help="memory limit, such as 2G (default: most of the free memory)")
@@ -42,6 +42,7 @@ def run(args: argparse.Namespace) -> int:
     from conclave.command.show_chances import show_chances
     from conclave.language.parameter_text import instantiate, parse_parameters
     from conclave.language.properties import NO_MODEL_ERROR
+    from conclave.runs.election_properties import unclaimed_properties
     from conclave.runs.memory_limit import default_memory, parse_memory
     from conclave.runs.request import Request
 
@@ -76,6 +77,8 @@ def run(args: argparse.Namespace) -> int:
         print(f"{result.title}\n")
         show_chances(result.chances)
         print(f"\n{result.verdicts[0].scope}; {deadline.elapsed:.2f} s")
+        if not args.until and not result.chances.is_certain and "agreement" in unclaimed_properties(model):
+            print("note: the model does not claim agreement; --until elected asks only for a live leader")
     announce_report(args)
 
     if result.chances is not None and result.chances.is_certain:

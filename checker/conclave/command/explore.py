@@ -2,8 +2,12 @@
 
 import argparse
 
+from conclave.base.deadline import Deadline
 from conclave.command.api import explore
 from conclave.command.common import EXIT_OK, Subcommands, add_configuration
+
+_PROGRAM_CHECK_SECONDS = 60
+"""The page of a program takes no steps while it is checked."""
 
 
 def add_to(commands: Subcommands) -> None:
@@ -53,7 +57,8 @@ def run(args: argparse.Namespace) -> int:
         return EXIT_OK
 
     def check() -> Run:
-        return simplify_traces(run_engine(Request(instantiate(model, values), args.model)))
+        deadline = Deadline(_PROGRAM_CHECK_SECONDS if subject_of(bound).has_timeline else None)
+        return simplify_traces(run_engine(Request(instantiate(model, values), args.model, deadline=deadline)))
 
     unclaimed = unclaimed_properties(model)
     properties = [prop for prop in state_properties(bound) if prop.name not in unclaimed]

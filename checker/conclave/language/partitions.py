@@ -87,7 +87,10 @@ class Partitions(Crashes):
 
     @fault(apart=Range(1, lambda m: 2 if m.partitions == 0 else max(2, 2 ** (m.n - 1))))
     def partition(self, apart: int) -> None:
-        """The network splits: ``apart`` is a sum of powers of two, 2 ** i for each node on the one side."""
+        """The network splits in two.
+
+        ``apart`` is a sum of powers of two, 2 ** i for each node on the one side.
+        """
         when(self.partitions != 0)
         when(not any(self.broken[i][j] for i in self.Node for j in self.Node))
         if self.partitions != UNLIMITED:

@@ -67,7 +67,10 @@ class ProgramLinks(ActorSystem):
     @override
     @fault(apart=Range(1, lambda m: 2 if m.partitions == 0 else max(2, 2 ** (m._constants.size - 1))))
     def partition(self, apart: int) -> None:
-        """The network splits: ``apart`` is a sum of powers of two, 2 ** i for each process on the one side."""
+        """The network splits in two.
+
+        ``apart`` is a sum of powers of two, 2 ** i for each process on the one side.
+        """
         when(self.partitions != 0 and self._constants.size > 1)
         when(not self._is_any_broken())
         for i in self.Member:

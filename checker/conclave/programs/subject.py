@@ -8,7 +8,7 @@ from contextlib import contextmanager, suppress
 from copy import deepcopy
 from dataclasses import replace
 from functools import partial
-from typing import TYPE_CHECKING, Any, TypeVar
+from typing import TYPE_CHECKING, Any, ClassVar, TypeVar
 
 from conclave.actors.actor import Actor
 from conclave.actors.binder import Binder
@@ -45,13 +45,16 @@ from conclave.programs.swallowed import remedy_for
 from conclave.programs.timeline.entries import timeline_of, variables_of
 from conclave.programs.timeline.moments import moments_of
 from conclave.programs.timeline.observation import format_quietly
+from conclave.programs.timeline.steps import describe_step, stepwise_timeline
 from conclave.programs.timeline.why import explain_invariant, in_seconds
 from conclave.programs.world import World
 from conclave.runs.engine_names import AUTO, EXPLORER, POR, SIMULATE
 from conclave.runs.subject import Advice, EngineCall
 
 if TYPE_CHECKING:
+    from conclave.language.model import Rule
     from conclave.language.properties import Property
+    from conclave.language.steps import Step
     from conclave.runs.request import Request
     from conclave.runs.timeline import Timeline
     from conclave.runs.trace import Trace
@@ -70,6 +73,8 @@ class ProgramSubject(ActorSubject):
     machine_version = 4  # raise it in each release that changes the states of programs
     hidden_variables = frozenset({"stopwatch", "party_stopwatch", "preempting", *BOOKKEEPING, *leaderless.COUNTERS})
     system = ProgramSystem
+    has_timeline = True
+    sizing_limits: ClassVar = {"threads": 1, "max_states": 5000}  # a process stays with the thread that began it
 
     model: ProgramSystem
     _search_world: World | None = None
@@ -147,6 +152,13 @@ class ProgramSubject(ActorSubject):
     def for_search(self) -> ProgramSystem:
         return self.model
 
+    def for_single_runs(self, fit_sizes: Callable[[Model], Model]) -> Model:
+        try:
+            with without_collector():
+                return super().for_single_runs(fit_sizes)
+        except Retuned:
+            return ProgramSubject(rebind(self.model)).for_single_runs(fit_sizes)
+
     @contextmanager
     def speculation(self) -> Iterator[None]:
         """Give up the block if programs need a finer tick in it, or are refused: no reachable state has led to that."""
@@ -163,6 +175,10 @@ class ProgramSubject(ActorSubject):
     def replaying(self, setup: Mapping[str, Any], attempt: Callable[[Model, int], T]) -> T:
         return replay_tuned(self.model if setup.get("is_live") else self.for_search(), setup, attempt)
 
+    def networked_parties(self) -> Sequence[int]:
+        constants = self.model._constants
+        return [i for i in range(self.model.n, constants.size) if constants.is_networked[i]]
+
     def timeline(self, trace: Trace, everything: bool = False) -> Timeline:
         return timeline_of(trace, everything)
 
@@ -172,6 +188,15 @@ class ProgramSubject(ActorSubject):
 
     def variables_in(self, trace: Trace) -> set[str]:
         return variables_of(trace)
+
+    def stepwise_timeline(self, trace: Trace, first: int = 1) -> Timeline:
+        return stepwise_timeline(trace, first)
+
+    def describe_step(self, rule: Rule, step: Step) -> tuple[str, str]:
+        process, text = describe_step(self.model, rule, step)
+        if process is None:
+            return "clock" if rule.name == "tick" else "network", text
+        return self.model._tables.behavior.config.names[process], text
 
     def explain_invariant(self, trace: Trace, prop: Property) -> str:
         return explain_invariant(trace, prop)

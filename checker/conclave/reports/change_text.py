@@ -11,6 +11,7 @@ from conclave.comparing.changed_models import NotCompared
 from conclave.comparing.difference import DistinguishingRun, EnterTree, VersionChange
 from conclave.reports.outputs.summary import code_block
 from conclave.reports.sequence.text import diagram_text
+from conclave.runs.absolute_counters import with_absolute_counters
 from conclave.runs.trace import Trace
 from conclave.runs.trace_text import format_step, join_with_and
 from conclave.runs.verdict import Outcome, Verdict
@@ -140,6 +141,7 @@ def _run_lines(trace: Trace, in_tree: EnterTree, detail: Detail, steps: int) -> 
     with in_tree():  # Drawing queries the model for its leaders.
         if detail is Detail.ALL:
             return [diagram_text(replace(trace, remark=""), WIDTH), ""]
+        trace = with_absolute_counters(trace)
         lines = [f"    {step.number:>3}  {format_step(trace.model, step)}" for step in trace]
 
     if len(lines) > steps + 1:

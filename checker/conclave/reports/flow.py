@@ -21,6 +21,8 @@ from conclave.runs.trace_text import node_name, short_node_name
 MAX_LANES_WITH_IDLE = 16
 """With more parties than this, idle parties get no lane."""
 _MIN_LINE_WIDTH = 12
+_MAX_UNBROKEN = 14
+"""The sides of five nodes fit on one line."""
 _LONG_RUN = 20
 """Runs of up to this many steps are shown in full."""
 _SHOWN_STEPS = 14
@@ -247,12 +249,22 @@ def wrap_partition_labels(
     """Wrap the labels as narrowly as possible, using at most ``lines_per_state`` lines for each state of a span."""
     narrowest: dict[PartitionSpan, list[str]] = {}
     for width in range(max_width, _MIN_LINE_WIDTH - 1, -1):
-        wrapped = {span: textwrap.wrap(span.label, width, break_long_words=False) for span in spans}
+        wrapped = {span: _wrap_label(span.label, width, max_width) for span in spans}
         overflows = any(len(lines) > lines_per_state * (span.last - span.first + 1) for span, lines in wrapped.items())
         if narrowest and overflows:
             break
         narrowest = wrapped
     return narrowest
+
+
+def _wrap_label(label: str, width: int, max_width: int) -> list[str]:
+    """Break a partition between its sides, since half of a side would read as a whole one."""
+    sides = label.replace(" | ", " |\n").split("\n")
+    if len(sides) != 2:
+        return textwrap.wrap(label, width, break_long_words=False)
+    if len(label) <= max(width, _MAX_UNBROKEN):
+        return [label]
+    return [line for side in sides for line in textwrap.wrap(side, max_width, break_long_words=False)]
 
 
 def partition_variables(model: Model) -> frozenset[str]:

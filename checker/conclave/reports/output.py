@@ -14,7 +14,7 @@ from typing import NamedTuple
 
 from conclave.base.errors import Position
 from conclave.base.numerals import plural
-from conclave.language.diagnostics.source_positions import class_position
+from conclave.language.diagnostics.source_positions import class_position, is_conclave_file
 from conclave.language.diagnostics.warnings import ModelWarning, sorted_warnings
 from conclave.runs.verdict import Outcome, Run, Verdict
 
@@ -106,7 +106,7 @@ def blame_position(verdict: Verdict, run: Run) -> Position | None:
         if trace.fault is not None and trace.fault.position is not None:
             return trace.fault.position
         for step in reversed(trace.steps):
-            if step.position:
+            if step.position and not is_conclave_file(step.position.file):
                 return step.position
 
     return class_position(type(run.model))

@@ -101,6 +101,7 @@ def live_page(title: str, summary: str, model: str = "", warnings: Sequence[Mode
         element("div", class_="start"),
         element("details", element("summary", "Search for a state"), element("div", class_="tools"), class_="search"),
         element("p", class_="said", role="status", hidden=True),
+        element("pre", class_="counterexample mono", hidden=True),
         element("div", element("div", class_="run"), element("div", class_="next"), class_="live"),
         element("div", *shortcuts, class_="legend"),
     )
@@ -108,7 +109,8 @@ def live_page(title: str, summary: str, model: str = "", warnings: Sequence[Mode
     style = resource("live/live.css")
     if model:
         return html_page(f"{title}: Conclave", body, client_script(), style=style, prelude=model)
-    script = resource("live/server.js") + client_script()
+    script = resource("live/server.js", "timeline/timeline.js") + client_script()
+    style += resource("timeline/timeline.css")
     return html_page(f"{title}: Conclave", body, script, style=style, connect="'self'")
 
 

@@ -6,6 +6,7 @@ from itertools import groupby
 
 from conclave.base.errors import Position
 from conclave.base.numerals import format_count, plural
+from conclave.language.diagnostics.source_positions import is_conclave_file
 from conclave.reports.evidence import evidence_body, outcome_badge, probability_section, property_chip
 from conclave.reports.markup import EMPTY, Markup, compressed_markup, element, join, resource
 from conclave.reports.output import SuiteRow, group_by_model, property_names, suite_summary, suite_warnings
@@ -192,11 +193,17 @@ def _rules_table(rules: tuple[RuleStatistics, ...]) -> Markup:
             element("td", f"{plural(rule.enabled, 'state')}", class_="number"),
             element("td", format_count(rule.taken), class_="number"),
             element("td", format_count(rule.fresh), class_="number"),
-            element("td", element("code", format_position(rule.position)) if rule.position else "", class_="muted"),
+            element("td", _rule_place(rule.position), class_="muted"),
         )
         for rule in rules
     ]
     return element("div", element("table", element("thead", head), element("tbody", *rows)), class_="wide")
+
+
+def _rule_place(position: Position | None) -> Markup:
+    if position is None or is_conclave_file(position.file):
+        return EMPTY
+    return element("code", format_position(position))
 
 
 def suite_report(rows: Sequence[SuiteRow]) -> str:

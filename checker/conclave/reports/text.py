@@ -7,6 +7,7 @@ from decimal import ROUND_CEILING
 from conclave.language.rules import Timing
 from conclave.reports.flow import describe_fold, partition_spans, partition_variables
 from conclave.reports.timeline.text import timeline_text
+from conclave.runs.absolute_counters import with_absolute_counters
 from conclave.runs.probabilistic_results import Average, Chances, Value, format_exact, format_rounded
 from conclave.runs.subject import subject_of
 from conclave.runs.trace import Trace, TraceStep
@@ -18,6 +19,7 @@ from conclave.runs.trace_text import (
     format_step,
     format_step_kind,
     initial_lines,
+    partition_sides,
     printable,
 )
 from conclave.runs.verdict import Bound, Cost
@@ -37,6 +39,7 @@ def trace_text(trace: Trace, width: int | None = None, folded: frozenset[int] = 
     """
     if timeline := subject_of(trace.model).timeline(trace):
         return timeline_text(timeline, width)
+    trace = with_absolute_counters(trace)
     return "\n".join(line for text, hang in _lines(trace, folded) for line in _wrap(text, hang, width))
 
 
@@ -63,7 +66,8 @@ def _lines(trace: Trace, folded: frozenset[int]) -> Iterator[tuple[str, int]]:
             yield from _step_lines(trace, step, margin)
         elif stretch := describe_fold(trace, step.number, folded):
             yield f"{'⋮':>{margin}}  {stretch}", 0
-        if step.number in partitions:
+        sides = partition_sides(trace.model, step.rule, step.step)
+        if partitions.get(step.number, sides) != sides:
             yield f"{'':{margin + 6}}cut off: {partitions[step.number]}", margin + 8
 
     if trace.loop_start is not None:

@@ -11,7 +11,7 @@ from conclave.language.data.counters import (
     reset_dead_counters,
 )
 from conclave.language.data.types import CounterType
-from conclave.language.model import Model
+from conclave.language.model import Model, State
 from conclave.language.steps import Step
 from conclave.runs.interpreter import Interpreter
 from conclave.runs.replay import ReplayError, trace_step
@@ -21,21 +21,21 @@ _ABSOLUTE_MODEL = "__with_real_numbers__"
 """Attribute in which a model caches its copy with absolute counters."""
 
 
-def with_absolute_counters(trace: Trace) -> Trace:
-    """Replay a run with absolute counters; raise ``ReplayError`` unless its states have the same normal forms."""
-    model = trace.model
-    if not model.counting:
-        return trace
+class AbsoluteStepper:
+    """Repeats the steps of a normalizing model in its copy with absolute counters."""
 
-    absolute = vars(model).get(_ABSOLUTE_MODEL) or vars(model).setdefault(_ABSOLUTE_MODEL, absolute_model(model))
-    interpreter = Interpreter(absolute)
-    rules = {rule.name: rule for rule in absolute.rules}
-    state = trace.initial
-    steps = list[TraceStep]()
-    for step in trace:
+    def __init__(self, model: Model) -> None:
+        self._model = model
+        cache = vars(model)
+        self.absolute: Model = cache.get(_ABSOLUTE_MODEL) or cache.setdefault(_ABSOLUTE_MODEL, absolute_model(model))
+        self._interpreter = Interpreter(self.absolute)
+        self._rules = {rule.name: rule for rule in self.absolute.rules}
+
+    def take(self, state: State, step: TraceStep) -> TraceStep:
+        """Take a step in ``state``, whose normal form is the state before the step."""
+        model = self._model
         model.load(state)
-        minima = counter_minima(model)
-        outcome = interpreter.perform(state, shift_step(step.step, minima))
+        outcome = self._interpreter.perform(state, shift_step(step.step, counter_minima(model)))
         if outcome is None or (outcome.state is None) != (step.state is None):
             raise ReplayError(f"step {step.number} of the run, {step.step}, is another one with real numbers")
         if outcome.state is not None:
@@ -44,12 +44,24 @@ def with_absolute_counters(trace: Trace) -> Trace:
                 raise ReplayError(f"step {step.number} of the run, {step.step}, leads elsewhere with real numbers")
             outcome = replace(outcome, state=reset_dead_counters(model))
 
-        replayed = trace_step(absolute, rules[step.step.rule], step.number, state, outcome)
-        steps.append(replace(replayed, changes=tuple(c for c in replayed.changes if not _is_dead_counter(model, c))))
-        if outcome.state is not None:
-            state = outcome.state
+        replayed = trace_step(self.absolute, self._rules[step.step.rule], step.number, state, outcome)
+        return replace(replayed, changes=tuple(c for c in replayed.changes if not _is_dead_counter(model, c)))
 
-    result = replace(trace, model=absolute, steps=tuple(steps))
+
+def with_absolute_counters(trace: Trace) -> Trace:
+    """Replay a run with absolute counters; raise ``ReplayError`` unless its states have the same normal forms."""
+    model = trace.model
+    if not model.counting:
+        return trace
+
+    stepper = AbsoluteStepper(model)
+    state = trace.initial
+    steps = list[TraceStep]()
+    for step in trace:
+        steps.append(stepper.take(state, step))
+        state = steps[-1].state or state
+
+    result = replace(trace, model=stepper.absolute, steps=tuple(steps))
     grown = " and ".join(f"{name} grows by {amount}" for name, amount in _absolute_growth(model, result).items())
     if not grown:
         return result

@@ -12,6 +12,7 @@ from typing import Any
 
 from conclave.base.annotations import own_members
 from conclave.base.errors import Position
+from conclave.language.diagnostics.source_positions import is_conclave_file
 from conclave.language.model import Model, RuleAction
 from conclave.runs.subject import subject_of
 from conclave.runs.trace import TraceStep
@@ -49,7 +50,8 @@ class LineTracer:
         by_method: dict[MethodSource, set[int]] = {}
         for file, line in self._record_lines(step, inspect.unwrap(step.rule.function).__code__):
             enclosing = [m for m in self._methods if m.file == file and m.first <= line < m.first + len(m.lines)]
-            if enclosing:
+            # The environment is traced only because it calls the model's own methods.
+            if enclosing and not is_conclave_file(file):
                 innermost = min(enclosing, key=lambda method: len(method.lines))
                 by_method.setdefault(innermost, set()).add(line)
         return by_method

@@ -24,7 +24,9 @@ from conclave.language.network import Order
 
 if TYPE_CHECKING:
     from conclave.base.errors import Position
+    from conclave.language.model import Rule
     from conclave.language.properties import Property
+    from conclave.language.steps import Step
     from conclave.runs.request import Request
     from conclave.runs.timeline import Timeline
     from conclave.runs.trace import Trace, TraceStep
@@ -65,6 +67,10 @@ class Subject(ABC):
     """The version of the virtual machine, if the numbers of states depend on one."""
     hidden_variables: ClassVar[frozenset[str]] = frozenset()
     """Variables of the model that mean nothing to the author."""
+    has_timeline: ClassVar[bool] = False
+    """Whether runs are shown as timelines, so that the rules and variables of the model appear nowhere."""
+    sizing_limits: ClassVar[Mapping[str, Any]] = {}
+    """The fields of a ``Request`` that keep a search for sizes short."""
     has_live_runs: ClassVar[bool] = False
     """Whether ``--engine simulate`` finds violations much sooner than a search."""
     can_explain_assertions: ClassVar[bool] = True
@@ -194,8 +200,20 @@ class Subject(ABC):
     def describe_growing_link(self, network: str, source: str, target: str, usual: str) -> tuple[str, str]:
         """Return the name of a link on which messages pile up, and the remedy, given the ``usual`` one for rules."""
 
+    def networked_parties(self) -> Sequence[int]:
+        """Return the parties that a partition divides, as it does the nodes."""
+        return ()
+
     def timeline(self, trace: Trace, everything: bool = False) -> Timeline | None:
         """Return a run in seconds and lines of source, if its steps mean nothing to the author."""
+        return None
+
+    def stepwise_timeline(self, trace: Trace, first: int = 1) -> Timeline | None:
+        """Like ``timeline``, with exactly one entry for each step from number ``first`` on."""
+        return None
+
+    def describe_step(self, rule: Rule, step: Step) -> tuple[str, str] | None:
+        """Return who takes a step and what it does, in the words of a timeline, but without its message."""
         return None
 
     def explain_invariant(self, trace: Trace, prop: Property) -> str | None:

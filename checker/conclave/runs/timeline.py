@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import os
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, field
 from enum import Enum
@@ -13,6 +14,7 @@ from typing import NamedTuple
 
 from conclave.base.errors import Position
 from conclave.base.numerals import plural
+from conclave.runs.trace_text import printable
 
 
 class Direction(Enum):
@@ -36,7 +38,7 @@ class Entry:
     """One line of a timeline.
 
     steps: the numbers of the steps that it stands for.
-    process: the node or party that acts; None for the network.
+    process: the node or party that acts; None for the network, or if it ``is_clock``.
     outcome: what changes in the election, such as "leads".
     details: further lines: output, choices and variables.
     leaders, down, paused: the processes that are so after the entry.
@@ -57,6 +59,7 @@ class Entry:
     details: list[str] = field(default_factory=list)
     is_fault: bool = False
     is_error: bool = False
+    is_clock: bool = False
     is_folded: bool = False
     is_in_loop: bool = False
     leaders: frozenset[int] = frozenset()
@@ -68,6 +71,11 @@ class Entry:
     @property
     def time(self) -> str:
         return format_seconds(self.milliseconds)
+
+    @property
+    def place(self) -> str:
+        position = self.position
+        return "" if position is None else printable(f"{os.path.basename(position.file)}:{position.line}")
 
 
 class Fold(NamedTuple):
@@ -92,6 +100,8 @@ class Timeline:
     ending: str = ""
 
     def name_of(self, entry: Entry) -> str:
+        if entry.is_clock:
+            return "clock"
         return "network" if entry.process is None else self.names[entry.process]
 
     def rows(self) -> Iterator[Entry | Fold]:

@@ -1,5 +1,6 @@
 """Formats nodes, messages, steps and values, in the same way for all reports."""
 
+import inspect
 import re
 from collections.abc import Collection, Iterable, Iterator
 from enum import Enum
@@ -11,9 +12,11 @@ from conclave.base.numerals import plural
 from conclave.language.coordination import Coordination
 from conclave.language.data.data_types import ClassType, UnionType
 from conclave.language.data.types import EnumType, MapType, OptionalType, Plain, RecordType, Type
-from conclave.language.model import InitialKind, Model, RuleAction, State
+from conclave.language.model import InitialKind, Model, Rule, RuleAction, State
+from conclave.language.partitions import Partitions, side_of
 from conclave.language.party import PartyType
 from conclave.language.rules import RuleKind
+from conclave.language.steps import Step
 from conclave.language.tables import NumberedType
 from conclave.runs.interpreter import Interpreter, Message
 from conclave.runs.parties import is_party_of, party_types
@@ -112,8 +115,32 @@ def format_value(typ: Type, value: Plain) -> str:
     return ", ".join(parts) or "(nothing)"
 
 
+def partition_sides(model: Model, rule: Rule, step: Step) -> str:
+    """Return the sides into which a step splits the network, as ``0, 1 | 2``; "" for any other step."""
+    if step.rule != "partition" or not isinstance(model, Partitions) or rule.function is None:
+        return ""
+    # A model's own rule of this name has a bit mask only if it passes its argument on.
+    has_mask = not {"side_of", "partition"}.isdisjoint(inspect.unwrap(rule.function).__code__.co_names)
+    if not has_mask or [argument.name for argument in step.arguments] != ["apart"]:
+        return ""
+
+    sides: dict[int, list[str]] = {}
+    for i in (*model.Node, *subject_of(model).networked_parties()):
+        sides.setdefault(side_of(model, step.value("apart"), i), []).append(short_node_name(model, i))
+    return " | ".join(map(", ".join, sides.values()))
+
+
+def step_name(model: Model, rule: Rule, step: Step) -> str:
+    """Return a step with all its arguments, or a partition with its sides."""
+    sides = partition_sides(model, rule, step)
+    return f"partition {sides}" if sides else str(step)
+
+
 def format_step(model: Model, step: TraceStep) -> str:
     """Format a step as a call, followed by the message that it receives: ``on_vote(i=0) takes 3 from 2``."""
+    if sides := partition_sides(model, step.rule, step.step):
+        return f"partition {sides}"
+
     arguments = [a for a in step.step.arguments if a.is_shown]
     if step.received is None:
         return printable(f"{step.step.rule}({', '.join(str(a) for a in arguments)})")

@@ -3,7 +3,9 @@
 from __future__ import annotations
 
 import json
+import re
 from pathlib import Path
+from random import Random
 
 import pytest
 
@@ -121,3 +123,23 @@ def test_a_recreated_cluster_is_not_a_violation(tmp_path: Path, capsys) -> None:
     twice = {name: [*log, *(line.replace("T07:", "T08:") for line in log)] for name, log in logs.items()}
     assert main(["explain", "raft", *saved(twice, tmp_path)]) == 2
     assert "empty or restored storage" in capsys.readouterr().out
+
+
+@pytest.mark.parametrize("ending", ["none", "vote", "vote and victory", "victory"])
+@pytest.mark.parametrize("old_vote", ["0", B, C])
+def test_a_voter_shows_the_attempts_that_it_answers_and_no_others(tmp_path: Path, capsys, old_vote, ending) -> None:
+    failed = Random(old_vote + ending).randrange(2, 6)
+    log = "logterm: 7, index: 9"
+    events = [f"{A} [{log}, vote: {old_vote}] cast MsgPreVote for {B} [{log}] at term 7"] * failed
+    if "victory" in ending:
+        events.append(events[0])
+    if "vote" in ending:
+        events.append(f"{A} [{log}, vote: 0] cast MsgVote for {B} [{log}] at term 8")
+    if "victory" in ending:
+        events.append(f"raft.node: {A} elected leader {B} at term 8")
+
+    lines = [f"2026-01-01 10:00:{10 + 3 * k} {event}" for k, event in enumerate(events)]
+    main(["explain", "raft", *saved({"a": lines}, tmp_path)])
+    (row,) = capsys.readouterr().out.partition("not elected")[2].partition("\n\n")[0].splitlines()[1:]
+    assert re.match(rf" +{B} +({failed} times|twice) .*10:00:10 +10:00:{7 + 3 * failed} ", row)
+    assert row.endswith("a voted for it" if ending == "vote" else "a granted each pre-vote")

@@ -16,6 +16,7 @@ from conclave.base.deadline import REPORT_SECONDS, GaveUp, interruptible
 from conclave.base.errors import ModelFault, ModelMistake, UsageError
 from conclave.base.replace_file import replace_file
 from conclave.checking.quantitative.message_bounds import election_goal, goal_states, message_weights
+from conclave.language.election import Election
 from conclave.language.faults.clocks import Clocks
 from conclave.language.formulas.formula import OR, Atom, atom
 from conclave.language.model import Model, Rule
@@ -28,12 +29,14 @@ from conclave.probability.mdp import build_mdp
 from conclave.probability.queries import ReachabilityQuery
 from conclave.probability.umb import umb_archive
 from conclave.probability.values import MdpSolver
+from conclave.runs.absolute_counters import with_absolute_counters
 from conclave.runs.limits import describe_bounds
 from conclave.runs.probabilistic_results import DEFAULT_GOAL, Average, Chances, Unfinished, format_rounded
 from conclave.runs.progress import Progress
 from conclave.runs.replay import replay
 from conclave.runs.request import Request
 from conclave.runs.trace import Trace
+from conclave.specs.election import elected
 from conclave.transitions.system import TransitionSystem
 
 _MAY_MISS = "under some fair scheduler, the goal may never be reached"
@@ -138,6 +141,20 @@ def elects_almost_surely(runs: RunGraph) -> bool:
         return False
 
 
+def terminates_almost_surely(runs: RunGraph) -> bool:
+    """Return whether ``termination`` holds with probability 1; False if that cannot be determined."""
+    try:
+        query = _query(runs, atom(elected))
+        # Almost all runs without a leader stay in a trap. They satisfy the property if none can be elected there.
+        return not (query.traps & goal_states(runs, atom(_can_elect))).any()
+    except (UsageError, ModelMistake, ModelFault, MemoryError):
+        return False
+
+
+def _can_elect(m: Election) -> bool:
+    return m.can_elect()
+
+
 def _reachability_problem(
     runs: RunGraph, until: str = "", solver: MdpSolver | None = None
 ) -> tuple[ReachabilityQuery, str]:
@@ -148,7 +165,10 @@ def _reachability_problem(
         raise UsageError(
             f"{type(model).__name__} is not an election: name the goal with --until NAME, a method of the model"
         )
+    return _query(runs, goal, solver), goal.name if until else DEFAULT_GOAL
 
+
+def _query(runs: RunGraph, goal: Atom, solver: MdpSolver | None = None) -> ReachabilityQuery:
     is_goal = goal_states(runs, goal)
     query = ReachabilityQuery(
         mdp=build_mdp(runs),
@@ -164,21 +184,21 @@ def _reachability_problem(
             f"a run may come to the horizon ({describe_bounds(horizon)}), and probabilities beyond it are not known; "
             "choose larger bounds, or a model without"
         )
-
-    event = goal.name if until else DEFAULT_GOAL
-    return query, event
+    return query
 
 
 def _goal_atom(model: Model, name: str) -> Atom:
     function = getattr(type(model), name, None)
     if not isinstance(function, FunctionType) or function.__code__.co_argcount != 1 or name in model.rule_names:
+        if name == "elected" and isinstance(model, Election):
+            return atom(elected, "a leader is elected")
         raise UsageError(f"--until {name}: {type(model).__name__} has no method {name}(self) that says yes or no")
     return atom(function, name.replace("_", " "))
 
 
 def _replay_path(runs: RunGraph, path: lasso.Path) -> Trace:
     labels = ((int(runs.graph.labels[transition]), target) for transition, target in path.steps)
-    return replay(runs.exploration.model, *runs.decode_path(path.initial, tuple(labels)))
+    return with_absolute_counters(replay(runs.exploration.model, *runs.decode_path(path.initial, tuple(labels))))
 
 
 # Costs: messages, and the steps listed in the model's attribute ``counted``.

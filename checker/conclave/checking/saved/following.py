@@ -17,12 +17,13 @@ from conclave.language.data.types import MapType, Plain, Type
 from conclave.language.diagnostics.source_positions import exception_position
 from conclave.language.model import Model, Rule, State
 from conclave.language.rules import RuleKind, Timing
-from conclave.language.steps import Step
+from conclave.language.steps import Argument, Step
 from conclave.language.tables import NumberedType
 from conclave.runs.interpreter import Interpreter
 from conclave.runs.replay import rule_signature, trace_step
 from conclave.runs.subject import subject_of
 from conclave.runs.trace import DeferredChanges, Trace, TraceStep
+from conclave.runs.trace_text import step_name
 
 _MESSAGE = 2
 """The place of the message among the arguments of a rule on messages."""
@@ -57,13 +58,23 @@ def follow(model: Model, saved: SavedRun, ticks: int = 1) -> Followed:
             loop_start = len(follower.steps)
         is_taken = all(map(follower.take, follower.in_ticks(wanted, ticks)))
         if follower.reason and not obstacle:
-            obstacle = f"step {number} of {len(saved.steps)}, {wanted}, is no longer possible: {follower.reason}"
+            name = _name_of(model, wanted)
+            obstacle = f"step {number} of {len(saved.steps)}, {name}, is no longer possible: {follower.reason}"
         if not is_taken:
             return Followed(Trace(model, initial, tuple(follower.steps)), obstacle, follower.is_cut_off)
 
     if saved.loop_start == len(saved.steps):
         loop_start = len(follower.steps)
     return Followed(Trace(model, initial, tuple(follower.steps), loop_start), obstacle)
+
+
+def _name_of(model: Model, saved: SavedStep) -> str:
+    """Name a step as the file does, but a partition by its sides."""
+    apart = str(saved.arguments.get("apart"))
+    for rule in model.rules:
+        if rule.name == saved.rule and len(rule.parameters) == 1 and apart.isdecimal():
+            return step_name(model, rule, Step(rule.name, (Argument("apart", rule.parameters[0].type, int(apart)),)))
+    return str(saved)
 
 
 def _initial_state(model: Model, saved: SavedRun) -> State | None:

@@ -84,7 +84,8 @@ def fit_sizes_with_caveat(model: Model) -> tuple[Model, str]:
     """Like ``fit_sizes``, but also return why the sizes may not suffice (empty if they do)."""
     if not open_sizes(model):
         return model, ""
-    result = _SizeSearch(_sizing_request(Request(model)), EXPLORER).check()
+    request = replace(_sizing_request(Request(model)), **subject_of(model).sizing_limits)
+    result = _SizeSearch(request, EXPLORER).check()
     verdict = result.verdict(NO_MODEL_ERROR.name)
     caveat = verdict.reason if verdict.outcome is Outcome.UNKNOWN else ""
     return result.model, caveat

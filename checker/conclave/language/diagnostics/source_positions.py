@@ -40,6 +40,11 @@ def is_environment_file(file: str) -> bool:
     return file in _ENVIRONMENT_FILES or (file.startswith(_SPECS_DIR) and not file.startswith(_PROOFS_DIR))
 
 
+def is_conclave_file(file: str) -> bool:
+    """Return whether a file is the checker's or the environment's, and so of no use to the reader of a run."""
+    return is_checker_file(file) or file in _ENVIRONMENT_FILES
+
+
 def user_frame() -> FrameType | None:
     """Return the innermost stack frame outside the checker."""
     frame: FrameType | None = sys._getframe(1)

@@ -31,6 +31,7 @@ from conclave.runs.timeline import Direction, Entry, Standing, Timeline, format_
 from conclave.runs.trace import Trace
 from conclave.runs.trace_text import join_with_and, printable
 
+TIME_PASSES = "time passes"
 _TRACED_IN_FULL = 200
 """Of a longer run, only the steps near its ends and its faults are followed line by line."""
 _TRACED_NEARBY = 15
@@ -63,7 +64,7 @@ _LAST = 1e6
 
 def timeline_of(trace: Trace, everything: bool = False) -> Timeline:
     """Return the timeline of a run. With ``everything``, nothing is folded, and all variables are shown."""
-    return _Builder(trace, everything).timeline()
+    return TimelineBuilder(trace, everything).timeline()
 
 
 def variables_of(trace: Trace) -> set[str]:
@@ -82,7 +83,7 @@ def _traced_steps(moments: Sequence[Moment], everything: bool) -> set[int]:
     return {number for center in centers for number in range(center - _TRACED_NEARBY, center + _TRACED_NEARBY)}
 
 
-class _Builder:
+class TimelineBuilder:
     def __init__(self, trace: Trace, everything: bool) -> None:
         self._trace = trace
         self._model = system_of(trace)
@@ -95,7 +96,7 @@ class _Builder:
         self._moments = moments_of(trace)
         sees_all = everything or bool(trace.choice.shown)
         self._traced = _traced_steps(self._moments, sees_all)
-        self._notes = observe(behavior, self._moments, self._traced, sees_all)
+        self._notes = self._observe(sees_all)
         self._payloads = Payloads(behavior.config, self._moments)
         self._frequency = Counter(
             (moment.process, name)
@@ -123,10 +124,13 @@ class _Builder:
             self._add_moment(moment)
         entries = self._joined(sorted(self._keys, key=self._keys.__getitem__))
         entries = [*self._initial_entries(), *entries]
-        self._complete(entries)
+        self._complete(entries, dict.fromkeys(range(self._config.n), Standing()))
         if not self._everything:
             fold(entries, self._config.n, self._singled_out)
         return Timeline([*map(printable, self._names)], entries, self._ending(entries))
+
+    def _observe(self, sees_all: bool) -> list[Note]:
+        return observe(self._model._tables.behavior, self._moments, self._traced, sees_all)
 
     def _note(self, moment: Moment) -> Note:
         return self._notes[moment.number - 1]
@@ -186,7 +190,7 @@ class _Builder:
                 self._keys[entry] = max([self._keys[entry], *self._pending_exchanges(moment)])
 
         for node, standing in standings.items():
-            self._add(moment, order + 1, node, "time passes").standing = standing
+            self._add(moment, order + 1, node, TIME_PASSES).standing = standing
 
     def _pending_exchanges(self, pause: Moment) -> Iterator[Key]:
         """Yield the place after each request of a paused or crashed node that its server has yet to answer."""
@@ -576,9 +580,8 @@ class _Builder:
         start = self._trace.loop_start
         return start is None or (self._keys[one][0] > start) == (self._keys[other][0] > start)
 
-    def _complete(self, entries: Sequence[Entry]) -> None:
+    def _complete(self, entries: Sequence[Entry], standings: dict[int, Standing]) -> None:
         """Say what each entry means for the election, and note the state of all processes after it."""
-        standings = dict.fromkeys(range(self._config.n), Standing())
         threads: dict[int, Sequence[tuple[str, Position]]] = {}
         start = self._trace.loop_start
         states = self._trace.states

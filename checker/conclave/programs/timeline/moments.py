@@ -111,6 +111,13 @@ def system_of(trace: Trace) -> ProgramSystem:
     return trace.model
 
 
+def process_of(step: TraceStep) -> int | None:
+    arguments = step.step.arguments
+    if arguments and (step.rule.network is not None or arguments[0].name in ("i", "party")):
+        return int(arguments[0].value)
+    return None
+
+
 def ticks_of(step: TraceStep) -> int:
     """Return the ticks of real time that pass in a step. One step of a live run may pass many."""
     if step.rule.timing is not Timing.TICK and step.rule.name != "delay":
@@ -166,9 +173,7 @@ def _new_moments(trace: Trace) -> list[Moment]:
     present = standings.in_state(trace.initial)
     moments = []
     for step, milliseconds in zip(trace, times_of(trace)[1:], strict=True):
-        moment = Moment(step, milliseconds)
-        if step.step.arguments and (step.received or step.step.arguments[0].name in ("i", "party")):
-            moment.process = step.step.arguments[0].value
+        moment = Moment(step, milliseconds, process_of(step))
         if found := outcome_of(model, step.rule, step.step, step.before):
             moment.local, moment.outcome = found
 

@@ -83,18 +83,22 @@ class Note:
     losses: list[Holding] = field(default_factory=list)
 
 
-def observe(behavior: Behavior, moments: Sequence[Moment], traced: Collection[int], everything: bool) -> list[Note]:
+def observe(
+    behavior: Behavior, moments: Sequence[Moment], traced: Collection[int], everything: bool, skipped: int = 0
+) -> list[Note]:
     """Return a note for each moment. ``traced`` has the numbers of the steps to follow line by line.
 
     everything: also note the variables of libraries and of Conclave's servers.
+    skipped: the notes of so many first moments stay empty.
     """
     notes = [Note() for _ in moments]
     for me in range(behavior.config.size):
         own = [moment for moment in moments if moment.process == me and moment.event is not None]
-        observer = _Observer(behavior, me, everything)
+        earlier = [moment for moment in own if moment.number <= skipped]
+        observer = _Observer(behavior, me, everything, earlier[-1].milliseconds if earlier else 0)
         with ROW_LOCK, capture_output(), behavior.running():
             try:
-                for moment in observer.worthwhile(own):
+                for moment in observer.worthwhile(own[len(earlier) :]):
                     check_deadlines()
                     observer.follow(moment, notes[moment.number - 1], moment.number in traced)
             except GaveUp:
@@ -109,7 +113,7 @@ def observe(behavior: Behavior, moments: Sequence[Moment], traced: Collection[in
 class _Observer:
     """Takes one node or party through its moves."""
 
-    def __init__(self, behavior: Behavior, me: int, everything: bool) -> None:
+    def __init__(self, behavior: Behavior, me: int, everything: bool, milliseconds: int) -> None:
         self._behavior = behavior
         self._everything = everything
         self._is_users = not is_store(behavior.config.classes[me])
@@ -119,7 +123,7 @@ class _Observer:
         self._holdings: Sequence[Holding] = ()
         self._words = 0, set[str]()
         """A number of modules, and the names in the source of the program's own ones among them."""
-        self._milliseconds = 0
+        self._milliseconds = milliseconds
         """The time of the last move."""
 
     def worthwhile(self, moments: list[Moment]) -> list[Moment]:

@@ -15,7 +15,15 @@ from conclave.language.steps import Step
 from conclave.reports.flow import live_leaders
 from conclave.runs.interpreter import Interpreter, Message
 from conclave.runs.parties import node_type
-from conclave.runs.trace_text import format_content, format_variable, links_in_use, printable, short_node_name
+from conclave.runs.trace_text import (
+    format_content,
+    format_variable,
+    links_in_use,
+    partition_sides,
+    printable,
+    short_node_name,
+    step_name,
+)
 
 MAX_DRAWN_STATES = 60
 """Larger graphs are folded before drawing."""
@@ -146,7 +154,10 @@ def fold_graph(graph: SmallGraph, key: Callable[[GraphVertex], str] = lambda ver
 
 def _edge(model: Model, rule: Rule, step: Step, source: int, target: int) -> GraphEdge:
     """The label is ``0 → 1: ELECTION`` for a delivery, and ``notice 1`` for other steps."""
-    if rule.network is None:
+    name = printable(step_name(model, rule, step))
+    if partition_sides(model, rule, step):
+        label = name
+    elif rule.network is None:
         label = printable(" ".join([step.rule, *(a.type.show(a.value) for a in step.arguments)]))
     else:
         receiver, sender, content = (argument.value for argument in step.arguments[:3])
@@ -154,7 +165,7 @@ def _edge(model: Model, rule: Rule, step: Step, source: int, target: int) -> Gra
         label = f"{short_node_name(model, sender)} → {short_node_name(model, receiver)}: {text}"
 
     is_fault = rule.kind is RuleKind.FAULT
-    return GraphEdge(source, target, text=printable(str(step)), rule=step.rule, is_fault=is_fault, label=label)
+    return GraphEdge(source, target, text=name, rule=step.rule, is_fault=is_fault, label=label)
 
 
 def _merge_edges(source: int, target: int, edges: Sequence[GraphEdge]) -> GraphEdge:

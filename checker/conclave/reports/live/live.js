@@ -57,19 +57,23 @@ async function goTo(initial, steps, at) {
   Object.assign(live, { initial, steps });
   const choice = document.querySelector(".start select");
   if (choice) choice.value = initial;
-  const run = document.querySelector(".run");
-  const root = make("div", "player");
-  const diagram = make("div", "diagram");
-  diagram.tabIndex = 0;
-  const whole = make("div", "whole");
-  whole.innerHTML = answer.picture;
-  diagram.append(whole);
-  root.append(diagram, make("div", "panel"));
-  run.replaceChildren(root);
-  live.player = new Player(root, answer.data, shown);
+  const root = make("div", answer.timeline ? "player timeline" : "player");
+  if (answer.timeline) root.innerHTML = answer.timeline;
+  else root.append(diagramOf(answer.picture));
+  root.append(make("div", "panel"));
+  document.querySelector(".run").replaceChildren(root);
+  live.player = answer.timeline ? new TimelinePlayer(root, answer.data, shown, 0) : new Player(root, answer.data, shown);
   live.at = Math.min(at, steps.length);
   note(location.hash.length > 1);
-  live.player.show(live.at);
+  live.player.show(live.at, true);
+}
+
+function diagramOf(picture) {
+  const diagram = make("div", "diagram"), whole = make("div", "whole");
+  diagram.tabIndex = 0;
+  whole.innerHTML = picture;
+  diagram.append(whole);
+  return diagram;
 }
 
 function shown(step) {
@@ -229,6 +233,8 @@ const SIGNS = { holds: "✓", violated: "✗", unknown: "?", "model error": "!" 
 function chip(one) {
   const isVacuous = one.reason.startsWith("vacuously");
   const made = tool(`${SIGNS[one.outcome]} ${one.property}${isVacuous ? " (vacuously)" : ""}`, async () => {
+    /* The counterexample of a program is shown as text, since this page may lack its steps. */
+    Object.assign(document.querySelector(".counterexample"), { textContent: one.timeline || "", hidden: !one.timeline });
     if (one.steps) await goTo(one.initial, one.steps, one.steps.length);
     say(`${one.property}: ${one.outcome}${isVacuous ? ", but" : "."} ${one.reason}`);
   });

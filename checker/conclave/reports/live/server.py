@@ -7,15 +7,19 @@ with a foreign ``Host`` or ``Origin``, which defeats DNS rebinding. No CORS head
 import hmac
 import json
 import secrets
+import threading
 from collections.abc import Callable
+from concurrent.futures import Future
 from contextlib import suppress
 from http import HTTPStatus
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
+from queue import SimpleQueue
 from typing import Any
 
 from conclave.language.diagnostics.warnings import warnings_of
 from conclave.reports.live.session import ExplorerSession
 from conclave.reports.page import live_page
+from conclave.runs.subject import subject_of
 
 HOST = "127.0.0.1"
 _MAX_REQUEST_BYTES = 1 << 20
@@ -25,12 +29,34 @@ class LiveServer(ThreadingHTTPServer):
     def __init__(self, session: ExplorerSession, title: str, summary: str, port: int = 0) -> None:
         super().__init__((HOST, port), _Handler)
         self.session = session
+        self._requests: SimpleQueue[tuple[str, dict[str, Any], Future[dict[str, Any]]]] | None = None
         self.token = secrets.token_urlsafe(24)
         self.page = live_page(title, summary, warnings=warnings_of(session.model)).encode()
 
     @property
     def address(self) -> str:
         return f"http://{HOST}:{self.server_port}/{self.token}/"
+
+    def answer(self, endpoint: str, request: dict[str, Any]) -> dict[str, Any]:
+        if self._requests is None:
+            return self.session.handle(endpoint, request)
+        response = Future[dict[str, Any]]()
+        self._requests.put((endpoint, request, response))
+        return response.result()
+
+    def serve_in_this_thread(self) -> None:
+        """Like ``serve_forever``, for programs: their greenlets can only run in the thread that has begun them."""
+        self._requests = SimpleQueue()
+        threading.Thread(target=self.serve_forever, daemon=True).start()
+        try:
+            while True:
+                endpoint, request, response = self._requests.get()
+                try:
+                    response.set_result(self.session.handle(endpoint, request))
+                except Exception as error:
+                    response.set_exception(error)
+        finally:
+            self.shutdown()
 
     def handle_error(self, request: Any, client_address: Any) -> None:
         """Keep client disconnects out of the user's terminal."""
@@ -75,7 +101,7 @@ class _Handler(BaseHTTPRequestHandler):
             self._refuse(HTTPStatus.BAD_REQUEST)
             return
         try:
-            response = json.dumps(self.server.session.handle(endpoint, request)).encode()
+            response = json.dumps(self.server.answer(endpoint, request)).encode()
         except Exception as error:  # Report the error on the page, not in the terminal.
             self._refuse(HTTPStatus.INTERNAL_SERVER_ERROR, f"{type(error).__name__}: {error}")
             return
@@ -136,4 +162,7 @@ def serve(session: ExplorerSession, title: str, summary: str, port: int, ready: 
     with LiveServer(session, title, summary, port) as server:
         ready(server.address)
         with suppress(KeyboardInterrupt):
-            server.serve_forever()
+            if subject_of(session.model).has_timeline:
+                server.serve_in_this_thread()
+            else:
+                server.serve_forever()

@@ -15,7 +15,9 @@ from conclave.reports.live.simulator import StepSimulator, look_ahead, new_leade
 from conclave.reports.sequence.layout import DESKTOP_WIDTH
 from conclave.reports.sequence.svg import draw_sequence
 from conclave.reports.state_table import StateTable
+from conclave.reports.timeline.page import timeline_data, timeline_table
 from conclave.reports.trace_data import trace_data
+from conclave.runs.subject import subject_of
 from conclave.runs.trace import Trace
 from conclave.runs.trace_text import describe_loop, format_position, printable, short_node_name
 from conclave.runs.verdict import Run
@@ -40,6 +42,7 @@ class ExplorerSession:
         self, model: Model, properties: Sequence[Property] = (), check: Callable[[], Run] | None = None
     ) -> None:
         self.model = model
+        self._subject = subject_of(model)
         self._simulator = StepSimulator(model)
 
         # A check has a lock of its own, so that the user can go on stepping while it runs.
@@ -54,10 +57,12 @@ class ExplorerSession:
 
     def handle(self, endpoint: str, request: Mapping[str, Any]) -> dict[str, Any]:
         """Dispatch a request. A ``ConclaveError`` becomes the response ``{"problem": message}``."""
-        try:
-            return self.endpoints[endpoint](request)
-        except ConclaveError as problem:
-            return {"problem": str(problem)}
+        with self._subject.speculation():
+            try:
+                return self.endpoints[endpoint](request)
+            except ConclaveError as problem:
+                return {"problem": str(problem)}
+        return {"problem": "from here on, the program needs a finer clock than this page has; use conclave run"}
 
     def start(self, request: Mapping[str, Any]) -> dict[str, Any]:
         """Return the initial states, and the predicates and cells that can be searched for."""
@@ -65,15 +70,19 @@ class ExplorerSession:
             return {
                 "initial": self._simulator.describe_initial_states(),
                 "predicates": list(self.predicates),
-                "places": StateTable(self.model).paths(),
+                "places": [] if self._subject.has_timeline else StateTable(self.model).paths(),
                 "checks": self._check is not None,
             }
 
     def run(self, request: Mapping[str, Any]) -> dict[str, Any]:
         with self._lock:
             trace = self._trace(request)
-            flow = message_flow(trace)
             caption = self._caption(trace)
+            if timeline := self._subject.stepwise_timeline(trace):
+                caption = self._subject.reworded(caption, trace)
+                return {"timeline": timeline_table(timeline, caption), "data": timeline_data(timeline)}
+
+            flow = message_flow(trace)
             width = request.get("room")
             max_width = width if isinstance(width, int) else DESKTOP_WIDTH
             drawing = draw_sequence(flow, caption, is_violation=caption.startswith("✗"), max_width=max_width)
@@ -89,9 +98,10 @@ class ExplorerSession:
 
             election = None
             if hasattr(type(self.model), "is_leader"):
-                election = self._look_ahead(state, new_leader_goal(self._simulator, state), _HINT_SECONDS)
+                with self._subject.speculation():
+                    election = self._look_ahead(state, new_leader_goal(self._simulator, state), _HINT_SECONDS)
             return {
-                "possible": [self._simulator.step_json(enabled) for enabled in self._simulator.enabled_steps(state)],
+                "possible": self._simulator.next_steps_json(trace),
                 "true": [name for name in self.predicates if self._has_value(name, True, state)],
                 "violated": [name for name in self._properties if self._has_value(name, False, state)],
                 "election": election,

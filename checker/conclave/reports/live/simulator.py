@@ -5,7 +5,8 @@ from __future__ import annotations
 import time
 from collections import deque
 from collections.abc import Callable, Sequence
-from dataclasses import dataclass
+from contextlib import suppress
+from dataclasses import dataclass, replace
 from functools import lru_cache
 from itertools import islice
 from typing import Any
@@ -13,10 +14,12 @@ from typing import Any
 from conclave.base.errors import ModelFault, UsageError
 from conclave.language.data.lifted_bounds import is_lifted
 from conclave.language.model import InitialKind, Model, State
-from conclave.reports.flow import live_leaders
-from conclave.runs.absolute_counters import normalized_step_names
+from conclave.reports.flow import live_leaders, partition_variables
+from conclave.reports.text import trace_text
+from conclave.runs.absolute_counters import AbsoluteStepper, normalized_step_names, with_absolute_counters
 from conclave.runs.interpreter import Interpreter
 from conclave.runs.replay import replay, trace_step
+from conclave.runs.subject import subject_of
 from conclave.runs.trace import Trace, TraceStep
 from conclave.runs.trace_text import (
     doc_summary,
@@ -24,6 +27,7 @@ from conclave.runs.trace_text import (
     format_step,
     format_step_kind,
     format_variable,
+    partition_sides,
     printable,
     short_node_name,
 )
@@ -108,12 +112,51 @@ class StepSimulator:
         reason = ", ".join(filter(None, [verdict.limit_qualifier.strip(), reason]))
 
         entry = {"property": printable(verdict.property), "outcome": verdict.outcome.value, "reason": printable(reason)}
+        if verdict.trace is not None and subject_of(self.model).has_timeline:
+            entry["timeline"] = trace_text(verdict.trace)
+            return entry | self._repeated_json(verdict.trace)
         return entry | self.trace_json(verdict.trace)
+
+    def _repeated_json(self, trace: Trace) -> dict[str, Any]:
+        """Like ``trace_json``, for programs. Another binding of them may have other ticks and choices."""
+        subject = subject_of(self.model)
+        with subject.speculation(), suppress(UsageError):
+            own = replace(self.trace(0, trace.names), loop_start=trace.loop_start)
+            if trace_text(own) == trace_text(trace):
+                return {"initial": 0, "steps": trace.names}
+        return {}
+
+    def next_steps_json(self, trace: Trace) -> list[dict[str, Any]]:
+        """Describe the steps that are enabled at the end of a trace, with the counters that it has reached."""
+        enabled = shown = self.enabled_steps(trace.states[-1])
+        if subject_of(self.model).has_timeline:
+            return [self._entry_json(trace, step) for step in enabled]
+        if self.model.counting:
+            stepper = AbsoluteStepper(self.model)
+            state = with_absolute_counters(trace).states[-1]
+            shown = [stepper.take(state, step) for step in enabled]
+        return [self.step_json(real) | {"name": str(step.step)} for step, real in zip(enabled, shown, strict=True)]
+
+    def _entry_json(self, trace: Trace, step: TraceStep) -> dict[str, Any]:
+        """Describe a step by the entry that it would add to the timeline."""
+        longer = Trace(self.model, trace.initial, (*trace, replace(step, number=len(trace) + 1)))
+        timeline = subject_of(self.model).stepwise_timeline(longer, len(longer))
+        assert timeline is not None
+        (entry,) = timeline.entries
+        return {
+            "name": str(step.step),
+            "words": f"{timeline.name_of(entry)} {entry.place}".strip() + f": {entry.text}",
+            "kind": format_step_kind(step),
+            "doc": "",
+            "effects": [*entry.details, *filter(None, [entry.outcome])],
+            "error": step.fault is not None,
+        }
 
     def step_json(self, step: TraceStep) -> dict[str, Any]:
         actor = "" if step.actor is None else short_node_name(self.model, step.actor)
         effects = [format_send(self.model, message) for message in step.sent]
-        effects += [printable(f"{c.place}: {c.before} → {c.after}") for c in step.changes]
+        hidden = partition_variables(self.model) if partition_sides(self.model, step.rule, step.step) else ()
+        effects += [printable(f"{c.place}: {c.before} → {c.after}") for c in step.changes if c.variable not in hidden]
         if step.fault is not None:
             effects.append(printable(f"model error: {step.fault}"))
         return {

@@ -13,7 +13,7 @@ from conclave.reports.flow import MessageFlow, PartitionSpan
 from conclave.reports.sequence.labels import CHAR_WIDTH, ArrowLine, Label, Point, Rect, truncate
 from conclave.runs.arrows import Arrow, MessageOutcome
 from conclave.runs.trace import TraceStep
-from conclave.runs.trace_text import format_content, node_name, printable
+from conclave.runs.trace_text import format_content, format_step, node_name, partition_sides, printable
 
 ROW_HEIGHT = 44.0
 FOLDED_ROW_HEIGHT = 15.0
@@ -168,6 +168,20 @@ def box_text(step: TraceStep, max_chars: int) -> str:
 
     rule = truncate(printable(step.step.rule), max(max_chars - len(args) - 1, 6))
     return truncate(f"{rule} {printable(args)}", max_chars)
+
+
+def global_text(flow: MessageFlow, step: TraceStep, max_chars: int) -> str:
+    """Like ``box_text``, for a step across all lanes. The sides of a partition are shown whole, or not at all."""
+    model = flow.trace.model
+    if not partition_sides(model, step.rule, step.step):
+        return box_text(step, max_chars)
+    text = format_step(model, step)
+    return text if len(text) <= max_chars else step.step.rule
+
+
+def lane_stars(flow: MessageFlow, step: TraceStep) -> list[int]:
+    """Return the lanes of the nodes that begin to lead through a step that is not their own."""
+    return [span.lane for span in flow.leading if span.first == step.number and span.lane != flow.lane_of(step)]
 
 
 def completed_lines(layout: SequenceLayout) -> list[ArrowLine]:

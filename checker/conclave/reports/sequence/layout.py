@@ -19,6 +19,7 @@ from conclave.reports.sequence.frame import (
     box_text,
     completed_lines,
     duplication_point,
+    global_text,
     row_height,
     step_box,
 )
@@ -180,14 +181,16 @@ def _label_global_steps(layout: SequenceLayout, placer: LabelPlacer) -> Iterator
     for step in layout.flow.trace:
         if layout.flow.is_global(step):
             y = layout.row_y(step.number)
-            text = box_text(step, MAX_BOX_CHARS)
+            text = global_text(layout.flow, step, max(int((right - GUTTER - 30) / CHAR_WIDTH), MAX_BOX_CHARS))
             between = [layout.lane_x(k) + layout.spacing / 2 for k in range(len(layout.flow.lanes) - 1)]
             anywhere = [GUTTER + k * 20 for k in range(int((right - GUTTER) / 20))]
             label = placer.place_first(Label(text, Point(x, y + 4), "middle") for x in [*between, *anywhere])
             placer.occupancy.add_line((Point(GUTTER, y), Point(right, y)))
             if label is None:
                 yield step.number
-            layout.global_labels[step.number] = label or Label(text, Point([*between, *anywhere][0], y + 4), "middle")
+                label = Label(text, Point((GUTTER + right) / 2, y + 4), "middle")
+            # Lines that show through the gaps of a partition's label would read as its bar.
+            layout.global_labels[step.number] = replace(label, is_opaque="|" in text)
 
 
 def _label_duplications(layout: SequenceLayout, lines: list[ArrowLine], placer: LabelPlacer) -> Iterator[int]:

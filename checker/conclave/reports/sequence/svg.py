@@ -17,6 +17,7 @@ from conclave.reports.sequence.frame import (
     SequenceLayout,
     StepBox,
     arrow_tooltip,
+    lane_stars,
     step_icon,
 )
 from conclave.reports.sequence.labels import CHAR_WIDTH, LINE_HEIGHT, ArrowLine, Label, Point, truncate
@@ -79,6 +80,7 @@ def draw_sequence(
         join([*rows, *_draw_lanes(layout), shade]),
         join(_draw_arrow(layout, line) for line in layout.lines),
         join(_draw_box(layout, box) for box in layout.boxes.values()),
+        join(_draw_lane_stars(layout)),
         join(_draw_arrow_labels(layout)),
         join(_draw_folded_steps(layout)),
         join(_draw_duplications(layout)),
@@ -219,6 +221,13 @@ def _draw_box(layout: SequenceLayout, box: StepBox) -> Markup:
     kind = "error" if step.fault is not None else step.rule.kind.value
     aside = "aside" if step.number in flow.trace.aside else ""
     return element("g", *parts, class_=" ".join(filter(None, ["box", kind, icon, aside])), data_step=step.number)
+
+
+def _draw_lane_stars(layout: SequenceLayout) -> Iterator[Markup]:
+    for step in layout.flow.trace:
+        for lane in lane_stars(layout.flow, step):
+            place = f"translate({layout.lane_x(lane):.1f} {layout.row_y(step.number):g})"
+            yield element("path", class_="star", d=_STAR, transform=f"{place} scale(1.7)")
 
 
 def _draw_folded_steps(layout: SequenceLayout) -> Iterator[Markup]:

@@ -19,7 +19,7 @@ from conclave.reports.flow import (
     partition_spans,
     wrap_partition_labels,
 )
-from conclave.reports.sequence.frame import box_text, step_icon
+from conclave.reports.sequence.frame import box_text, global_text, lane_stars, step_icon
 from conclave.reports.text import trace_text
 from conclave.reports.timeline.diagram import timeline_diagram
 from conclave.runs.arrows import Arrow, MessageOutcome
@@ -192,12 +192,26 @@ class _TextDiagram:
             self._put(line, self.gutter, _truncate(format_step(self.model, step), self.width - self.gutter))
 
         overflow = [(a, self._put_arrow(line, a, step, box)) for a in ended]
+        covered = self._put_stars(line, lane_stars(self.flow, step))
         yield self._with_gutter(line, step, is_first=True)
+        if covered:
+            line = self._blank_line(number)
+            self._put_stars(line, covered)
+            yield self._with_gutter(line, step)
+
         for arrow, text in overflow:
             yield from self._overflow_line(arrow, text, step, number)
         for arrow in arrows:
             if arrow.sent == step.number and arrow.outcome is MessageOutcome.VANISHED:
                 yield from self._lost_message(arrow, step, number)
+
+    def _put_stars(self, line: list[str], lanes: list[int]) -> list[int]:
+        """Mark the lanes of new leaders. Return those that a label covers in this line."""
+        covered = [lane for lane in lanes if line[self._x(lane)] not in ("┃", "┼", "├", "┤")]
+        for lane in lanes:
+            if lane not in covered:
+                line[self._x(lane)] = "★"
+        return covered
 
     def _lost_message(self, arrow: Arrow, step: TraceStep, number: int) -> Iterator[list[str]]:
         line = self._blank_line(number)
@@ -217,6 +231,9 @@ class _TextDiagram:
     def _step_label(self, step: TraceStep, ended: list[Arrow]) -> str:
         """Return the step's label, or just an icon if the message label needs the space."""
         icon = "! " if step.fault is not None else _ICONS[step_icon(self.flow, step)]
+        if self.flow.is_global(step):
+            return f" {icon}{global_text(self.flow, step, self.width - self.gutter - 3)} "
+
         text = f" {icon}{box_text(step, self.width)} "
         is_crowded = any(self._label_space(arrow, text) < cell_len(self._message_label(arrow, step)) for arrow in ended)
         return f" {icon or '● '}" if is_crowded else text

@@ -7,12 +7,18 @@ function told(step) {
   });
   step.changes = after ? changes(valuesOf(state, step.from), valuesOf(after, step.next = raised(step.k, state, step.from))) : [];
   const args = one.a;
-  if (!taken) step.words = `${rule.name}(${args.join(", ")})`;
+  if (one.who) step.words = `${one.who}: ${one.words}${taken ? ` ${messageWords(rule, taken)}` : ""}`;
+  else if (!taken) step.words = one.words ?? `${rule.name}(${args.join(", ")})`;
   else if (rule.action === "method") step.words = `${rule.name}(${[args[0], ...args.slice(2)].join(", ")}) takes ${taken.text} from ${party(taken.from)[1]}`;
   else step.words = `${rule.name}: ${taken.text} from ${party(taken.from)[1]} to ${party(taken.to)[1]}`;
   step.events = step.sent.map((m) => `sends ${m.text} to ${party(m.to)[1]}${m.arrives ? "" : " (lost: the receiver is down or unreachable)"}`);
   step.fault = after ? undefined : one.faults[Math.max(FAILS[step.k](state), 0)];
   return step;
+}
+function messageWords(rule, { text, from, to }) {
+  const words = `${text} from ${party(from)[0]}`;
+  if (rule.action !== "method") return `${words} to ${party(to)[0]}`;
+  return rule.kind === "fault" ? `on ${words}` : words;
 }
 function changes(old, now) {
   return about.variables.flatMap(([title, of, isNetwork], k) => isNetwork ? [] : differences(of, old[k], now[k], title));
@@ -87,7 +93,7 @@ const questions = {
     const all = possible(state, run.bases[run.bases.length - 1]), beyond = all.some((one) => one.k >= HORIZON);
     const found = all.filter((one) => one.k < HORIZON).map(told).map((step) => ({
       name: step.name, words: step.words, kind: step.rule.kind === "fault" ? "fault" : "", doc: step.rule.doc, error: !!step.fault,
-      effects: [...step.events, ...step.changes.map(([place, old, now]) => `${place}: ${old} → ${now}`), ...(step.fault ? [`model error: ${step.fault}`] : [])],
+      effects: [...step.events, ...(step.one.words ? [] : step.changes).map(([place, old, now]) => `${place}: ${old} → ${now}`), ...(step.fault ? [`model error: ${step.fault}`] : [])],
     }));
     const truths = this.truths.filter(([, holds]) => holds(state) === 1).map(([title]) => title);
     if (beyond) truths.push(`the model goes no further here, though the algorithm does: ${about.horizon.join(", ")}`);

@@ -2,7 +2,7 @@
    It is repeated here because runs that users build in the browser never reach Python. */
 const SIZES = { gutter: 58, row: 44, top: 30, box: 26, dot: 13, tail: 30, foot: 34, band: 14, boxLetter: 7.3, sign: 16 };
 const short = (text, most) => text.length <= most ? text : `${text.slice(0, Math.max(most - 1, 1))}…`;
-const boxWords = (step) => [step.rule.name, step.one.v.filter((_, k) => step.taken ? k > 1 : k !== step.one.about).join(", ")].filter((text) => text).join(" ");
+const boxWords = (step) => step.one.words ?? [step.rule.name, step.one.v.filter((_, k) => step.taken ? k > 1 : k !== step.one.about).join(", ")].filter((text) => text).join(" ");
 /* Return the lanes to draw: all of them or, if space is short, only those with events. */
 function lanesOf(run, arrows, spans, room) {
   const all = about.parties.map((_, lane) => lane), busy = new Set(spans.map(([lane]) => lane));
@@ -15,7 +15,8 @@ function layoutOf(run, arrows, room) {
   const leading = laneSpans(run, leads), down = laneSpans(run, isDown), paused = laneSpans(run, isPaused);
   const lanes = lanesOf(run, arrows, [...leading, ...down, ...paused], room), columns = Math.max(lanes.length, 1), { gutter } = SIZES;
   const cuts = spansOf(run, cutWords).map(([text, first, last]) => {
-    const lines = [12, 16, 20, 24].map((most) => wrapped(text, most));
+    const sides = text.split(/(?<= \|) /);
+    const lines = [14, 16, 20, 24].map((most) => text.length > most && sides.length === 2 ? sides.flatMap((side) => wrapped(side, 24)) : wrapped(text, most));
     return { text, first, last, lines: lines.find((one) => one.length <= 3 * (last - first + 1)) || lines[3] };
   });
   const edge = cuts.length && Math.max(7, ...cuts.flatMap((one) => one.lines.map((line) => line.length))) * LETTER + 20;
@@ -53,10 +54,10 @@ function arranged(flow, heights, mayHide) {
   run.steps.forEach((step, k) => {
     if (boxes[k] || step.rule.action !== "method") return;
     const at = y(k + 1), places = lanes.slice(1).map((lane) => x(lane) - spacing / 2).concat(Array.from({ length: Math.floor((cutX - gutter) / 20) }, (_, j) => gutter + j * 20));
-    const labels = places.map((place) => label([short(boxWords(step), 30)], place, at + 4, "middle")), found = ground.place(labels, mayHide);
+    const labels = places.map((place) => label([short(boxWords(step), Math.max(30, Math.floor((cutX - gutter - 30) / LETTER)))], place, at + 4, "middle")), found = ground.place(labels, mayHide);
     ground.draw([[gutter, at], [cutX, at]]);
     if (!found) crowded.add(k + 1);
-    across.push({ step, number: k + 1, y: at, label: found || labels[0] });
+    across.push({ step, number: k + 1, y: at, label: { ...(found || labels[0]), hides: found?.hides || boxWords(step).includes("|") } });
   });
   for (const one of arrows.filter((arrow) => arrow.doubled)) {
     const point = doubledAt(one), near = [4, 12, 20].flatMap((by) => [1, -1].flatMap((to) => beside(around(point, by), "doubled", 60, to)));

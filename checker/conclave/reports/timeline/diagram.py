@@ -5,7 +5,6 @@ from collections.abc import Iterator
 
 from conclave.reports.markup import Markup, element, svg_image
 from conclave.reports.sequence.labels import CHAR_WIDTH
-from conclave.reports.timeline.text import place_of
 from conclave.runs.timeline import LOOP_HEADING, Direction, Entry, Fold, Timeline
 
 _MIN_WORDS_WIDTH = 30
@@ -53,7 +52,7 @@ class _Grid:
                 continue
             if row is loop_entry:
                 yield row, False, LOOP_HEADING
-            words = "  ".join(filter(None, [place_of(row), row.text, row.outcome]))
+            words = "  ".join(filter(None, [row.place, row.text, row.outcome]))
             for k, line in enumerate(textwrap.wrap(words, self._room, subsequent_indent="  ")):
                 yield row, k == 0, line
 

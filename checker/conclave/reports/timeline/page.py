@@ -7,13 +7,18 @@ from typing import Any
 from conclave.reports.markup import Markup, element, embedded_json
 from conclave.reports.page import paragraph
 from conclave.reports.timeline.diagram import arrows_of, lane_kind
-from conclave.reports.timeline.text import place_of
 from conclave.runs.timeline import LOOP_HEADING, Direction, Entry, Fold, Timeline
 from conclave.runs.trace_text import printable
 
 
 def timeline_player(timeline: Timeline, data_id: str, caption: str, explorer: dict[str, Any] | None) -> Markup:
     """Return the markup that ``timeline.js`` brings to life."""
+    table = timeline_table(timeline, caption)
+    player = element("div", table, element("div", class_="panel"), class_="player timeline", data_source=data_id)
+    return element("div", player, embedded_json(data_id, timeline_data(timeline) | {"explorer": explorer}))
+
+
+def timeline_table(timeline: Timeline, caption: str) -> Markup:
     numbers = {entry: number for number, entry in enumerate(timeline.entries, 1)}
     names = element("div", *(element("span", name) for name in timeline.names), class_="lanes")
     rows = [element("div", element("span"), names, class_="entry heading")]
@@ -28,9 +33,7 @@ def timeline_player(timeline: Timeline, data_id: str, caption: str, explorer: di
         rows.append(_entry(timeline, row, numbers[row]))
     rows.append(paragraph(timeline.ending or caption, "remark"))
 
-    table = element("div", *rows, class_="entries", tabindex=0, style=f"--lanes: {len(timeline.names)}")
-    player = element("div", table, element("div", class_="panel"), class_="player timeline", data_source=data_id)
-    return element("div", player, embedded_json(data_id, _data(timeline) | {"explorer": explorer}))
+    return element("div", *rows, class_="entries", tabindex=0, style=f"--lanes: {len(timeline.names)}")
 
 
 def _entry(timeline: Timeline, entry: Entry, number: int) -> Markup:
@@ -47,7 +50,7 @@ def _entry(timeline: Timeline, entry: Entry, number: int) -> Markup:
     words = element(
         "div",
         element("b", timeline.name_of(entry)),
-        element("span", f" {place_of(entry)} ", class_="muted"),
+        element("span", f" {entry.place} ", class_="muted"),
         element("span", entry.text, " ", class_="text"),
         element("span", entry.outcome, class_="outcome leads" if is_leading else "outcome") if entry.outcome else "",
         *(element("div", line, class_="detail") for line in entry.details),
@@ -58,7 +61,7 @@ def _entry(timeline: Timeline, entry: Entry, number: int) -> Markup:
     return element("div", time, element("div", *lanes, class_="lanes"), words, class_=style, data_entry=number)
 
 
-def _data(timeline: Timeline) -> dict[str, Any]:
+def timeline_data(timeline: Timeline) -> dict[str, Any]:
     """Entries refer to a line as the number of its file and its own."""
     files: dict[str, int] = {}
 

@@ -1,21 +1,14 @@
 """A timeline as columns of text: the time, who acts, the line of the source, what happens, and who leads."""
 
-import os
 import textwrap
 from collections.abc import Iterator
 
 from rich.cells import cell_len
 
 from conclave.runs.timeline import LOOP_HEADING, Entry, Fold, Timeline
-from conclave.runs.trace_text import printable
 
 _MIN_TEXT_WIDTH = 24
 _GAP = "  "
-
-
-def place_of(entry: Entry) -> str:
-    position = entry.position
-    return "" if position is None else printable(f"{os.path.basename(position.file)}:{position.line}")
 
 
 def timeline_text(timeline: Timeline, width: int | None = None, has_steps: bool = False) -> str:
@@ -40,7 +33,7 @@ class _Table:
 
     def _cells(self, entry: Entry) -> list[str]:
         steps = [f"[{max(entry.steps)}]"] * self._has_steps
-        return [entry.time, *steps, self._timeline.name_of(entry), place_of(entry)]
+        return [entry.time, *steps, self._timeline.name_of(entry), entry.place]
 
     def _start(self, entry: Entry) -> str:
         """Return the columns before the text. An entry without a line of the source begins in that column."""

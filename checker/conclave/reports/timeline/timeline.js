@@ -1,8 +1,9 @@
 /* The player of a timeline: a click or a key selects an entry, and the panel shows the source at that time. */
 
 class TimelinePlayer {
-  constructor(root, data, onChange) {
-    Object.assign(this, { root, data, onChange, step: -1, end: data.entries.length, panel: root.querySelector(".panel") });
+  /* first: 0 if the state before the first entry can be selected. */
+  constructor(root, data, onChange, first = 1) {
+    Object.assign(this, { root, data, onChange, first, step: -1, end: data.entries.length, panel: root.querySelector(".panel") });
     const controls = make("div", "controls");
     for (const [sign, title, by] of [["‹", "one line back (left arrow)", -1], ["›", "one line on (right arrow)", 1]]) {
       const button = make("button", "", sign);
@@ -22,17 +23,21 @@ class TimelinePlayer {
   get modelStep() { return this.data.entries[this.step - 1]?.step ?? 0; }
 
   key(event) {
-    const go = { ArrowRight: this.step + 1, ArrowLeft: this.step - 1, Home: 1, End: this.end }[event.key];
+    const go = { ArrowRight: this.step + 1, ArrowLeft: this.step - 1, Home: this.first, End: this.end }[event.key];
     if (go === undefined || event.ctrlKey || event.metaKey || event.altKey) return;
     event.preventDefault();
     this.show(go, true);
   }
 
   show(number, scrolls) {
-    this.step = Math.min(Math.max(number, 1), this.end);
+    this.step = Math.min(Math.max(number, this.first), this.end);
     const entry = this.data.entries[this.step - 1];
-    if (!entry) return;
     this.root.querySelector(".entry.chosen")?.classList.remove("chosen");
+    if (!entry) {
+      this.title.textContent = "The initial state";
+      this.source.replaceChildren();
+      return this.onChange(0);
+    }
     const row = this.root.querySelector(`[data-entry="${this.step}"]`);
     row.classList.add("chosen");
     if (row.parentElement.matches("details")) row.parentElement.open = true;

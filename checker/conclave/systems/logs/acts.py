@@ -62,6 +62,8 @@ class Act:
     voter_log: tuple[int, ...] = ()
     ballot: tuple[int | str, ...] = ()
     why: str = ""
+    is_recalled: bool = False
+    """Whether the line only repeats an earlier vote, which may be older than the log."""
 
 
 @dataclass(frozen=True)

@@ -9,6 +9,7 @@ from conclave.systems.logs.acts import Act, ActKind, Evidence
 from conclave.systems.logs.event import Line
 
 NO_RESPONSE = "did not answer"
+_GRANTED = "granted a pre-vote"
 CLOCK_SKEW_SECONDS = 0.5
 """How far a voter's line may precede the candidate's."""
 
@@ -92,13 +93,18 @@ def failed_elections(evidence: Evidence) -> list[FailedElection]:
     return sorted(map(_summarize, streaks.values()), key=lambda failure: failure.first.time)
 
 
-def _victories(evidence: Evidence) -> tuple[dict[int, str], list[float]]:
-    """Return the winner of each term, and the sorted times at which a line first shows each victory."""
-    wins = [
+def _wins(evidence: Evidence) -> list[tuple[Act, str]]:
+    """Return the acts that show a victory, each with the winner."""
+    return [
         (act, node if act.other is None else act.other)
         for node, act in evidence.all_acts
         if (act.kind is ActKind.WIN and not act.is_pre_vote) or (act.kind is ActKind.FOLLOW and act.other)
     ]
+
+
+def _victories(evidence: Evidence) -> tuple[dict[int, str], list[float]]:
+    """Return the winner of each term, and the sorted times at which a line first shows each victory."""
+    wins = _wins(evidence)
     winners = {act.term: winner for act, winner in wins if act.term is not None}
 
     elected: dict[object, float] = {}
@@ -187,26 +193,66 @@ def _add_voters(evidence: Evidence, attempts: dict[str, list[_Attempt]]) -> None
     ]
 
     for node, candidate, act in sorted(votes, key=lambda vote: vote[2].line.time):
-        if act.kind is ActKind.VOTE and act.term is None:
+        if act.kind is ActKind.VOTE and act.term is None and not act.is_pre_vote:
             continue
 
-        # A voter responds once to an attempt, so a second response reveals another attempt.
         in_term = index.setdefault((candidate, act.term), [])
-        is_repeat = bool(in_term) and (node, act.is_pre_vote) in in_term[-1].responses
-        if candidate not in logged_candidates and (not in_term or is_repeat):
-            in_term.append(_Attempt(candidate, act.line, act.term))
-            attempts.setdefault(candidate, []).append(in_term[-1])
+        if candidate in logged_candidates:
+            _add_response(in_term, node, act)
+        elif not act.is_recalled:  # That says neither when the election was, nor that it failed.
+            _infer_attempt(attempts.setdefault(candidate, []), in_term, candidate, node, act)
 
-        if in_term:
-            position = bisect_right(in_term, act.line.time + CLOCK_SKEW_SECONDS, key=lambda attempt: attempt.line.time)
-            attempt = in_term[max(position - 1, 0) if candidate in logged_candidates else -1]
-            attempt.responses.add((node, act.is_pre_vote))
-            if act.kind is ActKind.REFUSE:
-                attempt.refusals[node] = f"refused ({act.why})"
-            elif candidate not in logged_candidates:
-                attempt.refusals[node] = "voted for it"
-            elif attempt.refusals.get(node) == NO_RESPONSE:
-                attempt.refusals[node] = "voted for it (not counted)"
+    for act, winner in _wins(evidence):
+        inferred = [] if winner in logged_candidates else attempts.get(winner, [])
+        position = _count_begun(inferred, act)
+        if position and _is_pre_vote_for(inferred[position - 1], act):
+            inferred[position - 1].has_won = True
+
+
+def _count_begun(attempts: Sequence[_Attempt], act: Act) -> int:
+    return bisect_right(attempts, act.line.time + CLOCK_SKEW_SECONDS, key=lambda attempt: attempt.line.time)
+
+
+def _add_response(in_term: Sequence[_Attempt], voter: str, act: Act) -> None:
+    """Add a voter's response to one of the attempts that the candidate has logged."""
+    if not in_term:
+        return
+
+    attempt = in_term[max(_count_begun(in_term, act) - 1, 0)]
+    if act.kind is ActKind.REFUSE:
+        attempt.refusals[voter] = f"refused ({act.why})"
+    elif attempt.refusals.get(voter) == NO_RESPONSE:
+        if not act.is_pre_vote:
+            attempt.refusals[voter] = "voted for it (not counted)"
+        elif attempt.is_pre_vote and _is_simultaneous(attempt, act):
+            attempt.refusals[voter] = f"{_GRANTED} (not counted)"
+
+
+def _infer_attempt(attempts: list[_Attempt], in_term: list[_Attempt], candidate: str, voter: str, act: Act) -> None:
+    """Add a voter's response to the attempts of a candidate that has logged none."""
+    # A voter responds once to an attempt, so a second response reveals another attempt.
+    if not in_term or (voter, act.is_pre_vote) in in_term[-1].responses:
+        if act.is_pre_vote or not attempts or not _is_pre_vote_for(attempts[-1], act):
+            attempts.append(_Attempt(candidate, act.line, act.term))
+        attempts[-1].term = act.term
+        attempts[-1].is_pre_vote = act.is_pre_vote
+        in_term.append(attempts[-1])
+
+    attempt = in_term[-1]
+    attempt.responses.add((voter, act.is_pre_vote))
+    if act.kind is ActKind.REFUSE:
+        attempt.refusals[voter] = f"refused ({act.why})"
+    else:
+        attempt.refusals[voter] = _GRANTED if act.is_pre_vote else "voted for it"
+
+
+def _is_pre_vote_for(attempt: _Attempt, act: Act) -> bool:
+    """Return whether a candidate's latest attempt is the pre-vote of the election that ``act`` shows."""
+    return attempt.is_pre_vote and (_GRANTED in attempt.refusals.values() or _is_simultaneous(attempt, act))
+
+
+def _is_simultaneous(attempt: _Attempt, act: Act) -> bool:
+    return abs(act.line.time - attempt.line.time) <= CLOCK_SKEW_SECONDS
 
 
 def _summarize(attempts: Sequence[_Attempt]) -> FailedElection:
@@ -217,8 +263,11 @@ def _summarize(attempts: Sequence[_Attempt]) -> FailedElection:
     for attempt in attempts:
         for member, reason in attempt.refusals.items():
             # Any reason says more than silence, and a voter's own reason says the most.
-            if refusals.get(member, NO_RESPONSE) == NO_RESPONSE or reason.startswith("refused ("):
+            if refusals.get(member, NO_RESPONSE) in (NO_RESPONSE, _GRANTED) or reason.startswith("refused ("):
                 refusals[member] = reason
+    for member in refusals:
+        if len(attempts) > 1 and all(attempt.refusals.get(member) == _GRANTED for attempt in attempts):
+            refusals[member] = "granted each pre-vote"
 
     return FailedElection(
         candidate=attempts[0].candidate,

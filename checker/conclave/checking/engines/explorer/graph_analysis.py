@@ -22,6 +22,9 @@ if TYPE_CHECKING:
     from conclave.runs.probabilistic_results import Chances
 
 ALMOST_SURELY = "under every fair scheduler, a leader is agreed on with probability 1; conclave chance shows how soon"
+TERMINATES_ALMOST_SURELY = (
+    "under every fair scheduler, termination holds with probability 1; conclave chance --until elected shows how soon"
+)
 
 
 def analyze_graph(
@@ -151,10 +154,18 @@ class _GraphAnalysis:
             self._chances = self._get_chances(runs)
         elif any(map(_has_lasso, self._verdicts.values())) and _has_random_choice(self._exploration.model):
             # A lasso of a randomized algorithm may have probability 0, which the user should know.
-            from conclave.checking.quantitative.probabilities import elects_almost_surely
+            from conclave.checking.quantitative.probabilities import elects_almost_surely, terminates_almost_surely
 
             if elects_almost_surely(runs):
                 self._notes.append(ALMOST_SURELY)
+            elif self._has_endless_election() and terminates_almost_surely(runs):
+                self._notes.append(TERMINATES_ALMOST_SURELY)
+
+    def _has_endless_election(self) -> bool:
+        """Return whether the standard ``termination``, and no namesake of the model, has a lasso."""
+        from conclave.specs.election import termination
+
+        return any(prop.function is termination and _has_lasso(self._verdicts[prop.name]) for prop, _ in self._temporal)
 
     def _notes_on_missing_figures(self, reason: str) -> list[str]:
         notes = []

@@ -136,7 +136,7 @@ class _RoleTracker:
         # The line repeats the member's earlier vote, which may predate the log.
         earlier_vote = entry.fields["vote"]
         if earlier_vote != "0" and self.voted != (term, earlier_vote):
-            yield Act(ActKind.VOTE, entry.line, term, earlier_vote)
+            yield Act(ActKind.VOTE, entry.line, term, earlier_vote, is_recalled=True)
 
         answer = _vote_response(entry, term, is_pre_vote)
         is_binding = answer.kind is ActKind.VOTE and not is_pre_vote

@@ -1,0 +1,133 @@
+"""The timeline of a run that the user builds by hand. It has one entry for each step, so that each choice shows."""
+
+from __future__ import annotations
+
+from conclave.language.model import Rule, RuleAction
+from conclave.language.steps import Step
+from conclave.programs.model import ProgramSystem
+from conclave.programs.timeline.entries import TIME_PASSES, TimelineBuilder
+from conclave.programs.timeline.faults import Clause, describe_fault
+from conclave.programs.timeline.moments import Letter, Moment, Standings, process_of, ticks_of
+from conclave.programs.timeline.observation import Note, observe
+from conclave.runs.arrows import MessageOutcome
+from conclave.runs.timeline import Direction, Entry, Timeline, format_seconds
+from conclave.runs.trace import Trace, TraceStep
+from conclave.runs.trace_text import printable
+
+_ROUTINE = {
+    "on_start": "starts",
+    "on_message": "gets",
+    "on_segment": "gets",
+    "pause": "is paused",
+    "resume": "resumes",
+    "lose_segment": "may lose a TCP segment in its next step",
+    "preemption": "a thread may be preempted in its next step",
+}
+
+
+def describe_step(model: ProgramSystem, rule: Rule, step: Step) -> Clause:
+    """Say what a step is in any state. The message that it takes, if any, is to follow the text."""
+    moment = Moment(TraceStep(0, step, rule, (), None, None, (), (), None), 0)
+    process = moment.process = process_of(moment.step)
+    if rule.action is not RuleAction.METHOD:
+        return Clause(None, "loses" if rule.action is RuleAction.LOSE else "duplicates")
+    if moment.rule in _ROUTINE:
+        return Clause(process, _ROUTINE[moment.rule])
+    if moment.rule in ("on_timed", "on_untimed"):
+        is_program = process is not None and model._constants.is_program[process]
+        return Clause(process, "wakes up" if is_program else "a deadline expires")
+
+    duration = format_seconds(model._constants.world.tick * ticks_of(moment.step))
+    return describe_fault(model, moment, ()) or Clause(None, f"{duration} passes")
+
+
+def stepwise_timeline(trace: Trace, first: int) -> Timeline:
+    """See ``Subject.stepwise_timeline``."""
+    return _StepwiseBuilder(trace, first).timeline()
+
+
+class _StepwiseBuilder(TimelineBuilder):
+    def __init__(self, trace: Trace, first: int) -> None:
+        self._skipped = first - 1
+        super().__init__(trace, everything=False)
+
+    def timeline(self) -> Timeline:
+        groups = [self._entries_of(moment) for moment in self._moments[self._skipped :]]
+        before = Standings(self._model).in_state(self._trace.states[self._skipped])
+        self._complete([entry for group in groups for entry in group], dict(enumerate(before)))
+        entries = [*map(self._merged, groups)]
+        return Timeline([*map(printable, self._names)], entries)
+
+    def _observe(self, sees_all: bool) -> list[Note]:
+        return observe(self._model._tables.behavior, self._moments, self._traced, sees_all, self._skipped)
+
+    def _entries_of(self, moment: Moment) -> list[Entry]:
+        known = len(self._keys)
+        self._add_moment(moment)
+        entries = sorted([*self._keys][known:], key=self._keys.__getitem__)
+        if not entries or entries[0].text == TIME_PASSES:
+            entries.insert(0, self._add_plain(moment))
+
+        # Two enabled steps may differ in nothing but a choice of a library.
+        shown = {line for entry in entries for line in entry.details}
+        output = dict.fromkeys(moment.outcome.output if moment.outcome else ())
+        entries[0].details += [line for line in output if line.startswith("chooses ") and line not in shown]
+
+        for entry in entries:
+            entry.steps = [moment.number]
+            entry.is_fault = moment.step.is_fault_of_environment
+            entry.is_clock = moment.rule == "tick"
+        return entries
+
+    def _merged(self, entries: list[Entry]) -> Entry:
+        """Return the first entry of a step, with the others as its details."""
+        first, *others = entries
+        for entry in others:
+            if entry.process == first.process:
+                place = "" if entry.place == first.place else entry.place
+                first.details += [f"{place} {entry.text}".strip(), *entry.details]
+                first.outcome = entry.outcome or first.outcome
+            elif entry.process is not None:
+                first.details.append(printable(f"{self._names[entry.process]} {entry.outcome}"))
+
+            first.leaders = entry.leaders
+            first.is_error |= entry.is_error
+            if not first.peers:
+                first.peers = entry.peers
+                first.direction = entry.direction
+        return first
+
+    def _add_plain(self, moment: Moment) -> Entry:
+        """Add the entry of a step that the timeline of a counterexample leaves out."""
+        entry = self._add(moment, -1, *describe_step(self._model, moment.step.rule, moment.step.step))
+        if letter := moment.received:
+            entry.text += f" {self._payloads[letter]} from {self._names[letter.source]} to {self._names[letter.target]}"
+        elif any(letter.is_prompt_reply for letter in moment.sent):
+            entry.text = "goes on with a request"
+        return entry
+
+    def _trigger(self, moment: Moment, is_needed: bool) -> Entry:
+        entry = super()._trigger(moment, is_needed=True) or self._add_plain(moment)
+        note = self._note(moment)
+        if not note.lines and note.threads and len(note.threads) == 1:  # it stays within one call of a library
+            _, entry.position = note.threads[0]
+        for reply in moment.sent:
+            if reply.is_prompt_reply:
+                entry.text += f" → {self._payloads[reply]}"
+        if entry.direction is Direction.BOTH:  # the arrival of the reply has an entry of its own
+            entry.direction = Direction.IN
+        return entry
+
+    # An entry tells nothing of later steps, which the user may undo.
+
+    def _is_exchange(self, letter: Letter) -> bool:
+        return False
+
+    def _is_silent(self, letter: Letter) -> bool:
+        return False
+
+    def _answer(self, request: Letter) -> str:
+        return ""
+
+    def _fate(self, letter: Letter, subject: str = "") -> str:
+        return " (never arrives)" if letter.fate is MessageOutcome.VANISHED else ""
