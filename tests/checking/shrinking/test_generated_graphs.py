@@ -99,9 +99,9 @@ ENGINES = ("explorer", "simulate", "bmc")
 @pytest.mark.sample(2)
 def test_a_lasso_has_the_fewest_faults(seed: int) -> None:
     def tempts(tables: Tables) -> bool:
-        """One slip leads to a place where runs end, so that the shortest lasso tends to have it."""
+        """One slip leads to a place where runs end, so the shortest lasso tends to have it needlessly."""
         place = tables.slip[0]
-        return 0 < place < GOAL and tables.left[place] == tables.right[place] == -1
+        return 0 < place < GOAL and tables.left[place] == tables.right[place] == -1 and tables.can_miss_goal(0)
 
     tables = next(t for t in random_tables(seed) if t.can_miss_goal(SLIPS) and (seed % 2 or tempts(t)))
     verdict = verdict_of(tables, "arrives", ENGINES[seed % 3])
@@ -114,7 +114,8 @@ def test_a_lasso_has_the_fewest_faults(seed: int) -> None:
 @pytest.mark.parametrize("seed", range(cases(90)))
 @pytest.mark.sample(2)
 def test_a_shortest_run_stays_and_says_which_faults_it_needs(seed: int) -> None:
-    tables = next(t for t in random_tables(seed) if t.reached(SLIPS).get(GOAL) != t.reached(seed % 2).get(GOAL))
+    helped = (t for t in random_tables(seed) if t.reached(SLIPS).get(GOAL) != t.reached(seed % 2).get(GOAL))
+    tables = next(t for t in helped if (GOAL in t.reached(seed % 2)) == (seed % 4 < 2))
     verdict = verdict_of(tables, "avoids", ENGINES[seed % 3])
     fewest = next(slips for slips in count() if GOAL in tables.reached(slips))
     shown = sum(step.is_fault_of_environment for step in verdict.trace)
