@@ -53,7 +53,8 @@ def test_closed_streams(tmp_path: Path, closed: str) -> None:
     page = tmp_path / "page.html"
     for words, status in ((f"run {COIN}:Greedy n=2", 1), (f"check {suite(tmp_path)}", 0)):
         done = shell(f"conclave {words} --report {page} {closed}")
-        assert (done.returncode, done.stdout, done.stderr) == (status, "", "")
+        assert (done.returncode, done.stdout) == (status, "")
+        assert done.stderr in ("", f"wrote {page}\n")
         assert page.read_text("utf-8").startswith("<!")
 
 

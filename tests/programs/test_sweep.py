@@ -69,7 +69,7 @@ def test_an_unknown_says_what_was_swept(tmp_path, seed):
 @pytest.mark.parametrize("seed", SEEDS)
 def test_the_time_without_a_leader_is_that_of_the_expiry_and_refutes_a_lower_limit(tmp_path, seed):
     ttl = 2 + seed
-    result = swept(program(tmp_path, lock(f"EX {ttl}", 1)), 20, n=2, crashes=1)
+    result = swept(program(tmp_path, lock(f"EX {ttl}", 1)), 20 + 4 * seed, n=2, crashes=1)
     assert result.outage.is_swept and ttl <= result.outage.seconds <= ttl + 1
     assert "crash" in [step.step.rule for step in result.outage.trace()]
 

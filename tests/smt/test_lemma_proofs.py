@@ -17,6 +17,7 @@ from conclave.checking.run_engine import run_engine
 from conclave.checking.verify_certificate import check_certificate
 from conclave.comparing.mutants import Mutant, mutants_of
 from conclave.language.model import Model
+from conclave.language.parameter_text import parameters_from_keywords
 from conclave.models.lamport import Lamport
 from conclave.runs.request import Request
 from conclave.runs.verdict import Outcome, Verdict
@@ -251,7 +252,7 @@ def test_random_protocols() -> None:
 @pytest.mark.parametrize("name", some(sorted(shipped_mistakes()), 1))
 def test_no_shipped_mistake_is_proved(name: str) -> None:
     mistake = shipped_mistakes()[name]
-    assert proved(mistake(**mistake.where), (mistake.shows,)) == {}
+    assert proved(mistake(**parameters_from_keywords(mistake, mistake.where)), (mistake.shows,)) == {}
 
 
 def test_lamport_is_proved_from_its_lemmas() -> None:

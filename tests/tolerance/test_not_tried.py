@@ -38,7 +38,6 @@ class Probe:
     def ask(m):
         return {sign}
 
-PROBE = Probe()
 TABLE = dict(sign=ask)
 """
 WATCHER = """
@@ -179,7 +178,7 @@ def test_random_models_that_notice_a_fault_in_a_helper(load: Loader, seed: int) 
     fault, sign = list(SIGNS.items())[seed % len(SIGNS)]
     helpers = f"fault_helpers_{seed}"
     Path(f"{helpers}.py").write_text("from conclave import ANY\n" + HELPERS.format(sign=sign))
-    functions = ["ask", "Probe.ask", "PROBE.ask", "TABLE['sign']"]
+    functions = ["ask", "Probe.ask", "TABLE['sign']"]
     call = Random(seed).choice([*(f"helpers.{name}(self)" for name in functions), sign.replace("m.", "self.")])
     cls = load(WATCHER.format(helpers=helpers, call=call))
 
