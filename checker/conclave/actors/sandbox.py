@@ -251,7 +251,7 @@ class _Watchdog:
             # Under a debugger, a step may stand at a breakpoint for any time.
             if step and (is_idle or is_overdue) and "pydevd" not in sys.modules:
                 with FORK_LOCK.lock:
-                    if step is self.step and _abort(*step[1:], is_overdue):
+                    if step is self.step and _abort(*step[1:], is_overdue, is_idle):
                         samples = []
         self._thread = None
 
@@ -265,12 +265,13 @@ def _slowness() -> float:
     return 10 * (time.thread_time() - started)
 
 
-def _abort(thread: int, monitor: CallMonitor, is_overdue: bool) -> bool:
+def _abort(thread: int, monitor: CallMonitor, is_overdue: bool, is_idle: bool) -> bool:
     """Abort a step that is overdue, or idle with a lock held. Return whether it was aborted."""
     frame = sys._current_frames()[thread]
     snapshot = Snapshot({}, id)
-    with suppress(RuntimeError):  # a step that runs may change its data meanwhile
-        snapshot.freeze(dict(frame.f_locals))
+    if is_idle:  # a step that computes waits for no lock, and its data may take minutes to read
+        with suppress(RuntimeError):  # it may wake up and change its data meanwhile
+            snapshot.freeze(dict(frame.f_locals))
     reachable = [*(obj for _, obj in snapshot.seen.values()), *monitor.shared.objects]
     locks = {obj for obj in reachable if type(obj) is LOCK and obj.locked()}
 
