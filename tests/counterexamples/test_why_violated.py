@@ -179,15 +179,15 @@ def test_state_loss_is_not_attributed_to_the_sender() -> None:
             "randomized",
             "recovery",
             {"n": 2, "numbers": 3, "crashes": 1, "restarts": 1},
-            "The message (round=0, number=1) from node 1 to node 0 is lost in step 2, as node 0 is down since step 1; "
-            "without that, the property could still hold.",
+            "No fault is needed. Nothing keeps draw at nodes 0 and 1 from repeating, "
+            "and fairness forces no other step.",
         ),
         ("lamport-literal", "agreement", {"n": 2, "duplicates": 1}, "Step 6 (win(i=1)) makes this inevitable."),
     ],
 )
 @pytest.mark.sample(1)
 def test_no_single_event_is_to_blame(name: str, asked: str, parameters: dict[str, Any], words: str) -> None:
-    assert check(name, properties=asked, **parameters).verdict(asked).why == words
+    assert check(name, properties=asked, engine="explorer", **parameters).verdict(asked).why == words
 
 
 def test_ties() -> None:
