@@ -106,6 +106,17 @@ def test_random_models():
     assert {None, 0, 1, 2} <= set(lengths)
 
 
+def test_an_image_may_leave_the_only_state_of_the_abstract_model():
+    """The abstract model stays at 0, but has a step from 1 to 2. The audit compares that step, too."""
+
+    class Leaves(walk((1, -1, 2, -1, -1, -1), [0])):
+        @refines(walk((0, -1, 2, -1, -1, -1), [0]))
+        def stays(self):
+            return {}
+
+    assert len(check(Leaves, engine="explorer").violated["stays"].trace) == 1
+
+
 @pytest.mark.parametrize("engine", ["bmc", "induction", "simulate"])
 @pytest.mark.sample(1)
 def test_other_engines_agree(engine):

@@ -35,8 +35,9 @@ from conclave.language.data import types
 from conclave.language.model import Model, State
 from conclave.runs.horizon import HORIZONS
 from conclave.runs.step_properties import EveryStep, Refinement
+from conclave.transitions.evaluate_expr import evaluate
 from conclave.transitions.execution_log import ReachedCall
-from conclave.transitions.expr import Expr, Sort, Terms
+from conclave.transitions.expr import Expr, Sort, Terms, cells_in
 from conclave.transitions.substitution import substitute
 from conclave.transitions.system import Check, Instance, Predicate, TransitionSystem, count_initial
 
@@ -106,7 +107,7 @@ def step_predicate(
     model: Model,
     cells: Cells,
     steps: Sequence[Instance],
-    compile_model: Callable[[Model], TransitionSystem],
+    compile_model: Callable[..., TransitionSystem],
 ) -> Predicate:
     """Return the predicate that every step enabled in a state satisfies the property."""
     terms = cells.terms
@@ -156,14 +157,17 @@ class _RefinementCheck:
     """Expresses the steps of an abstract model as conditions on the cells of the model that refines it."""
 
     def __init__(
-        self, refinement: Refinement, model: Model, cells: Cells, compile_model: Callable[[Model], TransitionSystem]
+        self, refinement: Refinement, model: Model, cells: Cells, compile_model: Callable[..., TransitionSystem]
     ) -> None:
         self._refinement = refinement
         self._model = model
         self._cells = cells
         self._start, context = self._image({})
         self.checks = context.checks
-        self._abstract = list(self._abstract_steps(compile_model(refinement.abstract)))
+
+        # After a forbidden step, the image may differ even in a cell that the abstract model never changes.
+        fixed = {cell: evaluate([leaf], ())[0] for cell, leaf in enumerate(self._start) if not cells_in([leaf])}
+        self._abstract = list(self._abstract_steps(compile_model(refinement.abstract, fixed=fixed)))
 
     def _abstract_steps(self, system: TransitionSystem) -> Iterator[tuple[Expr, list[Expr]]]:
         """Yield the enabling condition of each abstract step, and the abstract cells after it."""
