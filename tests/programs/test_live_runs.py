@@ -202,21 +202,38 @@ def test_the_shorter_counterexample_of_the_search_is_shown(tmp_path):
     assert (verdict.engine, verdict.is_shortest) == ("explorer", True)
 
 
+DRAWING = """
+def main(self):
+    self.leader = self.me
+    self.draws = 0
+    while True:
+        time.sleep(1)
+        self.draws = (2 * self.draws + random.choice([0, 1])) % 16
+"""
+
+
 def test_a_long_search_stops_once_it_has_refuted_all_that_was_asked(tmp_path, monkeypatch):
     monkeypatch.setattr(checking, "_FINISHING_TURNS", 0)
     monkeypatch.setattr(checking, "_SHORTENING_TURNS", 600)
     monkeypatch.setattr(endless, "_PATIENCE_SECONDS", 600)
-    body = """
-    def main(self):
-        self.leader = self.me
-        self.draws = 0
-        while True:
-            time.sleep(1)
-            self.draws = (2 * self.draws + random.choice([0, 1])) % 16
-    """
-    result = check(program(tmp_path, body), n=5, properties="uniqueness", seconds=600)
+    result = check(program(tmp_path, DRAWING), n=5, properties="uniqueness", seconds=600)
     assert result.violated["uniqueness"].engine == "explorer"
     assert result.verdict("no model error").cause is Cause.NOT_NEEDED
+
+
+def test_a_search_for_model_errors_alone_ends_after_a_violation(tmp_path, monkeypatch):
+    monkeypatch.setattr(checking, "RUN_SECONDS", 0)
+    result = check(program(tmp_path, DRAWING), n=3)
+    assert list(result.violated) == ["uniqueness"]
+    assert result.verdict("no model error").cause is Cause.NOT_NEEDED
+
+
+@pytest.mark.parametrize("asked", [{"seconds": 600}, {"properties": ["uniqueness", "no model error"]}], ids=str)
+@pytest.mark.sample(1)
+def test_a_search_for_model_errors_goes_on_if_the_user_asks(tmp_path, monkeypatch, asked):
+    monkeypatch.setattr(checking, "RUN_SECONDS", 0)
+    result = check(program(tmp_path, DRAWING), n=2, **asked)
+    assert result.verdict("no model error").outcome is Outcome.HOLDS
 
 
 def test_the_changes_of_a_live_run_can_be_read_in_any_order(tmp_path):

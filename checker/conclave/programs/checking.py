@@ -186,11 +186,19 @@ class RunThenProve:
         if NO_MODEL_ERROR.name in found:  # the search stops by itself when it meets the error
             turns = RUN_SECONDS / FIRST_TURN_SECONDS if is_any_open else _SHORTENING_TURNS
             return self._has_search_had(_SHORTENING_TURNS) and not self._may_search_catch_up(turns)
-        if is_any_open or not chosen.states or chosen.temporal or chosen.errors:
+        if is_any_open or not chosen.states or chosen.temporal:
             return False
+        if chosen.errors:
+            return self._may_leave_errors_open() and self._has_search_had(RUN_SECONDS / FIRST_TURN_SECONDS)
         if found - self._refuted_by_search:
             return not self._may_search_catch_up(_SHORTENING_TURNS)
         return self._has_search_had(_FINISHING_TURNS)
+
+    def _may_leave_errors_open(self) -> bool:
+        """Ruling out model errors may take hours. Only a user who asks for that waits for it after a violation."""
+        request = self._request
+        is_refuted = not all(prop.is_witness for prop in request.selection.states)
+        return is_refuted and not request.properties and request.deadline.seconds is None
 
     def _on_progress(self, progress: Progress) -> None:
         """Wait for the search's turn. Show what the runs have found as soon as the search has had its chance."""
