@@ -39,6 +39,9 @@ class OldTree:
         self.root = root
         self.folder = folder
         self._modules: dict[str, ModuleType] = {}
+        # For each of the two trees, the modules whose files are known to be outside. Random runs enter the tree
+        # hundreds of times, and resolving the paths of all modules each time would take longer than the runs.
+        self._outside: dict[Path, dict[str, ModuleType]] = {root: {}, folder: {}}
 
     def old_path(self, path: Path | str) -> Path | None:
         """Map a path in the repository to the old tree. Return None for other paths and for installed libraries."""
@@ -107,12 +110,17 @@ class OldTree:
                 return self.old_path(place) is not None
             return Path(place).is_relative_to(top)
 
-        modules = {
-            name: module
-            for name, module in list(sys.modules.items())
-            if name != "__main__" and not is_checker_module(name) and not name.endswith(self._suffix)
-            if any(not is_library(place) and is_under_top(place) for place in _module_paths(module))
-        }
+        outside = self._outside[top]
+        modules = {}
+        for name, module in list(sys.modules.items()):
+            if outside.get(name) is module:
+                continue
+            if name == "__main__" or is_checker_module(name) or name.endswith(self._suffix):
+                continue
+            if any(not is_library(place) and is_under_top(place) for place in _module_paths(module)):
+                modules[name] = module
+            elif _has_fixed_path(module):
+                outside[name] = module
 
         for name, module in modules.items():
             del sys.modules[name]
@@ -176,6 +184,12 @@ def _module_paths(module: ModuleType) -> list[str]:
     with suppress(TypeError, KeyError):  # a namespace path consults its parent, which may be unloaded
         return [place for place in attributes.get("__path__", ()) if isinstance(place, str)]
     return []
+
+
+def _has_fixed_path(module: ModuleType) -> bool:
+    """A relative path depends on the working directory, and the folders of a namespace package on ``sys.path``."""
+    file = getattr(module, "__dict__", {}).get("__file__")
+    return isinstance(file, str) and os.path.isabs(file)
 
 
 def _install_modules(modules: dict[str, ModuleType]) -> None:
