@@ -8,6 +8,7 @@ from conclave.checking.loading.find_model import name_of
 from conclave.language.model import Model
 from conclave.runs.engine_names import EXPLORER
 from conclave.suites.suite import Configuration, Suite, read_suite, suite_files, suites_in
+from conclave.suites.toml_values import read_toml
 
 
 def suites_for(model: type[Model], extra: Sequence[Suite] = ()) -> list[Suite]:
@@ -22,7 +23,7 @@ def suites_for(model: type[Model], extra: Sequence[Suite] = ()) -> list[Suite]:
     if matching:
         return matching
 
-    shipped = [suite for suite in map(read_suite, suite_files()) if suite.model == name_of(model)]
+    shipped = [read_suite(path) for path in suite_files() if read_toml(path).get("model") == name_of(model)]
     named = {name for suite in shipped for config in suite.configurations for name in config.parameters}
     if named <= model.declared_parameters.keys():
         return shipped

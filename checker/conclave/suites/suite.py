@@ -34,7 +34,7 @@ from collections import Counter
 from collections.abc import Callable, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, field
-from functools import partial
+from functools import lru_cache, partial
 from pathlib import Path
 from typing import Any
 
@@ -118,12 +118,17 @@ class Configuration:
 def _line_of(path: Path, index: int, key: str) -> int:
     """Return the line of a key of a configuration, or else the first line of its table."""
     with suppress(OSError, UnicodeError, IndexError):
-        lines = path.read_text("utf-8-sig").splitlines()
-        starts = [k for k, line in enumerate(lines) if re.match(r"\s*\[\[\s*configuration\s*\]\]", line)]
+        lines, starts = _lines_and_table_starts(path.read_text("utf-8-sig"))
         table = range(starts[index], [*starts, len(lines)][index + 1])
         pattern = re.compile(rf"""\s*(\[\s*configuration\.)?["']?{re.escape(key)}["']?\s*[=.\]]""")
         return 1 + next((k for k in table if key and pattern.match(lines[k])), table.start)
     return 1
+
+
+@lru_cache(maxsize=1)  # each configuration of a suite asks
+def _lines_and_table_starts(text: str) -> tuple[Sequence[str], Sequence[int]]:
+    lines = text.splitlines()
+    return lines, [k for k, line in enumerate(lines) if re.match(r"\s*\[\[\s*configuration\s*\]\]", line)]
 
 
 def _place_of(path: Path, index: int, key: str) -> str:
