@@ -4,6 +4,7 @@ import gc
 import os
 import signal
 import sys
+from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
@@ -75,6 +76,14 @@ def _mark_repetitions(items: list[pytest.Item]) -> None:
     for (_, most), cases in sampled.items():
         for item in set(cases) - set(random_cases.spread(cases, most)):
             item.add_marker(pytest.mark.middle)
+
+
+@pytest.fixture
+def small_heap() -> Iterator[None]:
+    """Hide the objects of other tests from the collector, which would scan them in each collection."""
+    gc.freeze()
+    yield
+    gc.unfreeze()
 
 
 @pytest.fixture

@@ -81,6 +81,7 @@ def stopped(request):
     return all_unknown(request, "explorer", out_of_time(request.deadline))
 
 
+@pytest.mark.usefixtures("small_heap")
 def test_a_failed_step_keeps_no_search_alive():
     """A search reserves a terabyte of address space, so a process has room for only about a hundred."""
 

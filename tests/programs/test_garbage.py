@@ -100,6 +100,7 @@ def collected_by_python(body):
     return repr(names["case_1"]())
 
 
+@pytest.mark.usefixtures("small_heap")
 def test_the_garbage_is_that_of_python(tmp_path):
     bodies = list(map(random_body, range(cases(24))))
     expected = list(map(collected_by_python, bodies))

@@ -42,15 +42,17 @@ class Browser:
 
     def open(self, address: str) -> None:
         """Load a page and wait until its script is through."""
-        from selenium.webdriver.support.ui import WebDriverWait
-
         self.driver.get("about:blank")
         self.driver.get_log("browser")
         self.driver.get_log("performance")
         self.driver.get(address)
-        WebDriverWait(self.driver, 20).until(
-            lambda driver: driver.execute_script("return document.documentElement.dataset.ready === 'yes'")
-        )
+        self.wait().until(lambda _: self.js("return document.documentElement.dataset.ready === 'yes'"))
+
+    def wait(self) -> Any:
+        """Selenium's way to wait for a condition. By default, it would ask only twice a second."""
+        from selenium.webdriver.support.ui import WebDriverWait
+
+        return WebDriverWait(self.driver, 30, poll_frequency=0.05)
 
     def js(self, script: str, *arguments: Any) -> Any:
         """What a script returns."""

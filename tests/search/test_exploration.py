@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import gc
 import time
-from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
@@ -156,14 +155,6 @@ def test_the_cost_of_many_properties(tmp_path: Path) -> None:
     assert time.process_time() - begun < 30
     assert exploration.is_complete
     assert sum(number >= 0 for number in exploration.search.first_violation) == 750
-
-
-@pytest.fixture
-def small_heap() -> Iterator[None]:
-    """Hide the objects of other tests from the collector, which would scan them in each collection."""
-    gc.freeze()
-    yield
-    gc.unfreeze()
 
 
 @pytest.mark.middle

@@ -27,9 +27,7 @@ def address() -> Iterator[str]:
 
 
 def until(browser: Browser, holds: Callable[[], bool]) -> None:
-    from selenium.webdriver.support.ui import WebDriverWait
-
-    WebDriverWait(browser.driver, 30).until(lambda driver: holds())
+    browser.wait().until(lambda driver: holds())
 
 
 def shown(browser: Browser, position: str) -> None:

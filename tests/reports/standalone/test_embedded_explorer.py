@@ -15,13 +15,11 @@ from tests.reports.suites import as_expected, differing, erring, mistaken
 
 
 def test_a_counterexample_can_be_left_at_any_step(chromium: Browser, tmp_path: Path) -> None:
-    from selenium.webdriver.support.ui import WebDriverWait
-
     (tmp_path / "report.html").write_text(run_report(made_run(two_leaders())))
     chromium.open(f"{(tmp_path / 'report.html').as_uri()}#uniqueness:2")
     chromium.click(".exit button")
     chromium.driver.switch_to.frame(0)
-    wait = WebDriverWait(chromium.driver, 20)
+    wait = chromium.wait()
     wait.until(lambda driver: chromium.js("return document.documentElement.dataset.shown") == "2/4")
     assert chromium.js("return document.querySelector('.taken').dataset.name") == "ask(i=1)"
     chromium.js("document.querySelector('[data-name=\"ask(i=2)\"]').click()")

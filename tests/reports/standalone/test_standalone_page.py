@@ -121,13 +121,11 @@ def test_property_is_false_only_in_its_scope(chromium: Browser, tmp_path: Path) 
 
 
 def test_a_notebook_shows_the_page(chromium: Browser, tmp_path: Path) -> None:
-    from selenium.webdriver.support.ui import WebDriverWait
-
     shown = explore(Hasty, n=2)._repr_html_()
     (tmp_path / "cell.html").write_text(f"<script>document.documentElement.dataset.ready = 'yes'</script>{shown}")
     chromium.open((tmp_path / "cell.html").as_uri())
     chromium.driver.switch_to.frame(0)
-    wait = WebDriverWait(chromium.driver, 20)
+    wait = chromium.wait()
     wait.until(lambda driver: chromium.js("return document.documentElement.dataset.shown") == "0/0")
     chromium.js("document.querySelector('button.step').click()")
     wait.until(lambda driver: chromium.js("return document.documentElement.dataset.shown") == "1/1")
