@@ -92,6 +92,7 @@ def test_it(case):
 """
 
 
+@pytest.mark.sample(1)
 @pytest.mark.parametrize(
     ("options", "expected"), [("", "ad"), ("--middle -m middle", "bce"), ("-k test_it", "abcde"), ("--full", "abcdef")]
 )

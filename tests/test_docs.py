@@ -140,7 +140,10 @@ def _compact(text: str) -> str:
 
 
 # The tests of the packages check the same models and programs as these pages.
-_REPEATING = {"conformance", "faults", "mistakes", "postgres", "programs", "proofs", "quantities", "stores", "bdd"}
+_REPEATING = {
+    *("actors", "bdd", "conformance", "engines", "faults", "language", "language-part-2", "mistakes", "postgres"),
+    *("programs", "proofs", "python", "quantities", "stores", "suites"),
+}
 
 
 @pytest.mark.parametrize(

@@ -77,6 +77,7 @@ def test_random_choices_that_cannot_be_tabulated_are_refused(tmp_path, step, rem
     assert remedy in refusal(written(tmp_path, step)).remedy
 
 
+@pytest.mark.sample(2)
 @pytest.mark.parametrize(("leader", "agrees"), [("0", True), ("self.me", False), ("self.beat", False)])
 def test_agreement_is_checked_despite_heartbeats(tmp_path, leader, agrees):
     body = f"""\
@@ -129,6 +130,7 @@ def test_thousands_of_nodes_are_refused(tmp_path):
         check(written(tmp_path, "pass"), n=5000)
 
 
+@pytest.mark.sample(1)
 @pytest.mark.parametrize(("limit", "grows"), [("10**9", True), ("4", False)])
 def test_a_search_that_runs_out_of_time_names_what_grows(tmp_path, monkeypatch, limit, grows):
     def time_out(check, request, engine):

@@ -38,6 +38,7 @@ def case(seed):
             continue
 
 
+@pytest.mark.sample(1)
 @pytest.mark.parametrize(
     "seed", [*range(4, 6), *(pytest.param(k, marks=pytest.mark.full) for k in (0, 1, 2, 3, *range(6, 28)))]
 )

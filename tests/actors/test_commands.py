@@ -159,6 +159,7 @@ class Votes(Actor):
         return self.leader == self.me
 
 
+@pytest.mark.middle
 def test_a_crash_between_a_message_and_a_write():
     assert_holds(Votes, "uniqueness", "votes are stored", "somebody wins", crashes=1, restarts=1)
     assert_holds(Votes, "uniqueness", "votes are stored", stores_first=False)
@@ -222,6 +223,7 @@ def test_handlers_that_do_not_fit_are_refused():
         check(Votes, store_first=False)
 
 
+@pytest.mark.middle
 def test_validity_with_local_and_global_is_rightful():
     class Alone(Votes):
         def is_rightful(self):

@@ -160,6 +160,7 @@ COUNTERS = {
 }
 
 
+@pytest.mark.sample(2)
 @pytest.mark.parametrize("name", COUNTERS)
 def test_state_in_unusual_places_is_seen(tmp_path, name):
     top, start, step = COUNTERS[name]
@@ -186,7 +187,7 @@ def test_a_step_that_does_not_end(tmp_path, monkeypatch):
 
 
 @pytest.mark.parametrize(("step", "words"), [("self.x += 1", "self.x keeps growing"), ("self.send(0, 'hi')", "room=2")])
-@pytest.mark.sample(1)
+@pytest.mark.middle
 def test_an_infinite_state_space_is_unknown(tmp_path, step, words):
     verdict = check(written(tmp_path, step), properties="uniqueness", n=1).verdict("uniqueness")
     assert verdict.outcome.value == "unknown" and words in verdict.reason

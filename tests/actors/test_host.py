@@ -28,7 +28,7 @@ from conclave.actors.serve import serve
 from conclave.actors.snapshot import Snapshot
 from conclave.actors.wire import Codec, Malformed
 from conclave.errors import UsageError
-from tests.random_cases import some
+from tests.random_cases import cases, some
 
 RAFT = Path(__file__).parent.parent.parent / "examples" / "raft.py"
 
@@ -212,7 +212,7 @@ VALUES = st.recursive(
 )
 
 
-@settings(derandomize=True, deadline=None, max_examples=300)
+@settings(derandomize=True, deadline=None, max_examples=cases(300))
 @given(VALUES, st.integers(0, 99))
 def test_a_value_comes_back_as_the_checker_copies_it_and_truncation_is_no_crash(value, at):
     codec = Codec([Client])
@@ -240,6 +240,7 @@ def cycle():
     return items
 
 
+@pytest.mark.sample(1)
 @pytest.mark.parametrize(
     ("make", "words"),
     some(

@@ -38,6 +38,7 @@ def takeover(directory, condition, ticks):
     return path
 
 
+@pytest.mark.middle
 def test_a_duration_is_found_in_any_form(tmp_path):
     lengths = iter(Random(0).sample(range(10, 1000), 20))
     for form in ("self.now() - self.start > {}", "self.start + {} <= moment", "self.age() == {}", "moment // ({})"):

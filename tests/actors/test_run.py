@@ -98,6 +98,7 @@ def test_asyncio_is_refused():
         check(Sleeps)
 
 
+@pytest.mark.middle
 def test_messages_wait_until_run_receives_them_and_finally_does_not_run_in_a_crash(capsys):
     class Late(Actor):
         claims = ()
@@ -162,6 +163,7 @@ class Client(Actor):
         return self.leader != self.me or actors.store is None or actors.store.holder == self.me
 
 
+@pytest.mark.middle
 @pytest.mark.parametrize(
     ("given", "holds"),
     [

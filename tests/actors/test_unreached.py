@@ -142,6 +142,7 @@ class Variant(Node):
 """
 
 
+@pytest.mark.sample(1)
 @pytest.mark.parametrize("careful", [False, True])
 @pytest.mark.parametrize("faults", [{}, large({"retries": 1}), large({"crashes": 1}), {"crashes": 1, "restarts": 1}])
 def test_code_that_the_configuration_excludes_is_not_reported(tmp_path, careful, faults):
@@ -149,6 +150,7 @@ def test_code_that_the_configuration_excludes_is_not_reported(tmp_path, careful,
     assert lines_in(run.unreached) == marked(SWITCHES, *["# careful"] * careful)
 
 
+@pytest.mark.middle
 def test_nothing_is_reported_of_inherited_code_or_after_a_partial_search(tmp_path):
     assert not checked(tmp_path, SWITCHES, ":Variant", careful=True).unreached
     assert not checked(tmp_path, SWITCHES, ":Node", engine="simulate").unreached
@@ -165,6 +167,7 @@ def test_a_step_that_no_run_takes_does_not_count(tmp_path):
     assert lines_in(unreached_lines(behavior, has_faults=False)) == marked(source)
 
 
+@pytest.mark.middle
 def test_run_and_parties(tmp_path):
     source = """\
 from conclave import Actor, Party

@@ -45,7 +45,7 @@ def test_a_wrong_step_is_caught_in_a_branch_that_is_first_taken_after_100_000_st
 
 @pytest.mark.parametrize("name", ["fine", "stays fine"])
 @pytest.mark.parametrize("sabotage", some([*OF_PREDICATES], 1), ids=str)
-@pytest.mark.sample(1)
+@pytest.mark.middle
 def test_a_wrong_predicate_is_caught_in_such_a_branch(sabotage, name, monkeypatch, coverage_alone):
     sabotage.apply(monkeypatch)
     message = error_of(model_with(DEEP, predicate=sabotage.line), [name])

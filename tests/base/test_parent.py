@@ -55,6 +55,7 @@ def test_a_process_ends_that_takes_too_much_memory() -> None:
     assert subprocess.run([sys.executable, "-c", code], timeout=60).returncode == 1
 
 
+@pytest.mark.middle
 def test_the_parents_memory_does_not_count() -> None:
     code = """if True:
         import subprocess, sys
@@ -88,6 +89,7 @@ main(["verify-certificate", sys.argv[1]])
 """
 
 
+@pytest.mark.middle
 @pytest.mark.skipif(sys.platform != "linux", reason="needs /proc")
 def test_cvc5_ends_with_the_verification_of_a_certificate(tmp_path: Path) -> None:
     """cvc5 gets a query that it never finishes."""

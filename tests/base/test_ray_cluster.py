@@ -218,6 +218,7 @@ def test_a_token_that_is_missing_or_wrong(token: str | None, cluster: str, tmp_p
     assert "no Ray cluster" not in done.stderr and "disabled" not in done.stderr
 
 
+@pytest.mark.middle
 @pytest.mark.usefixtures("_on_loopback")
 @pytest.mark.parametrize(("family", "host"), [(socket.AF_INET, "127.0.0.1"), (socket.AF_INET6, "[::1]")])
 def test_an_address_is_tried_before_ray_waits_for_it(family: int, host: str, monkeypatch: pytest.MonkeyPatch) -> None:
@@ -243,6 +244,7 @@ def test_without_ray(monkeypatch: pytest.MonkeyPatch) -> None:
         pass
 
 
+@pytest.mark.middle
 def test_work_on_this_machine_never_loads_ray() -> None:
     script = (
         "import sys\n"

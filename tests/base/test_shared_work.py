@@ -16,6 +16,7 @@ def share_at_once(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(shared_work, "ALONE_SECONDS", 0)
 
 
+@pytest.mark.sample(2)
 @pytest.mark.parametrize("seed", range(cases(24)))
 def test_results_and_the_first_exception_come_in_order(seed: int) -> None:
     random = Random(seed)

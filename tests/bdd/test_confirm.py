@@ -43,6 +43,7 @@ def with_ranks(ranks) -> str:
     return refuted(arguments={"recovery": [replace(argument, ranks=tuple(ranks))]})
 
 
+@pytest.mark.middle
 def test_the_proof_is_confirmed() -> None:
     assert refuted() == ""
 
@@ -135,6 +136,7 @@ def test_cvc5_checks_the_obligations_too(tmp_path, monkeypatch) -> None:
     assert check_certificate(file)[1].reason == "cvc5 answers sat"
 
 
+@pytest.mark.middle
 def test_a_time_limit_that_suffices_for_z3_suffices_for_the_certificate(tmp_path, monkeypatch) -> None:
     def late(*_):
         raise GaveUp("out of time")

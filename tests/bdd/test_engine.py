@@ -112,6 +112,7 @@ def test_too_little_memory_is_no_verdict() -> None:
     assert verdict.outcome is Outcome.UNKNOWN and "--memory" in verdict.reason
 
 
+@pytest.mark.middle
 def test_a_small_run_does_not_import_the_library() -> None:
     code = "import sys, conclave; conclave.check('bully', n=2); print('oxidd' in sys.modules)"
     assert subprocess.check_output([sys.executable, "-c", code], text=True).strip() == "False"
@@ -154,7 +155,7 @@ def test_the_time_limit_interrupts_a_bdd_operation(monkeypatch) -> None:
     assert run.verdict("uniqueness").reason.startswith("out of time")
 
 
-@pytest.mark.sample(2)
+@pytest.mark.sample(1)
 @pytest.mark.parametrize("stage", ["Encoding", "Obligations", "Simulation", "find_escaping_step", "discharge"])
 def test_a_proof_survives_a_deadline_in_any_stage_of_its_confirmation(stage: str, monkeypatch) -> None:
     deadline, original = Deadline(1000), getattr(confirm, stage)
@@ -181,6 +182,7 @@ def test_z3_leaves_time_to_report_and_memory_for_the_diagrams(monkeypatch) -> No
     assert seconds_left > 2.5 and megabytes < 1024
 
 
+@pytest.mark.middle
 @pytest.mark.parametrize(("limit", "memory"), [(1500, None), large(2500, "64G")])
 def test_the_diagrams_fit_into_a_limited_address_space(limit: int, memory: str | None) -> None:
     code = f"""

@@ -130,6 +130,7 @@ def compare_random(seed: int) -> list[bool]:
     return compare_model(model, predicates, texts, rng, f"random model {seed}", naive)
 
 
+@pytest.mark.middle
 @pytest.mark.parametrize("first", range(0, cases(80), 20))
 def test_random_models(first: int) -> None:
     verdicts = [holds for seed in range(first, first + 20) for holds in compare_random(seed)]

@@ -108,6 +108,7 @@ def test_engines_for_one_size(kind: str, seed: int, tmp_path: Path) -> None:
     assert [wrong for engine in engines() if engine != "every-n" for wrong in trial.false_verdicts(engine)] == []
 
 
+@pytest.mark.middle
 @pytest.mark.parametrize(("kind", "seed"), trials(("within a range", 0)))
 def test_proofs_for_every_n(kind: str, seed: int, tmp_path: Path) -> None:
     if kind in ("open queue", "open bag"):
@@ -116,7 +117,7 @@ def test_proofs_for_every_n(kind: str, seed: int, tmp_path: Path) -> None:
     assert [wrong for name in ("close", "elects") for wrong in trial.false_certificates("every-n", name)] == []
 
 
-@pytest.mark.sample(1)
+@pytest.mark.middle
 @pytest.mark.parametrize(("kind", "seed"), trials(("files", 0), ("open int", 1)))
 def test_certificates(kind: str, seed: int, tmp_path: Path) -> None:
     trial = Trial(kind, seed, tmp_path)
@@ -131,6 +132,7 @@ def test_wider_bounds(kind: str, seed: int, tmp_path: Path) -> None:
     assert [*trial.lost_by_a_wider_bound(), *trial.false_beyond_the_horizon()] == []
 
 
+@pytest.mark.sample(1)
 @pytest.mark.parametrize("engine", ["induction", "bdd"])
 def test_the_provers_do_not_just_say_unknown(engine: str, tmp_path: Path) -> None:
     path = tmp_path / "proof.smt2"
@@ -139,6 +141,7 @@ def test_the_provers_do_not_just_say_unknown(engine: str, tmp_path: Path) -> Non
     assert check_certificate(path)[1].accepted
 
 
+@pytest.mark.sample(1)
 @pytest.mark.parametrize("engine", ["induction", "bdd", large("pdr"), large("every-n")])
 def test_no_certificate_outlasts_a_violation_beyond_the_horizon(engine: str, tmp_path: Path) -> None:
     trial = Trial("within a range", 0, tmp_path)

@@ -36,6 +36,7 @@ def nested(operator, depth):
     return Nested
 
 
+@pytest.mark.sample(1)
 @pytest.mark.parametrize(
     "operator", [lambda p, q: next_(q), lambda p, q: q & p, large(lambda p, q: p | q), large(implies)]
 )

@@ -96,7 +96,7 @@ def assert_no_run_is_lost(cls: type[Model]) -> None:
 WITH_LIMITED_LINKS = ("bully", "lamport", "ring")
 
 
-@pytest.mark.sample(1)
+@pytest.mark.middle
 @pytest.mark.parametrize("name", [name if name in WITH_LIMITED_LINKS else large(name) for name in shipped_models()])
 def test_shipped_models(name: str) -> None:
     assert_no_run_is_lost(find_model(name))

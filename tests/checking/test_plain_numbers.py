@@ -57,6 +57,7 @@ def test_explorer(first: int) -> None:
     assert any("HOLDS" in answer for answer in total) and any("VIOLATED" in answer for answer in total)
 
 
+@pytest.mark.middle
 @pytest.mark.parametrize("engine", ["bmc", "induction"])
 def test_other_engines(engine: str) -> None:
     for seed in range(1, 1 + cases(4)):

@@ -136,6 +136,7 @@ class Terms(Raft):
         return all(after.term[i] == self.term[i] for i in self.Node)
 
 
+@pytest.mark.middle
 def test_terms_of_raft_never_fall():
     run = check(Terms, n=2, crashes=1, properties=["never fall", "never grow"])
     assert run.verdict("never fall").outcome is Outcome.HOLDS
@@ -224,6 +225,7 @@ class Summed(Mail):
         return {"total": 10 * len(self.got)}
 
 
+@pytest.mark.middle
 def test_networks_queues_and_open_sizes():
     assert check(Ordered, n=2).holds
     assert check(Summed, n=2).holds

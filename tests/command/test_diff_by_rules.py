@@ -59,6 +59,7 @@ def diff(tmp_path: Path, monkeypatch: pytest.MonkeyPatch, capsys: pytest.Capture
     return compare
 
 
+@pytest.mark.sample(1)
 @pytest.mark.parametrize(
     ("before", "after", "how"),
     [
@@ -74,6 +75,7 @@ def test_a_proof_says_how_it_is_known(diff: Diff, before: str, after: str, how: 
     assert status == EXIT_OK and how in out
 
 
+@pytest.mark.sample(1)
 @pytest.mark.parametrize(
     ("before", "after", "shown"),
     [
@@ -102,6 +104,7 @@ def test_a_lemma_counts_only_if_it_is_true(diff: Diff, limit: int, expected: int
     assert diff(MODEL, MODEL.replace("self.x < 40", f"self.x < 40 or self.x > {limit}") + lemma)[0] == expected
 
 
+@pytest.mark.middle
 @pytest.mark.parametrize(("guard", "expected"), [middle("self.x <= 39", EXIT_OK), ("self.x < 46", EXIT_FAILED)])
 def test_an_open_size_hides_no_difference(diff: Diff, guard: str, expected: int) -> None:
     old = MODEL.replace("Range(50)", "int")
@@ -139,6 +142,7 @@ def test_other_model_errors_in_the_same_step(diff: Diff, errors: tuple[str, str]
     assert diff(*(MODEL.replace("self.x += 1", f"self.x += 1; {error}") for error in errors))[0] == EXIT_FAILED
 
 
+@pytest.mark.middle
 def test_two_settings_fit_on_a_screen(capsys: pytest.CaptureFixture[str]) -> None:
     assert main(["diff", "lamport", "n=2", "wrong_suspicions=1", "--old", "wrong_suspicions=0"]) == EXIT_FAILED
     lines = capsys.readouterr().out.splitlines()

@@ -154,6 +154,7 @@ def test_a_suite_in_another_folder_gives_the_configurations(capsys: pytest.Captu
         assert "one more\n    small: holds → violated" in capsys.readouterr().out
 
 
+@pytest.mark.middle
 def test_actors_whose_models_are_made_for_them(capsys: pytest.CaptureFixture[str]) -> None:
     actor = "from conclave import Actor\nfrom limits import LIMIT\nclass Idle(Actor):\n    def on_start(self): pass\n"
     commit({"m.py": actor, "limits.py": LIMIT})

@@ -112,6 +112,7 @@ def test_logs_are_followed(
     assert "c.log:2" in told.out
 
 
+@pytest.mark.middle
 def test_a_log_that_comes_later_than_others_is_waited_for(
     tmp_path: Path, capsys: pytest.CaptureFixture[str], monkeypatch: pytest.MonkeyPatch
 ) -> None:

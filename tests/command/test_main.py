@@ -280,6 +280,7 @@ def test_a_second_interrupt_during_exit_changes_nothing() -> None:
     assert (done.returncode, done.stderr) == (1, "conclave: interrupted\n")
 
 
+@pytest.mark.middle
 @pytest.mark.skipif(not sys.platform.startswith("linux"), reason="needs processes that are forked")
 def test_an_interrupt_that_meets_a_process_at_its_start_is_left_to_the_parent(tmp_path: Path) -> None:
     suite = tmp_path / "mine.toml"
@@ -298,6 +299,7 @@ def test_an_interrupt_that_meets_a_process_at_its_start_is_left_to_the_parent(tm
     assert "all as expected" in done.stdout
 
 
+@pytest.mark.middle
 def test_a_reader_that_goes_away_is_no_error() -> None:
     process = conclave("run", f"{COIN}:Greedy", "n=3")
     assert process.stdout is not None and process.stderr is not None

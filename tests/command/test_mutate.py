@@ -68,6 +68,7 @@ def test_surviving_mutants(file: Path, capsys: pytest.CaptureFixture[str]) -> No
     assert "not counted: equivalent to the original: 5" in out
 
 
+@pytest.mark.middle
 def test_all_is_noticed(file: Path, capsys: pytest.CaptureFixture[str]) -> None:
     suite = file.with_name("ends.toml")
     suite.write_text(f"{SUITE}terminal = 1\n")

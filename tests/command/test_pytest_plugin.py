@@ -74,6 +74,7 @@ def test_a_broken_suite_is_an_error_with_its_place(project: pytest.Pytester) -> 
     project.runpytest("broken.toml").stdout.fnmatch_lines(["*broken.toml: *line 1*"])
 
 
+@pytest.mark.middle
 def test_a_failure_shows_the_run_and_other_processes_find_the_same(project: pytest.Pytester) -> None:
     result = project.runpytest_subprocess("greedy.toml", "-n", "2", "-rfs", "--junitxml=found.xml")
     result.assert_outcomes(passed=1, failed=2, skipped=1)

@@ -41,6 +41,7 @@ def test_a_reader_that_goes_away_changes_neither_reports_nor_the_status(
     assert "</html>" in page.read_text()
 
 
+@pytest.mark.middle
 def test_a_suite_is_checked_to_its_end_without_a_reader(tmp_path: Path) -> None:
     page = tmp_path / "page.html"
     done = shell(f"conclave check {suite(tmp_path)} --report {page} | true; exit ${{PIPESTATUS[0]}}")
@@ -48,6 +49,7 @@ def test_a_suite_is_checked_to_its_end_without_a_reader(tmp_path: Path) -> None:
     assert "</html>" in page.read_text()
 
 
+@pytest.mark.middle
 @pytest.mark.parametrize("closed", [large(">&-"), large(">&- 2>&-"), "<&- >&- 2>&-"])
 def test_closed_streams(tmp_path: Path, closed: str) -> None:
     page = tmp_path / "page.html"
@@ -65,6 +67,7 @@ def test_a_limited_encoding_gets_ascii(encoding: str) -> None:
     assert "x uniqueness" in done.stdout and "leads[0]: False -> True" in done.stdout
 
 
+@pytest.mark.middle
 def test_ascii_keeps_the_columns_of_a_diagram() -> None:
     words = "conclave run bully n=3 crashes=1 restarts=1 --property uniqueness --diagram"
     plain, signs = (shell(words, PYTHONIOENCODING=name).stdout.splitlines() for name in ("ascii", "utf-8"))

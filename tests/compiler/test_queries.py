@@ -72,7 +72,7 @@ def both(model: Model, monkeypatch: pytest.MonkeyPatch) -> tuple[list[Any], list
     ],
     ids=lambda model: type(model).__name__,
 )
-@pytest.mark.sample(2)
+@pytest.mark.middle
 def test_shipped_models(model: Model, monkeypatch: pytest.MonkeyPatch) -> None:
     at_once, one_by_one = both(model, monkeypatch)
     assert at_once == one_by_one

@@ -47,6 +47,7 @@ def test_a_rule_with_a_million_choices(tmp_path: Path) -> None:
         check(str(tmp_path / "wide.py"))
 
 
+@pytest.mark.middle
 @pytest.mark.parametrize(
     "first",
     [module._ESTIMATES[0]._replace(start=15_000), large(module._Estimate(15_000, 20_000, 0.0))],

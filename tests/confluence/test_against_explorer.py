@@ -134,6 +134,7 @@ def test_shipped_mistakes_are_found(name: str) -> None:
     assert mistake.shows in run_engine(Request(model, "model", [mistake.shows], MEMORY), "por").violated
 
 
+@pytest.mark.middle
 @pytest.mark.filterwarnings("ignore:no node leads", "ignore:the model has only one state")
 @pytest.mark.parametrize("seed", [1, *map(large, range(2, 12))])
 def test_the_explorer_answers_for_actors_if_the_proof_is_costly(seed: int, monkeypatch: pytest.MonkeyPatch) -> None:

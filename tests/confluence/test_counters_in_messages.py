@@ -145,6 +145,7 @@ class VotesTwice(SmallRaft):
         return self.voted_for[i] != i
 
 
+@pytest.mark.middle
 def test_raft_with_terms_in_a_union_is_reduced() -> None:
     reduced = check(SmallRaft, engine="por")
     assert reduced.holds

@@ -367,6 +367,7 @@ def test_a_counterexample_is_shortened_but_not_called_shortest() -> None:
     assert not verdict.is_shortest and "shortest" not in verdict.reason
 
 
+@pytest.mark.middle
 @pytest.mark.parametrize(
     ("name", "parameters", "sampled"),
     [("franklin", {"n": 5}, 4_920), large("ring", {"n": 3, "crashes": 1}, 61_390)],

@@ -76,7 +76,7 @@ def test_blocking_steps_are_relevant() -> None:
     assert words == "In step 3, heard[1] becomes 1, after the message 1 from node 0."
 
 
-@pytest.mark.sample(1)
+@pytest.mark.middle
 @pytest.mark.parametrize(
     ("name", "words"),
     [
@@ -105,6 +105,7 @@ def test_harmless_state_loss_is_no_cause() -> None:
     assert "again since" not in found.why and "is duplicated" in found.why
 
 
+@pytest.mark.middle
 def test_unnoticed_leader_crash() -> None:
     found = check("chang-roberts", n=3, crashes=1, announcement=True).verdict("no dead leader")
     assert found.why == "Node 1 is down since step 5, and no node notices."

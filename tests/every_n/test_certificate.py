@@ -52,6 +52,7 @@ def test_it_is_accepted(proof: Path) -> None:
     assert origin.parameters == ()
 
 
+@pytest.mark.middle
 @pytest.mark.parametrize("of", [Chosen, large(ItaiRodeh), large(Redlock)])
 def test_lemmas_are_written_as_they_are_read(of: type[Model]) -> None:
     """Z3 reads some formulas in a simpler form than they were made in; on a ring, they need a remainder.
@@ -81,6 +82,7 @@ def test_cvc5_cross_checks_the_certificate(proof: Path) -> None:
     assert check_certificate(proof)[1].reason.endswith("proved by Z3 and cvc5; about runs without a model error")
 
 
+@pytest.mark.sample(1)
 @pytest.mark.parametrize(
     ("old", "new"),
     some(

@@ -86,7 +86,7 @@ def test_the_feature_is_what_the_lemma_lacks(seed: int) -> None:
     assert [text for _, text in example.lines] == executed
 
 
-@pytest.mark.sample(2)
+@pytest.mark.middle
 @pytest.mark.parametrize("name", [draft.name for draft in DRAFTS])
 def test_no_random_run_of_a_draft_has_the_feature(name: str) -> None:
     model = getattr(importlib.import_module(f"benchmarks.elections.{name}"), name.title().replace("_", ""))()

@@ -8,6 +8,7 @@ from conclave.every_n.translation.transitions import translate_rules
 from conclave.runs.limits import WITHOUT_MODEL_ERRORS
 
 
+@pytest.mark.sample(1)
 @pytest.mark.parametrize("fault", ["crashes", "losses", "partitions"])
 def test_a_fault_adds_no_horizon(fault):
     model = Tally(fixed=True, **{fault: 1})

@@ -72,11 +72,12 @@ def test_two_majorities_have_a_node_in_common() -> None:
         (small.OneVote, {"enough": 3}),
     ],
 )
-@pytest.mark.sample(1)
+@pytest.mark.middle
 def test_a_property_that_fails_for_some_n_is_not_proved(of: type[Model], parameters: dict[str, Any]) -> None:
     assert not proved(of(**parameters))
 
 
+@pytest.mark.sample(2)
 @pytest.mark.parametrize("of", false_claims.ALL)
 def test_false_properties_are_not_proved(of: type[Model]) -> None:
     with suppress(ModelMistake):  # some cannot be translated
@@ -152,6 +153,7 @@ class Half(Zookeeper):
         return 2 * servers >= self.n
 
 
+@pytest.mark.sample(1)
 @pytest.mark.parametrize(
     "wrong", [Deaf, Impatient, *map(large, (Mute, Greedy, Vain, Meek, mutants_randomized.PrefersItself, Half))]
 )
@@ -195,6 +197,7 @@ def test_leaders_of_raft_have_all_that_is_committed() -> None:
     assert isinstance(proof, dict)
 
 
+@pytest.mark.middle
 def test_guessing_ends_at_its_limit_with_a_state_to_rule_out(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr("conclave.every_n.invariants.proof.MAX_CTIS", 1)
     prover = InvariantProver(ChangRoberts())
@@ -216,6 +219,7 @@ def test_a_lemma_that_is_false_proves_nothing() -> None:
     assert (found.step.name, found.lemma.description) == ("succeed", "Only the first node ever had a rank.")
 
 
+@pytest.mark.middle
 def test_a_lemma_of_one_property_may_be_rejected_for_the_next() -> None:
     prover = InvariantProver(small.OneVote())
     prover._prove_from_types(prover._plain.goal(uniqueness))
@@ -254,6 +258,7 @@ def test_dependent_loop_iterations_are_refused() -> None:
         proved(small.Chain())
 
 
+@pytest.mark.middle
 def test_the_write_of_the_last_iteration_remains() -> None:
     rules = translate_rules(small.LastOneWins())
     SampledValidation(small.LastOneWins(), rules).check_rules()

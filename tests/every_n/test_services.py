@@ -60,6 +60,7 @@ def test_redlock_is_proved_with_five_stores() -> None:
     assert isinstance(InvariantProver(model).prove(uniqueness), dict)
 
 
+@pytest.mark.sample(1)
 @pytest.mark.parametrize(
     ("of", "parameters", "claim"),
     [
@@ -88,6 +89,7 @@ def test_false_properties_are_not_proved(
     assert isinstance(InvariantProver(of(**parameters)).prove(claim), ProofGap)
 
 
+@pytest.mark.middle
 def test_a_state_that_lemmas_have_to_exclude_names_parties() -> None:
     prover = InvariantProver(ClockJumps())
     gap = prover.prove(uniqueness)

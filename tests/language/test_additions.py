@@ -78,6 +78,7 @@ def test_a_gained_name_of_the_environment_is_free(base, name):
         assert found[1] == scope.replace(name, NEUTRAL), role
 
 
+@pytest.mark.middle
 @pytest.mark.parametrize("is_thorough", [False, pytest.param(True, marks=pytest.mark.full)])
 def test_a_gained_name_of_a_shipped_model_is_free(is_thorough):
     for base, name in OF_SHIPPED:

@@ -191,6 +191,7 @@ def test_states_are_those_of_links_with_copies(given: dict[str, Any]) -> None:
     assert seen(Said(**given)) == seen(Counted(**given))
 
 
+@pytest.mark.middle
 @settings(max_examples=cases(5))
 @given(tables())
 def test_runs_are_those_of_links_with_copies(given: dict[str, Any]) -> None:
@@ -200,6 +201,7 @@ def test_runs_are_those_of_links_with_copies(given: dict[str, Any]) -> None:
     }
 
 
+@pytest.mark.middle
 def test_raft_keeps_sent_messages() -> None:
     """As many states as where the model keeps sets by itself, and as many steps."""
     found, expected = (check(kind, n=3, properties="uniqueness") for kind in (Raft, RaftBySets))

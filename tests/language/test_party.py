@@ -183,6 +183,7 @@ def test_random_models_with_a_party() -> None:
     assert total["faults"] > 0
 
 
+@pytest.mark.middle
 def test_a_whole_search() -> None:
     model = Lock(n=2, crashes=1, store_crashes=2)
     expected = breadth_first.search(Interpreter(model), (), 100_000)

@@ -10,6 +10,8 @@ from pathlib import Path
 from types import FrameType
 from typing import Any
 
+import pytest
+
 from conclave.compiler.compile import compile_model
 from conclave.language.properties import invariants_of
 from conclave.runs.interpreter import Interpreter
@@ -34,6 +36,7 @@ def test_a_strict_type_checker_accepts_a_model_and_finds_mistakes() -> None:
     assert found.returncode == 1
 
 
+@pytest.mark.middle
 def test_the_model_compiles_and_means_the_same() -> None:
     for given in ({}, {"n": 2, "crashes": 1, "restarts": 1, "losses": 1}):
         model = Gossip(**given)

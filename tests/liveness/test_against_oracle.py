@@ -55,6 +55,7 @@ def test_ltl(kind: str, chunk: int) -> None:
     assert 0.15 < sum(verdicts) / len(verdicts) < 0.85, "the random cases no longer tell right from wrong"
 
 
+@pytest.mark.middle
 def test_loops_of_large_components(monkeypatch: pytest.MonkeyPatch) -> None:
     # in large components loops are found step by step, not by exhaustive search
     monkeypatch.setattr(fair_loops, "MAX_EXACT_VERTICES", 0)

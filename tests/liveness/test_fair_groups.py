@@ -120,7 +120,7 @@ def by_spin(table, directory):
     return [re.search(r"errors: (\d+)", text)[1] == "0" for text in printed]
 
 
-@pytest.mark.sample(1)
+@pytest.mark.middle
 @pytest.mark.skipif(not (shutil.which("spin") and shutil.which("gcc")), reason="SPIN is not installed")
 @pytest.mark.parametrize("seed", [*SEEDS, *(pytest.param(seed, marks=pytest.mark.full) for seed in range(100, 120))])
 def test_weak_fairness_per_node_is_that_of_spin(seed, tmp_path):
@@ -148,6 +148,7 @@ def test_a_group_is_equivalent_to_its_ltl_premise(kind, per):
         assert holding(system(table, kind + per)) == holding(system(table, kind, groups))
 
 
+@pytest.mark.middle
 @pytest.mark.parametrize("fair", ["weak per node", pytest.param("strong per rule", marks=pytest.mark.full)])
 def test_bounded_search_finds_the_same_lassos(fair):
     model = system(random_table(SEEDS[0]), fair)

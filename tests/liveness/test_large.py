@@ -42,6 +42,7 @@ def test_a_large_graph_is_decided(layered, claim) -> None:
     assert check(graph, claim, atoms, fairness=FAIR).holds
 
 
+@pytest.mark.middle
 def test_bounds_of_a_large_graph(layered) -> None:
     graph, atoms = layered
     found = cost_bounds(graph, atoms["end"], edge_weights=np.ones(TRANSITIONS, np.uint8), fairness=FAIR)

@@ -116,6 +116,7 @@ def test_never_two_leaders_and_never_a_smaller_one(faults: dict[str, int], order
     assert not refuted(model, "uniqueness", "validity")
 
 
+@pytest.mark.middle
 def test_reordering_and_duplication_are_harmless() -> None:
     assert not refuted(ChangRoberts(n=4, order=ANY, announcement=True))
     assert not refuted(ChangRoberts(n=3, order=ANY, announcement=True, duplicates=2))

@@ -2,11 +2,14 @@
 
 from __future__ import annotations
 
+import pytest
+
 from conclave import ANY
 from conclave.models.franklin import Franklin
 from tests.models.verdicts import length_of_refutation, refuted
 
 
+@pytest.mark.middle
 def test_reordering_and_duplication_are_harmless() -> None:
     assert not refuted(Franklin(n=4, identities=(1, 3, 2, 4), order=ANY))
     assert not refuted(Franklin(n=3, order=ANY, duplicates=1))

@@ -104,7 +104,7 @@ def test_a_total_order_leaves_one_leader_and_followers(given: dict[str, int]) ->
         large({"n": 2, "crashes": 1, "restarts": 1, "order": ANY, "duplicates": 1}),
     ],
 )
-@pytest.mark.sample(2)
+@pytest.mark.sample(1)
 def test_with_perfect_time_outs_everything_holds(given: dict[str, Any]) -> None:
     run = run_of(Lamport(**given))
     assert run.holds
@@ -112,6 +112,7 @@ def test_with_perfect_time_outs_everything_holds(given: dict[str, Any]) -> None:
         assert not run.verdict("uniqueness").horizon
 
 
+@pytest.mark.middle
 def test_clocks_that_count_on_never_make_two_leaders() -> None:
     run = run_of(Lamport(n=2, crashes=UNLIMITED, restarts=UNLIMITED), "uniqueness", "validity")
     assert run.holds

@@ -21,6 +21,7 @@ def test_a_margin_as_long_as_the_lease_lets_nobody_lead() -> None:
     assert {"termination", "succession"} <= refuted(Lease(n=2, duration=2, margin=2))
 
 
+@pytest.mark.middle
 def test_fencing_protects_against_pauses_and_clock_drift() -> None:
     assert refuted(Lease(n=2, fencing=False, crashes=1, restarts=1, losses=UNLIMITED), "no late write") == set()
     assert length_of_refutation(Lease(n=2, fencing=False, pauses=1), "no late write") == 14

@@ -37,6 +37,7 @@ def test_duelling_proposers_choose_one_value_or_none() -> None:
     assert refuted(Paxos(n=2, losses=1)) == {"decision"}
 
 
+@pytest.mark.middle
 def test_two_may_lead_which_is_not_claimed() -> None:
     """Node 1 promises to node 0, and then begins a ballot of its own, for which node 2 promises: 6 steps."""
     assert "uniqueness" not in refuted(Paxos(n=3))

@@ -31,6 +31,7 @@ def test_as_many_states_as_tlc_counts(given: dict[str, Any], states: int) -> Non
     assert figures.states == states
 
 
+@pytest.mark.middle
 def test_messages_without_faults() -> None:
     """Each of the others gets a request, votes, and hears of the leader.
 
@@ -44,6 +45,7 @@ def test_it_is_safe_whenever_nodes_time_out() -> None:
     assert refuted(Raft(n=2, early_timeouts=UNLIMITED, crashes=1, restarts=1)) == set()
 
 
+@pytest.mark.middle
 def test_a_leader_at_first_has_what_is_committed() -> None:
     assert refuted(Raft(n=3, logs=2, has_leader=True, crashes=1)) == set()
 

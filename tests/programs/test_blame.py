@@ -27,6 +27,7 @@ def cases_of(directory, bodies):
     return Cases(directory, "import os, sys, threading, time\n" + functions(bodies))
 
 
+@pytest.mark.middle
 def test_a_thread_may_find_a_lock_held_only_after_a_preemption(tmp_path):
     probes = [(kind, "not lock.acquire(False) or bool(lock.release())") for kind in ("Lock", "RLock", "Condition")]
     bodies = [

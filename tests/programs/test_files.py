@@ -64,12 +64,14 @@ LOGS = [
 ]
 
 
+@pytest.mark.sample(1)
 @pytest.mark.parametrize("main", [LOGS[0], LOGS[1], *map(large, LOGS[2:])])
 def test_a_log_that_nobody_reads_has_few_states(tmp_path, main):
     run = search(tmp_path, main, "shared = '/var/lock'" * ("/var" in main), n=1)
     assert run.holds and run.figures.states < 40
 
 
+@pytest.mark.sample(1)
 @pytest.mark.parametrize("members", ["", "shared = '.'"])
 def test_a_log_that_is_read_is_whole(tmp_path, members):
     readers = "open('0').read(), os.path.getsize('1'), open('2', 'a').tell(), open('3', 'rb').seek(0, 2)"
@@ -79,6 +81,7 @@ def test_a_log_that_is_read_is_whole(tmp_path, members):
     assert result_of(tmp_path, main, members) == [("ababab", 6, 6, 6, "aba")]
 
 
+@pytest.mark.middle
 @pytest.mark.parametrize(
     "invariant",
     ["(self): return self.disk.get('log') != b'xxx'", large("(actors): return b'xxx' not in actors.disks[0].values()")],
@@ -124,6 +127,7 @@ PROTOCOLS = {
 }
 
 
+@pytest.mark.sample(1)
 @pytest.mark.parametrize("name", [*list(PROTOCOLS)[:2], *map(large, list(PROTOCOLS)[2:])])
 def test_ways_to_lock(tmp_path, name):
     main, holds = PROTOCOLS[name]
@@ -213,6 +217,7 @@ def test_a_local_that_the_code_never_reads_again_tells_states_apart(tmp_path):
     assert search(tmp_path, main, members, n=1).holds
 
 
+@pytest.mark.middle
 def test_locals_of_a_task(tmp_path):
     main = """
         import asyncio

@@ -105,7 +105,7 @@ def test_a_module_in_c_has_all_its_public_names(jobs):
 _LARGE = ("aiohttp.web", "boto3", "fastapi", "httpx", "kubernetes", "pymongo", "sqlalchemy.orm", "uvicorn")
 
 
-@pytest.mark.parametrize("name", ["flask", "kazoo.client", "pymysql", "requests", "six.moves", *map(large, _LARGE)])
+@pytest.mark.parametrize("name", ["six.moves", "flask", "kazoo.client", "pymysql", "requests", *map(large, _LARGE)])
 @pytest.mark.sample(1)
 def test_packages_are_imported_once_for_all_processes(jobs, name):
     top = name.partition(".")[0]
@@ -121,6 +121,7 @@ def test_bully_with_flask_has_two_leaders_in_a_partition():
     assert check(EXAMPLES / "check_bully_flask.py", properties="uniqueness", n=3, partitions=1).violated
 
 
+@pytest.mark.middle
 def test_requests_needs_no_exact_time_until_it_has_cookies(jobs, tmp_path):
     source = """
         import email, requests, types
@@ -236,6 +237,7 @@ LIBRARIES = {
 }
 
 
+@pytest.mark.middle
 def test_idioms_of_importing_work_as_in_python(jobs, tmp_path):
     (tmp_path / "site-packages").mkdir()
     for name, source in LIBRARIES.items():

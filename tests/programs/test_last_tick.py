@@ -115,6 +115,7 @@ def test_a_last_tick_that_is_too_early_leaves_the_verdict_unknown(tmp_path, seco
     assert check(path, n=2, bounded=True, **given).holds
 
 
+@pytest.mark.middle
 @pytest.mark.parametrize(("engine", "given"), [("explorer", {"last_tick": 5}), large("auto", {})])
 def test_the_long_plain_run_finds_a_duration_that_no_operator_shows(tmp_path, engine, given):
     path = takeover(tmp_path, "int(time.time()) - start == 200")

@@ -108,6 +108,7 @@ def live_runs(model, seed, count):
             model = rebind(model)
 
 
+@pytest.mark.sample(1)
 @pytest.mark.parametrize("seed", [pytest.param(1, marks=pytest.mark.quick), 2, *map(large, range(3, 30))])
 def test_each_live_run_is_a_run_of_the_search(tmp_path, seed):
     body, faults = heartbeats(seed)
@@ -159,6 +160,7 @@ def test_a_state_that_cannot_be_read_is_unknown_with_its_variable_and_line(tmp_p
     assert verdict.outcome is Outcome.UNKNOWN and f"node.py:{line}:1: held holds" in verdict.reason, verdict.reason
 
 
+@pytest.mark.middle
 @pytest.mark.parametrize("faults", [{}, large({"pauses": 1})], ids=str)
 def test_a_violation_beyond_the_reach_of_the_search_is_found(tmp_path, faults):
     path = program(tmp_path, COUNTING.format(held=None, rounds=600, leader="self.me"))
@@ -196,6 +198,7 @@ def test_a_pause_between_the_check_of_a_lease_and_its_renewal_is_found(tmp_path,
     )
 
 
+@pytest.mark.middle
 def test_the_shorter_counterexample_of_the_search_is_shown(tmp_path):
     path = program(tmp_path, COUNTING.format(held=None, rounds=2, leader="self.me"))
     verdict = check(path, n=2).violated["uniqueness"]

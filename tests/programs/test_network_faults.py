@@ -35,6 +35,7 @@ def test_what_a_client_of_a_party_may_see(fault, possible):
     assert {name for name in EVENTS if run.verdict(name).outcome is Outcome.HOLDS} == possible
 
 
+@pytest.mark.middle
 @pytest.mark.parametrize(
     "faults",
     [
@@ -80,6 +81,7 @@ def test_a_process_that_starts_late_misses_a_datagram():
     assert "at most 1 late start" in describe_faults(run.model)
 
 
+@pytest.mark.middle
 def test_a_party_is_up_first_unless_it_starts_late():
     assert check(f"{FAULTS}:Visitor", engine="explorer").holds
     run = check(f"{FAULTS}:Visitor", engine="simulate", late_starts=1)

@@ -87,6 +87,7 @@ def outcomes_in_model(statements, world):
     return set(explore((0, 0)))
 
 
+@pytest.mark.sample(1)
 @pytest.mark.parametrize("name", RACES)
 def test_each_outcome_of_a_real_race_is_one_of_the_model(real, name):
     statements, rare = RACES[name]
@@ -144,6 +145,7 @@ def test_a_restarted_server_may_be_starting_but_not_forever():
     assert set(under_all_choices(model, attempts)) == {(0, 0, 0), (1, 0, 0), (1, 1, 0)}
 
 
+@pytest.mark.middle
 def test_a_crash_may_skip_serial_numbers_as_in_postgresql(real):
     schema = "CREATE TABLE skips (id serial)"
     insert = "INSERT INTO skips DEFAULT VALUES RETURNING id"

@@ -263,6 +263,7 @@ def test_a_crash_keeps_what_postgresql_keeps(real, seed):
     replay(script, real)
 
 
+@pytest.mark.sample(2)
 @pytest.mark.parametrize("name", ["lock_timeout", "statement_timeout"])
 @pytest.mark.parametrize("setting", ["SET {}", "BEGIN; SET LOCAL {}", "BEGIN; SET {}; COMMIT"])
 def test_a_timeout_ends_a_wait(real, name, setting):
@@ -422,6 +423,7 @@ def test_a_missing_package_is_named(monkeypatch):
         Model()
 
 
+@pytest.mark.middle
 @pytest.mark.parametrize(
     ("path", "wrong"),
     [

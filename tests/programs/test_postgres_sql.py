@@ -80,6 +80,7 @@ def without_regard_to_types(random):
     return re.sub("[#~]", lambda part: random.choice(WORDS[part[0]].split()), sql)
 
 
+@pytest.mark.middle
 def test_any_statement_is_answered_as_by_postgresql_or_refused(client):
     reset(client)
     differences = []

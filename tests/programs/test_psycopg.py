@@ -122,6 +122,7 @@ def beside_libpq(function):
     return expected
 
 
+@pytest.mark.sample(1)
 @pytest.mark.parametrize("seed", range(cases(30)))
 def test_a_session_is_the_same_with_either_layer_and_either_server(real, seed):
     def on_real_server():

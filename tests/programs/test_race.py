@@ -40,6 +40,7 @@ def test_an_exception_hides_no_violation(tmp_path, monkeypatch, seed, engine, co
     assert result.verdict("no model error").outcome is Outcome.MODEL_ERROR
 
 
+@pytest.mark.middle
 def test_a_witness_does_not_contradict_an_exception(tmp_path):
     body = failing_or_leading(0) + "\n    @reachable\n    def leads(self):\n        return self.leader is not None\n"
     assert check(program(tmp_path, body), n=2).verdict("leads").has_witness

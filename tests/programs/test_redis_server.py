@@ -240,7 +240,7 @@ def test_a_missing_package_is_named(monkeypatch):
         Driven()
 
 
-@pytest.mark.sample(1)
+@pytest.mark.middle
 @pytest.mark.parametrize(
     "style", ["Watching", *(pytest.param(s, marks=pytest.mark.full) for s in ("Renewing", "Fencing", "Awaiting"))]
 )

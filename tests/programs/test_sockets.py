@@ -144,6 +144,7 @@ def run_for_real(calls, n, stack):
     return list(zip(calls, results, strict=True))
 
 
+@pytest.mark.sample(1)
 @pytest.mark.parametrize("n", [1, 2])
 @pytest.mark.parametrize("seed", [0, *map(large, range(1, 20))])
 def test_sockets_answer_as_on_linux(tmp_path, n, seed):

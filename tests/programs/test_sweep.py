@@ -66,6 +66,7 @@ def test_an_unknown_says_what_was_swept(tmp_path, seed):
     assert f"a pause at each of {len(waits) + 1} places, for just over 1, 4 and 16 s" in reason  # one is the start
 
 
+@pytest.mark.middle
 @pytest.mark.parametrize("seed", SEEDS)
 def test_the_time_without_a_leader_is_that_of_the_expiry_and_refutes_a_lower_limit(tmp_path, seed):
     ttl = 2 + seed
@@ -80,6 +81,7 @@ def test_the_time_without_a_leader_is_that_of_the_expiry_and_refutes_a_lower_lim
     assert not swept(path, 15, n=2, crashes=1).violated
 
 
+@pytest.mark.middle
 @pytest.mark.parametrize("seed", SEEDS)
 def test_a_run_that_refutes_a_limit_has_a_longer_time_without_a_leader(tmp_path, seed):
     path = program(tmp_path, lock(f"EX {3 + seed % 3}", 1, "leader_within = 2"))
@@ -100,6 +102,7 @@ def test_no_note_contradicts_a_limit_that_the_search_has_refuted(tmp_path, monke
     assert result.violated and result.outage is None
 
 
+@pytest.mark.middle
 @pytest.mark.parametrize("seed", SEEDS)
 def test_a_pause_soon_outlasts_the_lease_although_the_successor_polls(tmp_path, seed):
     assert swept(program(tmp_path, lock(f"EX {20 + seed}", 0.1)), 5, n=2, pauses=1, properties="uniqueness").violated
@@ -179,6 +182,7 @@ def test_a_program_finds_the_installed_entry_points(tmp_path):
     assert expected and swept(program(tmp_path, body), 1, n=2).violated
 
 
+@pytest.mark.sample(1)
 @pytest.mark.parametrize("fault", ["partitions", "losses", *map(middle, ("broken_links", "cut_links"))])
 def test_the_warm_up_of_a_search_meets_what_only_a_fault_of_a_link_leads_to(tmp_path, fault):
     body = """
@@ -210,6 +214,7 @@ def test_a_lease_that_ends_between_two_events_counts_from_its_end(tmp_path):
     assert swept(program(tmp_path, body), 2, n=1).outage.seconds == 7
 
 
+@pytest.mark.middle
 def test_a_run_without_a_successor_goes_with_the_unknown(tmp_path):
     verdict = swept(program(tmp_path, lock("", 1)), 6, n=2, crashes=1).verdict("recovery")
     assert verdict.outcome is Outcome.UNKNOWN and "still has no leader" in verdict.reason

@@ -26,6 +26,7 @@ def place_of(comment):
     return f"timelines.py:{next(k for k, line in enumerate(lines, 1) if line.endswith(comment))}"
 
 
+@pytest.mark.middle
 def test_a_lost_heartbeat_explains_the_node_that_takes_over():
     verdict = verdict_of("Heartbeat", n=2, losses=1, period=Random(1).randrange(2, 9))
     text = str(verdict.trace)

@@ -52,6 +52,7 @@ def test_a_subclass_of_kubernetes_keeps_its_own_deadline() -> None:
     assert main(["run", str(HERE / "2360ba6" / "durations.py"), "--property", "uniqueness"]) == EXIT_OK
 
 
+@pytest.mark.sample(1)
 @pytest.mark.parametrize("release", RELEASES)
 def test_what_a_release_recorded_is_still_recorded(release: str) -> None:
     """``conclave check`` holds the present suites against the models, so only what they lack is searched here."""

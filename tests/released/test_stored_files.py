@@ -39,7 +39,7 @@ def test_a_copy_of_a_shipped_model_finds_what_it_imports(kept: Path) -> None:
     exec((kept / "imports.txt").read_text(), {})
 
 
-@pytest.mark.sample(2)
+@pytest.mark.sample(1)
 def test_a_suite_is_as_expected_and_recording_only_adds_the_properties(
     kept: Path, capsys: pytest.CaptureFixture[str]
 ) -> None:

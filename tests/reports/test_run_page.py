@@ -224,6 +224,7 @@ return found;
 """
 
 
+@pytest.mark.middle
 @pytest.mark.parametrize("n", [large(3), large(5), 7])
 def test_nothing_overlaps_on_the_screen(chromium: Browser, tmp_path: Path, n: int) -> None:
     for seed in range(3):
@@ -318,6 +319,7 @@ def test_holding_verdict_states_its_scope(capsys: pytest.CaptureFixture[str], tm
     assert "A run with the most messages" in page
 
 
+@pytest.mark.sample(1)
 @pytest.mark.parametrize("kind", [1, 2])
 def test_the_diagram_can_be_saved_alone(chromium: Browser, tmp_path: Path, kind: int) -> None:
     opened(chromium, run_report(made_run(two_leaders())), tmp_path)

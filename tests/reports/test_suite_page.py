@@ -7,6 +7,8 @@ import re
 import zlib
 from pathlib import Path
 
+import pytest
+
 from conclave.reports.run_page import suite_report
 from tests.reports.browser import Browser
 from tests.reports.suites import as_expected, differing, erring, mistaken
@@ -72,6 +74,7 @@ def test_a_cell_leads_to_its_evidence(chromium: Browser, tmp_path: Path) -> None
     assert "silence is no consent" in chromium.text(".evidence")
 
 
+@pytest.mark.middle
 def test_on_a_phone_only_the_matrix_scrolls_sideways(chromium: Browser, tmp_path: Path) -> None:
     chromium.size(390, 844)
     opened(chromium, tmp_path)

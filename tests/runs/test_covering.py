@@ -55,6 +55,7 @@ class Pile(Bully):
         return self.net.count(1, 0) <= 3
 
 
+@pytest.mark.middle
 def test_unlimited_faults_hide_nothing_that_three_show():
     assert check(Pile, n=2, crashes=3, restarts=3, properties="short link").violated
     found = check(Pile, n=2, crashes=UNLIMITED, restarts=UNLIMITED, properties="short link").verdict("short link")
@@ -62,7 +63,7 @@ def test_unlimited_faults_hide_nothing_that_three_show():
 
 
 @pytest.mark.parametrize("model", ["bully", "ring", "lamport"])
-@pytest.mark.sample(1)
+@pytest.mark.middle
 def test_a_bound_on_messages_is_named(model, capsys):
     main(["run", model, "n=2", "crashes=unlimited", "restarts=unlimited", "--property", "no model error", "--json"])
     limits = json.loads(capsys.readouterr().out)["properties"]["no model error"]["extent"]["limits"]

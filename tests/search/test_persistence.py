@@ -73,6 +73,7 @@ def test_a_model_error_from_disk(tmp_path: Path) -> None:
     assert verdict.trace is not None
 
 
+@pytest.mark.middle
 def test_another_model_cannot_resume_a_checkpoint(tmp_path: Path) -> None:
     def interrupt(progress: object) -> None:
         raise KeyboardInterrupt

@@ -255,6 +255,7 @@ def test_no_shipped_mistake_is_proved(name: str) -> None:
     assert proved(mistake(**parameters_from_keywords(mistake, mistake.where)), (mistake.shows,)) == {}
 
 
+@pytest.mark.middle
 def test_lamport_is_proved_from_its_lemmas() -> None:
     names = ("uniqueness", "agreement", "termination", "recovery", "no dead end")
     assert proved(Lamport(n=2, crashes=1), names).keys() == {*names}

@@ -51,6 +51,7 @@ def found(folder: Path, *sides: str, of: str = "most", expect: str = "less") -> 
     return one
 
 
+@pytest.mark.middle
 def test_a_checked_side_is_compared_with_a_recorded_one(tmp_path: Path) -> None:
     one = found(tmp_path, "small", "large")
     assert (one.left, one.right, one.relation) == (3, 6, "less")

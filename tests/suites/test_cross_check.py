@@ -78,6 +78,7 @@ def test_each_engine_runs_and_decides_something() -> None:
         assert any(one.engine == engine and one.outcome is Outcome.HOLDS for one in opinions)
 
 
+@pytest.mark.middle
 def test_a_lasso_is_found_by_both() -> None:
     run, opinions = cross_checked(Randomized(n=2), 40.0, ("bmc",))
     assert run.verdict("termination").outcome is Outcome.VIOLATED

@@ -178,6 +178,7 @@ def test_a_saved_model_error_is_replayed_whatever_only_names(check):
     check(0)
 
 
+@pytest.mark.middle
 @pytest.mark.parametrize(
     ("bound", "definition"),
     [

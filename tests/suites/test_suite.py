@@ -446,6 +446,7 @@ def test_comments_in_a_list_that_grows_stay(tmp_path: Path) -> None:
     assert '"no_answer",  # nobody is down\n' in path.read_text() and "]  # ask first\n" in path.read_text()
 
 
+@pytest.mark.middle
 def test_a_configuration_may_extend_the_suites_expectations(tmp_path: Path) -> None:
     """Then the others keep what the suite said of all, also those that were not checked."""
     entries = "".join(f'[[configuration]]\nname = "{n}"\nparameters = {{ n = {n} }}\n' for n in (1, 2, 3))

@@ -159,7 +159,7 @@ def test_a_duel_never_ends(draft, term, bound):
     assert verdict_of(model, "termination", is_bounded=True).outcome is HOLDS
 
 
-@pytest.mark.sample(1)
+@pytest.mark.middle
 @pytest.mark.parametrize(("terms", "order", "fair"), some(list(product(TERMS, ["FIFO", "ANY"], ["weak", "strong"])), 6))
 def test_votes_may_be_split_forever(draft, terms, order, fair):
     model = draft(VOTE, term=terms[0], bound=terms[1], order=order, fair=fair)
@@ -177,7 +177,7 @@ ENDINGS = [
 ]
 
 
-@pytest.mark.sample(2)
+@pytest.mark.sample(1)
 @pytest.mark.parametrize(("ending", "last"), some(list(product(ENDINGS, [7, 300, 10**6])), 8))
 def test_a_loop_that_ends_however_late_is_no_counterexample(draft, ending, last):
     body, blanks = ending
@@ -199,7 +199,7 @@ def test_a_loop_is_proved_although_its_rounds_differ(draft, blanks):
     assert verdict_of(draft(DUEL, **blanks), "termination").outcome is VIOLATED
 
 
-@pytest.mark.sample(2)
+@pytest.mark.sample(1)
 @pytest.mark.parametrize(
     "blanks",
     [
@@ -216,7 +216,7 @@ def test_a_loop_without_a_proof_is_unknown(draft, blanks):
     assert "can be repeated" in verdict.trace.remark
 
 
-@pytest.mark.sample(2)
+@pytest.mark.sample(1)
 @pytest.mark.parametrize(("terms", "gap"), some(list(product(TERMS, [4, 6, 12])), 6))
 def test_an_invariant_fails_beyond_the_bound(draft, terms, gap):
     claim = f"self.term[0] - self.term[1] < {gap}"
@@ -242,7 +242,7 @@ def test_a_range_of_keys_is_extended(draft):
     assert len(verdict_of(model, "claim").trace) == 5
 
 
-@pytest.mark.sample(1)
+@pytest.mark.middle
 @pytest.mark.parametrize(("term", "modulus"), list(product(["int", "Range(3)"], [3, 2])))
 def test_terms_that_wrap_around_meet_in_a_rare_run(draft, term, modulus):
     verdict = verdict_of(draft(WRAP, n=3, term=term, modulus=modulus), "claim")
@@ -257,7 +257,7 @@ def test_a_network_that_keeps_all_messages_is_lifted(draft):
     assert (verdict.outcome, verdict.beyond) == (VIOLATED, "term[i] < 3")
 
 
-@pytest.mark.sample(1)
+@pytest.mark.middle
 @pytest.mark.parametrize("bound", [60, 45, 30])
 def test_a_bound_that_few_runs_reach_is_passed(draft, bound):
     verdict = verdict_of(draft(DUEL, bound=bound, wins=f"self.highest > {bound}"), "uniqueness")
@@ -270,7 +270,7 @@ def test_a_computation_fails_beyond_the_bound(draft, statement):
     assert (verdict.outcome, len(verdict.trace)) == (Outcome.MODEL_ERROR, 5)
 
 
-@pytest.mark.sample(1)
+@pytest.mark.middle
 @pytest.mark.parametrize(
     "claim",
     [
@@ -284,7 +284,7 @@ def test_a_claim_that_grows_with_the_bound_holds(draft, claim):
     assert verdict_of(model, "claim").outcome is HOLDS
 
 
-@pytest.mark.sample(1)
+@pytest.mark.middle
 @pytest.mark.parametrize(
     ("body", "blanks", "name"),
     [
@@ -324,17 +324,20 @@ CHOICE = """
 """
 
 
+@pytest.mark.sample(1)
 @pytest.mark.parametrize(("term", "choices"), [("int", 4), ("Range(6)", 6)])
 @pytest.mark.parametrize("name", ["termination", "no stuck state"])
 def test_a_run_is_not_stuck_because_the_range_of_a_parameter_ends(draft, term, choices, name):
     assert verdict_of(draft(CHOICE, term=term, choices=choices), name).outcome is HOLDS
 
 
+@pytest.mark.middle
 def test_walks_get_to_a_distant_bound(draft):
     model = draft(CLIMB, condition="sum(self.term.values()) < 150", claim="sum(self.term.values()) <= 150")
     assert len(run_engine(Request(model, properties=["claim"])).verdict("claim").trace) == 151
 
 
+@pytest.mark.middle
 def test_a_declared_capacity_is_extended(draft):
     blanks = {"declaration": "log = Fifo(bool, capacity=2)", "statement": "self.log.append(True)"}
     model = draft(CLIMB, condition="len(self.log) < 2", claim="len(self.log) < 4", **blanks)

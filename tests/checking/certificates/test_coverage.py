@@ -37,6 +37,7 @@ def decide(model: Model, name: str, engine: str, certificate: Path | None = None
     return verdict
 
 
+@pytest.mark.sample(1)
 @pytest.mark.parametrize("far", DISTANCES)
 @pytest.mark.parametrize("family", [*DEAD, *OTHERS])
 def test_lemmas_prove_nothing_by_a_limit(family: type[Model], far: int, tmp_path: Path) -> None:
@@ -56,6 +57,7 @@ def test_no_other_engine_proves_the_false_claims(family: type[Model], engine: st
         assert decide(family(), "close", engine).outcome is not Outcome.HOLDS
 
 
+@pytest.mark.sample(1)
 @pytest.mark.parametrize("far", DISTANCES)
 @pytest.mark.parametrize("family", BOUNDED)
 def test_a_bound_ends_no_run_for_every_n(family: type[Model], far: int) -> None:
@@ -73,6 +75,7 @@ def test_an_invariant_that_needs_a_range_holds_only_up_to_the_horizon(family: ty
     assert check_certificate(path)[1].reason.endswith("up to the horizon: tries < 3")
 
 
+@pytest.mark.middle
 def test_a_proof_for_one_file_of_each_client_is_withdrawn(tmp_path: Path) -> None:
     assert decide(models.Files(), "close", "every-n", tmp_path / "proof.smt2").outcome is Outcome.VIOLATED
     assert not [*tmp_path.iterdir()]
@@ -147,6 +150,7 @@ def test_a_true_claim_is_proved(family: type[Model], engine: str, has_horizon: b
     assert check_certificate(verdict.certificate)[1].accepted
 
 
+@pytest.mark.middle
 def test_the_explorer_completes_a_proof_for_close_counters(tmp_path: Path) -> None:
     path = tmp_path / "proof.smt2"
     decide(FinishesClose(), "goal", "induction", path)
@@ -191,6 +195,7 @@ def test_a_proof_for_a_small_int_is_not_taken_for_a_bug() -> None:
     assert "close" in run_engine(Request(Grows(), properties=["close", "goal"]), "induction").violated
 
 
+@pytest.mark.sample(1)
 @pytest.mark.parametrize(("domain", "value"), [(bool, True), (Range(3), 2), (Literal["no", "yes"], "yes")])
 def test_a_variable_may_have_the_name_of_a_flag_of_the_environment(domain: object, value: object) -> None:
     class Named(Finishes):

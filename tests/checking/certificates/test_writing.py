@@ -26,6 +26,7 @@ def certified(tmp_path: Path, *words: str) -> Path:
     return file
 
 
+@pytest.mark.middle
 def test_of_a_shipped_model(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
     file = certified(tmp_path, "chang-roberts", "n=2", "crashes=1", "--property", "uniqueness")
     assert f"the certificate is in {file}" in capsys.readouterr().out

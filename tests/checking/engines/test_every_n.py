@@ -43,6 +43,7 @@ def test_time_runs_out() -> None:
     assert "out of time" in run.verdict("uniqueness").reason
 
 
+@pytest.mark.middle
 def test_models_that_cannot_be_translated_are_refused_with_the_line() -> None:
     with pytest.raises(ModelMistake, match=r"raft_members.py:\d+:\d+: .*append.* cannot be translated for every n"):
         run_engine(Request(RaftMembers(), "raft-members"), "every-n")
@@ -109,6 +110,7 @@ def test_a_quorum_that_is_too_small_from_six_nodes_on_is_not_proved() -> None:
     assert ":34:17 depends on a count" in verdict.reason
 
 
+@pytest.mark.sample(1)
 @pytest.mark.parametrize(
     "statement",
     [

@@ -122,6 +122,7 @@ def still_refutes(trace: Trace, without: int, prop: str) -> bool:
     return False
 
 
+@pytest.mark.middle
 def test_runs_are_made_shorter() -> None:
     model = Bully(n=4, crashes=2, wrong_suspicions=1)
     for seed in range(3):

@@ -37,7 +37,7 @@ from tests.random_cases import cases, some
 @pytest.mark.parametrize(
     "model", [Greedy(n=2), Greedy(n=3), Counter(most=4), Counter(most=4, slack=1), ChangRoberts(n=2, crashes=1)]
 )
-@pytest.mark.sample(2)
+@pytest.mark.sample(1)
 def test_the_same_verdicts_and_lengths(model: Model) -> None:
     explored = run_engine(Request(model, "model", [], 256 << 20))
     searched = run_engine(Request(model, "model", [], options={"depth": 8}), "bmc")
@@ -142,7 +142,7 @@ ELECTIONS: dict[str, tuple[Model, int]] = {
 
 
 @pytest.mark.parametrize("title", some([*ELECTIONS], 2))
-@pytest.mark.sample(1)
+@pytest.mark.middle
 def test_elections(title: str) -> None:
     model, depth = ELECTIONS[title]
     names = [one.name for one in temporal_in(election) if one.name != "no dead end"]

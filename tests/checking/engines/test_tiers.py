@@ -130,11 +130,12 @@ SHIPPED = [
 
 
 @pytest.mark.parametrize(("name", "parameters", "options"), some(SHIPPED, 2))
-@pytest.mark.sample(1)
+@pytest.mark.middle
 def test_shipped_models(name: str, parameters: dict[str, int], options: dict[str, Any]) -> None:
     compare(lambda: find_model(name)(**parameters), **options)
 
 
+@pytest.mark.middle
 @pytest.mark.parametrize(
     "statement",
     [

@@ -117,6 +117,7 @@ class Meant(Ghost):
         self.leader[0] = 0
 
 
+@pytest.mark.middle
 def test_steps_of_a_node_that_is_down() -> None:
     (note,) = notes(Ghost, crashes=1)
     assert note.startswith("appoint is no node's step, and changes leader[0] while that node is down: name the node")
@@ -212,6 +213,7 @@ def test_calling_a_crashed_node_does_not_block() -> None:
     assert notes(Calling, crashes=1) == []
 
 
+@pytest.mark.middle
 def test_shipped_models_need_no_advice() -> None:
     for name in ("bully", "raft", "lease", "kubernetes", "promotion"):
         assert [note for note in notes(shipped_models()[name]) if "forever" in note or "other node" in note] == []

@@ -51,6 +51,7 @@ def test_chang_roberts_over_all_orders(n: int) -> None:
     assert bounds_entry(counted(ChangRoberts(n=n, announcement=True)))["messages"] == [2 * n, n * (n + 1) // 2 + n]
 
 
+@pytest.mark.middle
 @pytest.mark.parametrize("n", [3, large(4), large(5)])
 def test_chang_roberts_where_all_stand(n: int) -> None:
     found = costs(AllStand(n=n))

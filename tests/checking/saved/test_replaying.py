@@ -120,6 +120,7 @@ def test_a_replay_never_contradicts_the_explorer(seed, tmp_path):
                 assert new.verdict(saved.property).outcome is Outcome.VIOLATED
 
 
+@pytest.mark.sample(1)
 @pytest.mark.parametrize("term", ["int", middle("Range(4)")])
 @pytest.mark.parametrize(
     ("body", "name", "wrong", "right"),

@@ -91,6 +91,7 @@ class Outbidding(Election):
         return self.leads[i]
 
 
+@pytest.mark.middle
 def test_a_loop_beyond_the_horizon_has_no_needless_crash() -> None:
     verdict = check(Outbidding(n=3, crashes=1), properties=["termination"], engine="explorer").verdict("termination")
     assert verdict.beyond and not faults_of(verdict)
@@ -160,7 +161,7 @@ BUDGETS = {"crash": "crashes", "lose": "losses", "suspect_wrongly": "wrong_suspi
 @pytest.mark.parametrize(
     "name", [large(n) if n.startswith(("raft", "zoo", "paxos")) else n for n in shipped_mistakes()]
 )
-@pytest.mark.sample(2)
+@pytest.mark.sample(1)
 def test_a_mistake_needs_each_fault_that_is_shown(name: str) -> None:
     """With one fault less than the run has, a complete search finds no violation, or else *Why* says so."""
     mistake: Any = find_model(name)

@@ -365,7 +365,7 @@ class Late(Model):
         return eventually_always(self.small)
 
 
-@pytest.mark.sample(2)
+@pytest.mark.sample(1)
 @pytest.mark.parametrize("engine", [name for name in engines() if name not in ("every-n", "auto", "simulate")])
 def test_no_engine_proves_what_holds_of_small_sizes_alone(engine):
     for name in ("small", "short", "stays small"):

@@ -63,7 +63,7 @@ def advice(model, states: int = 30_000) -> tuple[str, int]:
 
 
 @pytest.mark.parametrize(("declaration", "statement", "start", "sizes"), GROWING)
-@pytest.mark.sample(2)
+@pytest.mark.sample(1)
 def test_the_suggested_bound_ends_the_growth(declaration: str, statement: str, start: str, sizes: dict) -> None:
     text, _ = advice(resized(model_class(declaration, statement)(), sizes))
     assert text.startswith(start) and "give more" not in text
@@ -96,7 +96,7 @@ def test_a_search_on_disk_gets_advice_too(tmp_path) -> None:
 
 
 @pytest.mark.parametrize(("name", "n", "largest"), [("bully", 5, 3), large("lamport", 6, 3), ("chang-roberts", 6, 5)])
-@pytest.mark.sample(1)
+@pytest.mark.middle
 def test_the_suggested_size_is_the_largest_with_as_few_states(name: str, n: int, largest: int) -> None:
     """Bully has 862 and 7 484 974 states, Lamport's 5 125 and 1 381 262, Chang and Roberts' 29 410 and 541 992."""
     exploration = explore(Request(find_model(name)(n=n), max_states=200_000))

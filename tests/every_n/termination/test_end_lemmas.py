@@ -85,7 +85,7 @@ class WithEndLemma(Defers):
 
 @pytest.mark.usefixtures("_soon")
 @pytest.mark.parametrize("of", [WithInvariant, WithEndLemma])
-@pytest.mark.sample(1)
+@pytest.mark.middle
 def test_one_of_finitely_many_nodes_is_the_highest(of: type[Election], tmp_path: Path) -> None:
     file = tmp_path / "proof.smt2"
     options = ["--engine", "every-n", "--property", DONE, "--certificate", str(file)]

@@ -42,7 +42,7 @@ TESTS = ("2 * {} {} {}", "{} {} {} // 2", "{} {} {} // 2 + 1", "{} + 1 {} {} // 
 OPERATORS = (">", ">", ">=", ">=", "==", "<", "<=", "!=")
 
 
-@pytest.mark.sample(3)
+@pytest.mark.sample(1)
 @pytest.mark.parametrize("seed", range(cases(80)))
 def test_the_formulas_allow_the_outcome_of_python(seed: int, tmp_path: Path) -> None:
     random = Random(seed)

@@ -70,6 +70,7 @@ def test_an_error_in_the_thread_is_raised_in_the_caller(monkeypatch: pytest.Monk
         call(mark_predecessors, OFFSETS, TARGETS, 2, np.array([False, True]), np.zeros(2, np.bool_))
 
 
+@pytest.mark.middle
 def test_all_properties_are_decided_without_other_compilers() -> None:
     """Numba is for tests alone: it takes long to load."""
     program = (

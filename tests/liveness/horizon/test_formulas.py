@@ -75,6 +75,7 @@ def as_it_is(claim: f.Formula) -> f.Formula:
     return claim
 
 
+@pytest.mark.middle
 def test_a_run_within_the_model_refutes_what_it_violates() -> None:
     """Whatever steps lead out on its way: of them, fairness alone has to be told."""
     refuted = 0

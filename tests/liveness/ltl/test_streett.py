@@ -86,6 +86,7 @@ class Ladder(Model):
         return implies(reduce(and_, fair), at[self.k])
 
 
+@pytest.mark.middle
 def test_many_premises():
     assert check(Ladder).holds
     assert len(check(Ladder, weak=37).violated["top"].trace) >= 38

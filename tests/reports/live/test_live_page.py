@@ -118,6 +118,7 @@ def test_requests_go_nowhere_else(chromium: Browser, address: str) -> None:
     assert all(url.startswith((address, "data:")) for url in chromium.requests())
 
 
+@pytest.mark.middle
 def test_on_a_phone(chromium: Browser, address: str) -> None:
     chromium.size(390, 844)
     chromium.open(address)

@@ -71,6 +71,7 @@ def test_verdicts_are_those_of_conclave(chromium: Browser, tmp_path: Path, fault
     assert chromium.errors() == []
 
 
+@pytest.mark.middle
 def test_the_page_finds_as_many_states_as_conclave(chromium: Browser, tmp_path: Path) -> None:
     opened(chromium, tmp_path / "page.html", Bully, n=2, crashes=UNLIMITED, restarts=UNLIMITED)
     run = check(Bully, n=2, crashes=UNLIMITED, restarts=UNLIMITED)
@@ -273,6 +274,7 @@ def wide_model(low: int, high: int) -> type[Model]:
     return Wide
 
 
+@pytest.mark.sample(1)
 @pytest.mark.parametrize("low", [5, 0, -5, -(2**30), 1 - 2**31])
 def test_wide_integers_survive_packing(chromium: Browser, tmp_path: Path, low: int) -> None:
     for high in (9, 2**30, 2**31 - 2):

@@ -47,7 +47,7 @@ def figures(search: Any) -> tuple[int, int, int]:
 
 
 @pytest.mark.parametrize("size", [large(1), 2, 3, large(7)])
-@pytest.mark.sample(1)
+@pytest.mark.middle
 def test_partitions_agree_with_a_single_search(size: int) -> None:
     workers = LocalWorkers(five(), (), size)
     search = ClusterSearch(five(), workers)

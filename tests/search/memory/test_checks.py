@@ -71,6 +71,7 @@ def test_each_property_is_checked(tmp_path: Path, from_disk: bool) -> None:
         exploration.persistent.close(is_done=True)
 
 
+@pytest.mark.middle
 def test_the_reported_counterexample_violates_the_property() -> None:
     body = {f"p{k}": invariant(is_not_at(k)) for k in range(100)}
     run = run_engine(Request(type("Many", (Chain,), body)(), "many", [], 1 << 28))

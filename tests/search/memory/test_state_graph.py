@@ -116,6 +116,7 @@ def test_sleep_sets_replace_a_log_that_will_overflow(monkeypatch: pytest.MonkeyP
     assert build_graph(search).targets.size == search.transitions
 
 
+@pytest.mark.middle
 def test_chang_roberts() -> None:
     machine = chang_roberts([[3 * i % 11 + 1 for i in range(11)]])
     search = MemorySearch(SearchProblem(*machine.arguments(), 0, 0, 0), MEMORY)

@@ -56,6 +56,7 @@ def test_random_components(seed: int) -> None:
         assert everything(run(machine.machine)) == before
 
 
+@pytest.mark.middle
 @pytest.mark.parametrize("threads", [large(1), 2])
 def test_pairs_of_any_width(monkeypatch: pytest.MonkeyPatch, threads: int) -> None:
     """Rows of pairs get wider as there are more rows to name."""

@@ -78,6 +78,7 @@ def test_chang_roberts(often: None, plain: dict[str, Any], monkeypatch: pytest.M
         assert np.array_equal(a, b)
 
 
+@pytest.mark.middle
 def test_in_slices_and_interrupted(often: None, plain: dict[str, Any]) -> None:
     """Going over takes many slices of time; when it is given up halfway, nothing has happened."""
     machine = chang_roberts(ORDER)
@@ -223,6 +224,7 @@ def test_states_of_a_word_keep_their_roots(often: None, monkeypatch: pytest.Monk
     assert everything(run(machine)) == before
 
 
+@pytest.mark.sample(1)
 @pytest.mark.parametrize("threads", [1, 2])
 def test_buckets_with_wider_ids(plain: dict[str, Any], monkeypatch: pytest.MonkeyPatch, threads: int) -> None:
     """A shard that gets more states than numbers of the shorter kind would name."""

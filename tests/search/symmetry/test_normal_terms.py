@@ -64,6 +64,7 @@ def test_random_models(part: int) -> None:
     assert looked_at > 5
 
 
+@pytest.mark.middle
 def test_models_with_nodes() -> None:
     for seed in range(cases(80)):
         made, source, properties = alike_model(seed, seed % 2 == 0)

@@ -41,6 +41,7 @@ def test_a_long_search_restarts_on_the_quotient(monkeypatch: pytest.MonkeyPatch)
     assert whole.transitions > 10_000, "the first search had begun"
 
 
+@pytest.mark.sample(1)
 @pytest.mark.parametrize(("factor", "is_retried"), [(1, True), (10**9, False)])
 def test_slow_detection_is_retried_only_with_more_time(factor, is_retried, at_once, monkeypatch) -> None:
     asked = []
@@ -125,6 +126,7 @@ def test_symmetry_that_costs_more_than_it_saves_is_given_up(free, kind, monkeypa
     assert isinstance(found, kind) and found.states == 764
 
 
+@pytest.mark.middle
 @pytest.mark.parametrize("threads", [large(1), 2])
 def test_paused_rounds_give_the_same_result(threads, monkeypatch):
     def found():

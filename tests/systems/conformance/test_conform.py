@@ -96,6 +96,7 @@ def test_unbounded_counters() -> None:
     assert fails_again(failure.value, NoDisk)
 
 
+@pytest.mark.sample(1)
 @pytest.mark.parametrize(
     ("model", "parameters"),
     some(

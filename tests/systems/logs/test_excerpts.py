@@ -221,7 +221,7 @@ OLD_SENTINEL = [(r"(\d+ \w{3}) \d{4} ", r"\1 ")]
         ("sentinel", OLD_SENTINEL),
     ],
 )
-@pytest.mark.sample(2)
+@pytest.mark.sample(1)
 def test_an_older_wording_gives_the_same_leaders(tmp_path: Path, system: str, wording: list[tuple[str, str]]) -> None:
     def reworded(line: str) -> list[str]:
         for pattern, replacement in wording:

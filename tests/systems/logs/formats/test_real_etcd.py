@@ -67,6 +67,7 @@ def leader_after(folder: Path, term: int) -> tuple[str, int]:
     pytest.skip(f"etcd has elected nobody in {PATIENCE} s")
 
 
+@pytest.mark.middle
 @pytest.mark.skipif(shutil.which("etcd") is None, reason="etcd is not installed")
 def test_a_cluster_whose_leader_is_killed_is_explained(tmp_path: Path) -> None:
     with cluster(tmp_path) as members:
