@@ -48,7 +48,6 @@ def test_a_variant_of_lamports_that_needs_five_nodes(variant, loops: bool) -> No
     assert len(trace) < 40
 
 
-@pytest.mark.middle
 @pytest.mark.parametrize("name", ["raft", *(large(name) for name in shipped_models() if name != "raft")])
 def test_shipped_models_with_their_counters_and_horizons(name: str) -> None:
     kind = find_model(name)
