@@ -26,8 +26,10 @@ from conclave import (
     Set,
     Var,
     invariant,
+    reachable,
     receive,
     rule,
+    step_property,
     when,
 )
 from conclave.base.errors import ModelMistake
@@ -169,6 +171,33 @@ def test_dead_counters_do_not_hold_back_normalization() -> None:
     assert not problem
     # both up: one of them is at 0, the other at 0, 1 or 2; then one is down, and the other is the lowest
     assert figures["states"] == 5 + 2
+
+
+class Ticks(Crashes):
+    term = Map(Crashes.Node, Counter(spread=2))
+
+    @rule(i=Crashes.Node)
+    def tick(self, i: int) -> None:
+        self.term[i] += 1
+
+
+class MayLead(Ticks):
+    @reachable
+    def is_ahead(self) -> bool:
+        return self.term[0] > self.term[1]
+
+
+class KeepsOrder(Ticks):
+    @step_property
+    def stays_ahead(self, after: Any) -> bool:
+        return self.term[0] <= self.term[1] or after.term[0] >= after.term[1]
+
+
+@pytest.mark.parametrize(("kind", "is_forgotten"), [(Ticks, True), (MayLead, False), (KeepsOrder, False)])
+def test_a_property_that_is_not_checked_keeps_the_dead_counters_it_reads(kind: type[Model], is_forgotten: bool) -> None:
+    """Otherwise the states would depend on the properties that an engine supports."""
+    (term,) = compile_model(kind(n=2, crashes=1), []).model.counting
+    assert term.ignores_dead == is_forgotten
 
 
 def refused(kind: type[Model]) -> str:

@@ -128,7 +128,7 @@ class DeadCounters:
 
 
 def all_predicates(model: Model) -> Iterator[tuple[str, Callable[..., Any], tuple[Any, ...]]]:
-    """Yield the name, function and extra arguments of every state predicate that a property may use."""
+    """Yield the name, function and extra arguments of every predicate of a state or temporal property."""
     for prop in state_properties(model):
         yield prop.name, prop.function, ()
     yield from temporal_predicates(model)
