@@ -6,7 +6,7 @@ from typing import Any
 
 import pytest
 
-from conclave import Formula, Model, Range, Var, eventually, invariant, rule, step, temporal, when
+from conclave import Formula, Model, Range, Var, atom, eventually, invariant, rule, step, temporal, when
 from conclave.base.errors import ModelFault, UsageError
 from conclave.comparing.difference import DEFAULT_OBSERVED, BehaviorDifference, behavior_difference
 from conclave.language.election import Election
@@ -262,3 +262,40 @@ def test_too_many_states_are_unknown() -> None:
     found = behavior_difference(few, few)
     assert not found.is_none
     assert found.unknown
+
+
+@pytest.mark.parametrize("name", ["somebody leads", "power is up", "day follows night", "reading is possible"])
+@pytest.mark.sample(1)
+def test_a_predicate_is_quoted_whatever_its_name(name: str) -> None:
+    class Named(Lamp):
+        @temporal
+        def comes_on(self) -> Formula:
+            return eventually(atom(Lamp.is_lit, name))
+
+    class NamedStaysOn(Named, StaysOn):
+        pass
+
+    found = compared(Named(), NamedStaysOn())
+    assert found.only_old is not None
+    assert found.only_old.last == f'"{name}" becomes false'
+
+
+def test_a_change_of_an_election_names_the_node() -> None:
+    class Elects(Election):
+        has_leader = Var(bool)
+
+        @rule
+        def elect(self) -> None:
+            self.has_leader = True
+
+        def is_leader(self, i: int) -> bool:
+            return self.has_leader and i == 1
+
+    class NeverElects(Elects):
+        @rule
+        def elect(self) -> None:
+            self.has_leader = False
+
+    found = compared(Elects(n=2), NeverElects(n=2))
+    assert found.only_old is not None
+    assert found.only_old.last == "node 1 becomes leader"

@@ -3,10 +3,10 @@
 Versions of a model are compared by observations alone, so their variables, rules and layout may differ.
 """
 
-import re
 from collections.abc import Hashable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from itertools import chain, product
+from typing import NamedTuple
 
 import numpy as np
 from numpy.typing import NDArray
@@ -37,12 +37,24 @@ TERMINAL = "nothing more can happen"
 QUIESCENT = "only faults can still happen"
 """Titles for the states in which a run may end."""
 _ENABLED = "{} is possible"
+_VIOLATED = "{} is violated"
 
 ABSENT = False
 """The value of a false predicate or an empty link. It equals an observation that a version lacks."""
 
 _MAX_KEYS = 1 << 62
 """Keys of groups stay below this, so that they fit into signed 64-bit integers."""
+
+
+class Wording(NamedTuple):
+    """The texts for a Boolean observation that becomes true, and for one that becomes false."""
+
+    begins: str
+    ends: str
+
+
+def _quoted(title: str) -> Wording:
+    return Wording(f'"{title}" becomes true', f'"{title}" becomes false')
 
 
 @dataclass
@@ -52,6 +64,8 @@ class ValueTable:
     numbers: dict[Hashable, int] = field(default_factory=lambda: {ABSENT: 0})
     links: set[str] = field(default_factory=set)
     """The titles that denote links."""
+    wordings: dict[str, Wording] = field(default_factory=dict)
+    """The wording of each Boolean observation, by title."""
 
     def intern(self, value: Hashable) -> int:
         return self.numbers.setdefault(value, len(self.numbers))
@@ -91,19 +105,6 @@ def _group_states(states: int, columns: Sequence[NDArray[np.int64]]) -> tuple[ND
     return first, group
 
 
-_CHANGES = (
-    (r"(\S+) is up", r"node \1 restarts", r"node \1 goes down"),
-    (r"(\S+) leads", r"node \1 becomes leader", r"node \1 stops leading"),
-    (r"(\S+) follows (\S+)", r"node \1 begins to follow \2", r"node \1 stops following \2"),
-    (r"(.+) is violated", r"\1 becomes violated", r"\1 holds again"),
-    (r"(.+) is possible", r"\1 becomes enabled", r"\1 becomes disabled"),
-    (TERMINAL, "no step is enabled", "a step is enabled"),
-    (QUIESCENT, "only faults are enabled", "a step other than a fault is enabled"),
-    (r"(.+)", r'"\1" becomes true', r'"\1" becomes false'),
-)
-"""For each Boolean observation: a pattern for its title, and the texts for becoming true and becoming false."""
-
-
 def describe_change(before: Mapping[str, int], after: Mapping[str, int], table: ValueTable) -> str:
     """Describe how the observations of two states differ. Both are given as value numbers by title."""
     parts = []
@@ -114,8 +115,8 @@ def describe_change(before: Mapping[str, int], after: Mapping[str, int], table: 
             continue
 
         if True in (old, new):
-            pattern, begins, ends = next(row for row in _CHANGES if re.fullmatch(row[0], title))
-            parts.append(re.sub(pattern, begins if new else ends, title, count=1))
+            wording = table.wordings[title]
+            parts.append(wording.begins if new else wording.ends)
         elif title in table.links and not (old and new):
             parts.append(f"{title} gets {new}" if new else f"{title} is emptied of {old}")
         elif title in table.links and str(new).startswith(kept := f"{str(old)[:-1]}, "):
@@ -155,7 +156,7 @@ def check_observed(model: Model, observed: Sequence[str]) -> None:
 def observed_atoms(model: Model, shared: set[str]) -> tuple[list[Atom], list[Atom]]:
     """Return the predicates that count as properties: those that are seen if true, and the invariants."""
     temporal, _ = temporal_atoms(model)
-    atoms = list(_election_atoms(model)) if isinstance(model, Election) else []
+    atoms = [atom for atom, _ in _election_atoms(model)] if isinstance(model, Election) else []
     atoms += [temporal[name] for name in temporal if name in shared]
     return atoms, [Atom(name, getattr(type(model), name)) for name in model.invariant_names]
 
@@ -163,6 +164,21 @@ def observed_atoms(model: Model, shared: set[str]) -> tuple[list[Atom], list[Ato
 def _observed_steps(model: Model, shared: set[str]) -> list[str]:
     _, steps = temporal_atoms(model)
     return sorted(name for name in steps if _ENABLED.format(name) in shared)
+
+
+def _wordings(model: Model, shared: set[str]) -> dict[str, Wording]:
+    """Return the wording of each Boolean observation, by title."""
+    atoms, invariants = observed_atoms(model, shared)
+    wordings = {atom.name: _quoted(atom.name) for atom in atoms}
+    if isinstance(model, Election):
+        wordings |= {atom.name: wording for atom, wording in _election_atoms(model) if wording is not None}
+    for atom in invariants:
+        wordings[_VIOLATED.format(atom.name)] = Wording(f"{atom.name} becomes violated", f"{atom.name} holds again")
+    for name in _observed_steps(model, shared):
+        wordings[_ENABLED.format(name)] = Wording(f"{name} becomes enabled", f"{name} becomes disabled")
+    wordings[TERMINAL] = Wording("no step is enabled", "a step is enabled")
+    wordings[QUIESCENT] = Wording("only faults are enabled", "a step other than a fault is enabled")
+    return wordings
 
 
 class StateObserver:
@@ -177,6 +193,7 @@ class StateObserver:
         self._steps = _observed_steps(model, shared)
         self._links = {name: list(_link_titles(model, name)) for name in model.networks if MESSAGES in observed}
         table.links.update(*self._links.values())
+        table.wordings.update(_wordings(model, shared))
 
     def observe(self, state: State) -> dict[str, int]:
         """Return the numbers of the values that are not absent, by title. Raise ``ModelFault`` if a predicate fails."""
@@ -200,7 +217,7 @@ class StateObserver:
 
     def _true_titles(self, state: State) -> Iterator[str]:
         yield from (atom.name for atom in self._atoms if self._holds(atom, state))
-        yield from (f"{atom.name} is violated" for atom in self._invariants if not self._holds(atom, state))
+        yield from (_VIOLATED.format(atom.name) for atom in self._invariants if not self._holds(atom, state))
 
         interpreter = self._interpreter
         for name in self._steps:
@@ -236,6 +253,7 @@ def columns_of(runs: RunGraph, observed: Sequence[str], table: ValueTable, share
 
     check_observed(model, observed)
     if PROPERTIES in observed:
+        table.wordings.update(_wordings(model, shared))
         yield from _property_columns(runs, table, shared)
         yield from _ending_columns(runs, table)
 
@@ -267,7 +285,7 @@ def _property_columns(runs: RunGraph, table: ValueTable, shared: set[str]) -> It
     for atom in atoms:
         yield atom.name, np.where(runs.values(atom).holds, table.intern(True), 0)
     for atom in invariants:
-        yield f"{atom.name} is violated", np.where(runs.values(atom).holds, 0, table.intern(True))
+        yield _VIOLATED.format(atom.name), np.where(runs.values(atom).holds, 0, table.intern(True))
 
     graph = runs.graph
     for name in _observed_steps(model, shared):
@@ -332,17 +350,19 @@ def _value_ids(
     return np.array(numbers, np.int64)[group]
 
 
-def _election_atoms(model: Election) -> Iterator[Atom]:
-    yield Atom("a leader can be elected", _can_elect)
+def _election_atoms(model: Election) -> Iterator[tuple[Atom, Wording | None]]:
+    """Yield the predicates that are seen of every election, each with its own wording if it has one."""
+    yield Atom("a leader can be elected", _can_elect), None
     nodes = list(model.Node)
     for i in nodes:
-        yield Atom(f"{i} is up", _is_up, (i,))
-        yield Atom(f"{i} leads", _leads, (i,))
+        yield Atom(f"{i} is up", _is_up, (i,)), Wording(f"node {i} restarts", f"node {i} goes down")
+        yield Atom(f"{i} leads", _leads, (i,)), Wording(f"node {i} becomes leader", f"node {i} stops leading")
         for j in nodes:
             if type(model).leader_of is not Election.leader_of:
-                yield Atom(f"{i} follows {j}", _follows, (i, j))
+                wording = Wording(f"node {i} begins to follow {j}", f"node {i} stops following {j}")
+                yield Atom(f"{i} follows {j}", _follows, (i, j)), wording
             if i < j:
-                yield Atom(f"{i} and {j} lead in one term", _lead_together, (i, j))
+                yield Atom(f"{i} and {j} lead in one term", _lead_together, (i, j)), None
 
 
 def _can_elect(m: Election) -> bool:
