@@ -16,15 +16,19 @@ from tests.every_n.test_diagnosis import explained
 
 
 @pytest.mark.full
-def test_few_lemmas_are_found_with_few_nodes(monkeypatch: pytest.MonkeyPatch) -> None:
+@pytest.mark.parametrize(("rule", "needed"), [("notice", 0), ("on_message", 3)])
+def test_few_lemmas_are_found_with_few_nodes(monkeypatch: pytest.MonkeyPatch, rule: str, needed: int) -> None:
+    """``notice`` needs no lemma: it makes a node the leader only if no other node is up."""
     monkeypatch.setattr(lemma_selection, "FIRST_RLIMIT", 1)  # no attempt with all of them succeeds
     rules = translate_rules(Ring())
     stated = [one for name in Ring().lemma_names for one in translate_lemmas(rules.vocabulary, getattr(Ring, name))]
     goal = translate_goal(rules.vocabulary, uniqueness)
-    step = next(one for one in rules.steps if one.name == "notice")
-    found = LemmaSelector(rules).refute([step.guard, *goal.violation_after(step)], [goal, *stated])
+    step = next(one for one in rules.steps if one.name == rule)
+    selector = LemmaSelector(rules)
+    assert selector.refute([step.guard], [goal, *stated]) is None  # or the proof would be vacuous
+    found = selector.refute([step.guard, *goal.violation_after(step)], [goal, *stated])
     assert found is not None
-    assert len(found) == 1
+    assert len(found) == needed
 
 
 def test_a_state_with_few_nodes_ends_the_search(monkeypatch: pytest.MonkeyPatch) -> None:
