@@ -16,8 +16,10 @@ A leader is required if a majority of the committed members is up, even if some 
 leader is required if an uncommitted change leaves no live majority, since the nodes that have the change obey it.
 
 By default only members become candidates. A leader that removes itself and loses its term before committing that has
-the longest log but cannot be a candidate, so no node may ever be elected again: *no dead end* and *progress* are
-unknown. With ``removed_stand`` such a node becomes a candidate, and they hold.
+the longest log but cannot be a candidate, and it refuses its vote to the others. So no node may ever be elected again.
+This also happens under joint consensus, where only the new members become candidates. *No dead end*, *progress* and
+*lasting leader* are then unknown, or violated if a run beyond the horizon refutes them, as for *progress* of
+``raft-joint n=2 entries=1``. With ``removed_stand`` such a node becomes a candidate, and they hold.
 
 The omissions are those of ``raft_log``. A new member receives the log as a member, or beforehand as a learner.
 """

@@ -28,6 +28,12 @@ SUBCLASSES = [
     for release in RELEASES
     for name, case in json.loads((HERE / release / "shipped" / "results.json").read_text()).items()
 ]
+REFUTED = {("8c74324", "overriding.py:MyRaftJoint"): ("progress",)}
+"""Properties that held up to the horizon, and that a run beyond it violates.
+
+``MyRaftJoint``: a leader begins to remove itself and loses its term. It has the longer log, so it refuses its vote, but
+without ``removed_stand`` it cannot become a candidate.
+"""
 
 
 def is_corrected(model: str, release: str, in_steps: bool = False) -> bool:
@@ -42,7 +48,11 @@ def test_a_subclass_gives_what_it_gave(
 ) -> None:
     model = str(HERE / release / "shipped" / name)
     found = result_of(model, parameters, properties)
-    changes = {(was, found["verdicts"].get(one)) for one, was in recorded["verdicts"].items()}
+    refuted = dict.fromkeys(REFUTED.get((release, name), ()), "violated")
+    assert refuted.items() <= found["verdicts"].items()
+
+    expected = recorded["verdicts"] | refuted
+    changes = {(was, found["verdicts"].get(one)) for one, was in expected.items()}
     withdrawn = {("holds", "unknown")} if is_corrected(model, release) else set()
     assert {(was, now) for was, now in changes if was != now} <= withdrawn
     assert found["sizes"] == recorded["sizes"] or is_corrected(model, release, in_steps=True)
