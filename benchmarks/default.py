@@ -54,7 +54,12 @@ def seconds_to_decide(arguments: Sequence[str]) -> float:
 
 def winner(recordings: Mapping[str, Recording]) -> str | None:
     requested = {*recordings[EXPLORER].decidable}
-    return next((name for name, recording in recordings.items() if requested <= recording.decided.keys()), None)
+    seconds = {
+        name: max(recording.decided[prop] for prop in requested)
+        for name, recording in recordings.items()
+        if requested <= recording.decided.keys()
+    }
+    return min(seconds, key=seconds.__getitem__, default=None)
 
 
 def measure(question: str, engine: str) -> Row:

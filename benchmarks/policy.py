@@ -28,6 +28,12 @@ _TICK = 0.1
 _MAX_TICKS = 2000
 
 
+def _demand(engine: str, recording: Recording, work: float) -> float:
+    """Return the cores that an engine would keep busy. The explorer compiles on one, and has no forecast until then."""
+    is_searching = engine == EXPLORER and recording.estimate_at(work, 0.0) != 0
+    return SPEED_UP if is_searching or engine in (EVERY_N, INDUCTION) else 1
+
+
 def replay(recordings: Mapping[str, Recording], only: str = "") -> float:
     """Return the seconds until the question is decided, by all engines or by ``only`` one."""
     entrants = [
@@ -47,10 +53,10 @@ def replay(recordings: Mapping[str, Recording], only: str = "") -> float:
         race.take_forecast(math.inf if forecast is None else forecast / SPEED_UP)
         tasks = race.tasks() if only or race.explorer.seconds >= HEAD_START_SECONDS else [race.explorer]
         running = scheduler.give_turns(task for task in tasks if only in ("", task.name))
+        demands = {task: _demand(task.name, recordings[task.name], work[task.name]) for task in running}
         for task in running:
             recording = recordings[task.name]
-            is_parallel = len(running) == 1 and task.name in (EXPLORER, EVERY_N, INDUCTION)
-            work[task.name] += _TICK * (SPEED_UP if is_parallel else 1)
+            work[task.name] += _TICK * demands[task] * min(1, CORES / sum(demands.values()))
             race.undecided -= {name for name, at in recording.decided.items() if at <= work[task.name]}
             if isinstance(task, Entrant):
                 task.is_promising = recording.estimate_at(work[task.name], None) is not None

@@ -58,6 +58,14 @@ QUESTIONS = (
     f"zookeeper n=4 room=1 {TERMINATION}",
     "paxos n=5 crashes=1 restarts=1 disk=false --property one-value",
     "drafts/kraft.py n=3 crashes=1 max_epoch=3",
+    "paxos-any-vote-taken-over n=5 --property one-value",
+    f"raft-vote-not-on-disk n=5 crashes=1 restarts=1 early_timeouts=1 {UNIQUENESS}",
+    f"lease-counted-from-answer n=5 pauses=1 {UNIQUENESS}",
+    f"elections/vote.py n=5 crashes=1 {UNIQUENESS}",
+    f"bully n=6 crashes=1 restarts=1 {UNIQUENESS}",
+    f"elections/ballots.py n=5 crashes=1 {UNIQUENESS}",
+    f"elections/vote.py n=5 stale=true {UNIQUENESS}",
+    f"elections/ballots.py n=5 disk=false crashes=1 restarts=1 {UNIQUENESS}",
 )
 HELD_OUT = QUESTIONS[3::4]
 """Leave these out while you tune the policy, and look at them last."""

@@ -1,6 +1,7 @@
 """Records what each engine reports about each question, and when: ``python -m benchmarks.recording``.
 
 The engines take equal turns on one core, as workers of the default engine, until one has decided the question alone.
+The explorer goes on if it expects to finish, since the default engine may wait for it.
 Times are processor seconds, so the machine need not be idle. ``benchmarks.policy`` replays the file. Linux only.
 """
 
@@ -33,10 +34,12 @@ from conclave.runs.request import Request
 
 FILE = Path(__file__).with_name("recordings.jsonl")
 MAX_SECONDS = 25.0
-MAX_SECONDS_WITHOUT_HOPE = 7.0
-"""For random runs, and for a search whose states will not fit into memory."""
+MAX_SECONDS_WITHOUT_HOPE = 4.0
+"""For random runs, and for a search that does not expect to finish in time."""
 MEMORY = 8 << 30
 _RESOLUTION = 0.25
+_FIRST_REPORTS = 5
+"""These are all kept, since the forecast changes fast at first."""
 
 
 @dataclass
@@ -72,7 +75,12 @@ def request_for(question: str) -> Request:
 
 def _explore(request: Request, channel: Channel) -> None:
     time.perf_counter = time.process_time  # its forecast must not count the turns of the others
-    result = dispatch(replace(request, deadline=Deadline(started=0.0), on_progress=channel.send), EXPLORER)
+    of_states = {*request.selection.names} - {prop.name for prop, _ in request.selection.temporal}
+
+    def report(progress: Progress) -> None:
+        channel.send(of_states if progress.has_all_states else progress)
+
+    result = dispatch(replace(request, deadline=Deadline(started=0.0), on_progress=report), EXPLORER)
     channel.send({*result.left_out, *(verdict.property for verdict in result.verdicts if verdict.is_final)})
 
 
@@ -87,7 +95,7 @@ def _note(engine: str, recording: Recording, message: Answer | Progress | set[st
             recording.estimates.append((recording.seconds, promise))
     elif isinstance(message, Progress) and message.expected_seconds:
         names = {*message.violated}
-        if not recording.estimates or recording.seconds >= recording.estimates[-1][0] + _RESOLUTION:
+        if len(recording.estimates) < _FIRST_REPORTS or recording.seconds >= recording.estimates[-1][0] + _RESOLUTION:
             forecast = round(message.expected_seconds, 1) if message.will_fit else None
             recording.estimates.append((recording.seconds, forecast))
 
@@ -111,7 +119,8 @@ def _take_turn(worker: Worker, recording: Recording) -> None:
 
 
 def _goes_on(engine: str, recording: Recording) -> bool:
-    is_hopeless = engine == SIMULATE or (engine == EXPLORER and recording.estimate_at(math.inf, 0.0) is None)
+    forecast = recording.estimate_at(math.inf, 0.0)
+    is_hopeless = engine == SIMULATE or (engine == EXPLORER and (forecast is None or forecast > 2 * MAX_SECONDS))
     return not recording.has_ended and recording.seconds < (MAX_SECONDS_WITHOUT_HOPE if is_hopeless else MAX_SECONDS)
 
 
@@ -130,6 +139,8 @@ def record(request: Request) -> dict[str, Recording]:
             break
         name = min(ready, key=lambda name: recordings[name].seconds)
         _take_turn(workers[name], recordings[name])
+    while _goes_on(EXPLORER, recordings[EXPLORER]):
+        _take_turn(workers[EXPLORER], recordings[EXPLORER])
 
     for worker in workers.values():
         worker.stop()

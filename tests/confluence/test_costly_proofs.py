@@ -50,7 +50,6 @@ def test_the_proof_goes_on_if_there_are_many_states() -> None:
 def test_random_protocols(seed: int, monkeypatch: pytest.MonkeyPatch) -> None:
     if seed % 2:  # the explorer's attempt ends at its first report
         monkeypatch.setattr(exploration, "_FIRST_SLICE", 1e-6)
-        monkeypatch.setattr(engine, "_MIN_FORECAST_STATES", 1)
         monkeypatch.setattr(engine, "_FEW_STATES", 0.5)
 
     request = Request(protocol(seed, False, False).model(), memory=1 << 30, threads=1, max_states=100_000)

@@ -22,3 +22,14 @@ def test_switches_that_are_turned_on_in_any_order(switches: int) -> None:
         if found > 2**switches // 300:
             break
     assert 2**switches / 30 < forecast.states < 2**switches * 3
+
+
+@pytest.mark.parametrize(("switches", "is_long"), [(18, False), (19, False), (34, True), (60, True), (100_000, True)])
+def test_the_first_report_tells_a_long_search_from_a_short_one(switches: int, is_long: bool) -> None:
+    """At a million states a second, 2**19 take half a second, and 2**34 take hours."""
+    levels = [1]
+    while sum(levels) < 100_000:
+        levels.append(comb(switches, len(levels)))
+    first = Progress("", sum(levels), 0, 0, levels[-1], 0, 1 << 30, 0, 0)
+    expected = Forecast().added_to(first, sum(levels) / 1e6).expected_seconds
+    assert expected > 60 if is_long else expected < 3

@@ -18,7 +18,7 @@ if TYPE_CHECKING:
     from conclave.base.worker import Worker
 
 FIRST_TURN_SECONDS = 1.0
-TRUST = 4.0
+TRUST = 24.0
 """An estimate counts as a turn that is this many times shorter. ``benchmarks.policy`` has the data for both values."""
 _MIN_PACE = 0.1
 """A task that only waits must lose its turn, too."""

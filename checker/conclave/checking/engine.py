@@ -25,12 +25,10 @@ class PortfolioRole:
     """How an engine takes part in the default engine. ``benchmarks.policy`` has the data behind the shares of time.
 
     time_share: its time relative to that of the others; see ``base/scheduler.py``.
-    usual_seconds: if it suits a model, it has mostly answered after this time.
     memory_share: the share of the memory that it may use until the explorer needs that.
     """
 
     time_share: float
-    usual_seconds: float
     memory_share: float
     options: Mapping[str, Any] = field(default_factory=dict)
 

@@ -18,6 +18,10 @@ _MAX_STATES = 1e30
 _MIN_SAMPLES = 8
 _MIN_SAMPLE_DISTANCE = 0.01
 """In the logarithm of the number of states, so that frequent reports do not outweigh the others."""
+_MIN_STATES = 50_000
+"""In the first levels, even a small search grows fast."""
+_USUAL_SLOPE = 5
+"""Stands in for the fit while there are few samples. The questions of ``benchmarks.default`` have 3 to 30 and more."""
 _TAIL_FACTOR = 2
 """The states that are still to come are about this many times the estimate."""
 _GRAPH_FACTOR = 2
@@ -59,6 +63,15 @@ class Budget:
         return 0.0 if self.explorer is None else speculation_credit(self.explorer, self.spent)
 
 
+def rough_growth(progress: Progress) -> float:
+    """Guess from a single report by which factor the number of states will still grow."""
+    if progress.states < _MIN_STATES:
+        return 1.0
+    expanded = max(1, progress.states - progress.frontier)
+    exponent = _USUAL_SLOPE * math.log(progress.states / expanded) ** 2
+    return math.exp(min(exponent, math.log(_MAX_STATES)))
+
+
 class Forecast:
     """The forecast of a search that began ``started`` seconds into the check."""
 
@@ -73,9 +86,10 @@ class Forecast:
         found = max(1, progress.states)
         estimate = self.states
 
-        growth: float = _TAIL_FACTOR
         if estimate:
             growth = 1 + _TAIL_FACTOR * max(0.0, estimate / found - 1)
+        else:
+            growth = max(_TAIL_FACTOR, rough_growth(progress))
         graph_seconds = 0.0
         if self._needs_graph:
             graph_seconds = min(_GRAPH_FACTOR * search_seconds, _GRAPH_SECONDS_PER_STATE * found)

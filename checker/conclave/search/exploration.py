@@ -51,6 +51,9 @@ _SLICE = 0.1
 _QUIET_COMPILE_SECONDS = 1.0
 """A compilation that is faster than this reports no progress."""
 
+_PROMISING_SECONDS = 60.0
+"""A reduced search that expects to go on for longer claims no more time from the other engines."""
+
 # The limits of ``Exploration.sample_search``.
 _SAMPLE_BYTES = 32 << 20
 _SAMPLE_TRANSITIONS = 200_000
@@ -379,4 +382,5 @@ class _Monitor:
 
         if exploration.system.reduction and self._reduction_pays_off is None and not search.is_resizing:
             self._reduction_pays_off = reduction_pays_off(exploration.native, search.all_in_memory)
-        return replace(progress, is_promising=bool(self._reduction_pays_off) and progress.will_fit)
+        is_in_reach = progress.will_fit and progress.expected_seconds < progress.seconds + _PROMISING_SECONDS
+        return replace(progress, is_promising=bool(self._reduction_pays_off) and is_in_reach)

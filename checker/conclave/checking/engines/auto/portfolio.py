@@ -19,7 +19,7 @@ from conclave.base.scheduler import Scheduler, Task
 from conclave.base.thresholds import has_low_thresholds, threshold
 from conclave.checking.engine import engines
 from conclave.checking.engines.auto.account import with_credits, with_next_step
-from conclave.checking.engines.auto.race import HEAD_START_SECONDS, Entrant, Race
+from conclave.checking.engines.auto.race import HEAD_START_SECONDS, PATIENCE_SECONDS, Entrant, Race
 from conclave.checking.verdicts.unknown import WILL_NOT_FIT, all_unknown, out_of_time
 from conclave.language.properties import NO_MODEL_ERROR
 from conclave.runs.engine_names import EXPLORER
@@ -32,9 +32,6 @@ if TYPE_CHECKING:
     from conclave.checking.engines.auto.worker import Answer
 
 TOO_MANY_STATES = Stop(Cause.MEMORY, f"{WILL_NOT_FIT}; {SEARCH_ON}, with --disk DIR if need be")
-
-PATIENCE_SECONDS = 120.0
-"""Without a time limit, the other engines get this long for what the explorer will not decide."""
 
 
 def entrants_for(request: Request) -> list[Entrant]:

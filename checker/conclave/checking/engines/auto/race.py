@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import math
 from collections.abc import Iterable
 from dataclasses import dataclass, field
 
@@ -13,16 +12,10 @@ from conclave.runs.engine_names import EXPLORER, POR
 
 HEAD_START_SECONDS = 1.5
 """The explorer works alone for this much processor time. Most checks end in it, with the same output each time."""
-EXPLORER_SHARE = 0.25
-"""It counts only if the explorer does not expect to finish, and can at best refute a property."""
-MIN_EXPECTED_FACTOR = 1.5
-"""Whatever the forecast says, a search that is still running is expected to take this many times as long."""
-PROMISE_FACTOR = 2.0
-"""For the share of an engine that reports progress towards a proof. Many such proofs fail all the same."""
-OVERDUE_FACTOR = 1 / 4
-"""For the share of an engine that has had its usual time."""
-PARTIAL_FACTOR = 1 / 16
-"""For the share of an engine whose answers would hardly spare the explorer a search that it is going to finish."""
+PATIENCE_SECONDS = 120.0
+"""A search that takes longer is not waited for. Without a time limit, the others get this long in its place."""
+PROMISE_FACTOR = 8.0
+"""Multiplies the share of an engine that is on its way to a proof, and divides that of one that saves no time."""
 _PARALLEL_CORES = 2
 """The explorer can use all cores. It counts as this many, so that a larger machine runs all engines at once."""
 
@@ -46,22 +39,19 @@ class Race:
 
     def __init__(self, requested: Iterable[str], entrants: Iterable[Entrant]) -> None:
         self.undecided = set(requested)
+        self._requested = frozenset(self.undecided)
         self.entrants = list(entrants)
-        self.explorer = Task(EXPLORER, EXPLORER_SHARE, _PARALLEL_CORES)
+        self.explorer = Task(EXPLORER, cores=_PARALLEL_CORES)
 
     @property
     def useful(self) -> list[Entrant]:
         return [entrant for entrant in self.entrants if not entrant.ending and entrant.decidable & self.undecided]
 
-    @property
-    def will_explorer_finish(self) -> bool:
-        return self.explorer.expected_seconds < math.inf
-
     def take_forecast(self, wall_seconds: float) -> None:
         """Note how long the explorer expects to take. A busy machine must not make a model look large."""
         explorer = self.explorer
         pace = min(1.0, explorer.seconds / explorer.wall_seconds) if explorer.wall_seconds else 1.0
-        explorer.expected_seconds = max(pace * wall_seconds, MIN_EXPECTED_FACTOR * explorer.seconds)
+        explorer.expected_seconds = pace * wall_seconds
 
     def tasks(self) -> list[Task]:
         """Return the tasks that compete for the cores, with their present shares."""
@@ -72,14 +62,14 @@ class Race:
 
     def _share_of(self, entrant: Entrant) -> float:
         share = entrant.role.time_share
-        if entrant.is_promising:
-            share *= PROMISE_FACTOR
-        if entrant.seconds >= entrant.role.usual_seconds:
-            share *= OVERDUE_FACTOR
+        if self._is_search_needed_despite(entrant):
+            return share / PROMISE_FACTOR
+        return share * PROMISE_FACTOR if entrant.is_promising else share
 
-        likely = entrant.decidable
-        if entrant.name != POR:  # an engine without a list of states rarely excludes all model errors
-            likely -= {NO_MODEL_ERROR.name}
-        if self.will_explorer_finish and not self.undecided <= likely:
-            share *= PARTIAL_FACTOR
-        return share
+    def _is_search_needed_despite(self, entrant: Entrant) -> bool:
+        """Return whether the check waits for the explorer anyway. It mostly takes a search to exclude model errors."""
+        if entrant.name == POR and NO_MODEL_ERROR.name in entrant.decidable:
+            return False
+        if self.undecided == {NO_MODEL_ERROR.name} != self._requested:
+            return True  # the explorer either finishes, or finds that its states will not fit
+        return NO_MODEL_ERROR.name in self._requested and self.explorer.expected_seconds < PATIENCE_SECONDS

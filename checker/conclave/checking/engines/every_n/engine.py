@@ -44,7 +44,7 @@ class EveryNEngine(Engine):
     name = EVERY_N
     summary = "proofs for every number of nodes (ignores n=)"
     options = (CERTIFICATE, LEMMAS)
-    role = PortfolioRole(time_share=3, usual_seconds=16, memory_share=0.25)
+    role = PortfolioRole(time_share=2, memory_share=0.25)
 
     def supports(self, formula: Formula | None) -> bool:
         return formula is None

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import math
 from dataclasses import replace
 from typing import TYPE_CHECKING
 
@@ -15,6 +14,7 @@ from conclave.language.data.sizes import open_sizes
 from conclave.language.network import fifo_networks
 from conclave.language.properties import NO_MODEL_ERROR
 from conclave.runs.engine_names import EXPLORER, POR
+from conclave.runs.forecast import rough_growth
 from conclave.runs.progress import Progress
 from conclave.runs.request import Option, Request
 from conclave.runs.subject import subject_of
@@ -30,11 +30,8 @@ _CAPACITY_STATES = 1_000_000
 
 _FEW_STATES = 1_500_000
 """The explorer finds this many states in about the time that the rest of a costly proof takes."""
-_MIN_FORECAST_STATES = 50_000
-_FORECAST_SLOPE = 5
-"""A low value of the slope that ``runs/forecast.py`` fits, for which the explorer has too few samples here."""
 
-_ROLE = PortfolioRole(time_share=4, usual_seconds=8, memory_share=0.25, options={REDUCED_ONLY.name: True})
+_ROLE = PortfolioRole(time_share=8, memory_share=0.25, options={REDUCED_ONLY.name: True})
 
 
 class _Answered(BaseException):
@@ -129,10 +126,7 @@ def _answer_if_small(request: Request, system: TransitionSystem | None) -> None:
     def watch(progress: Progress) -> None:
         if request.on_progress is not None:
             request.on_progress(progress)
-        if progress.states < _MIN_FORECAST_STATES or progress.has_all_states:
-            return
-        expanded = max(1, progress.states - progress.frontier)
-        if _FORECAST_SLOPE * math.log(progress.states / expanded) ** 2 > math.log(_FEW_STATES / progress.states):
+        if not progress.has_all_states and progress.states * rough_growth(progress) > _FEW_STATES:
             raise _ManyStates
 
     # Detecting symmetry takes longer than so short a search. If that fails, the reduced one reports the violations.

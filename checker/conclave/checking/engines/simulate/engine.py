@@ -203,7 +203,7 @@ class SimulateEngine(Engine):
     name = SIMULATE
     summary = "random runs of large models: finds violations, proves nothing"
     options = (RUNS, STEPS, SEED)
-    role = PortfolioRole(time_share=4, usual_seconds=2, memory_share=0.125, options={RUNS.name: 10**12})
+    role = PortfolioRole(time_share=8, memory_share=0.125, options={RUNS.name: 10**12})
 
     def supports(self, formula: Formula | None) -> bool:
         return formula is None or not is_ctl(formula)

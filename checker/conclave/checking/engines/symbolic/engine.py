@@ -399,7 +399,7 @@ class BoundedSearchEngine(SymbolicEngine):
     name = BOUNDED
     summary = "bounded model checking up to --depth, with Z3 or CaDiCaL"
     options = (*SymbolicEngine.options, TRY_PROOFS)
-    role = PortfolioRole(time_share=1, usual_seconds=1, memory_share=0.25, options={TRY_PROOFS.name: True})
+    role = PortfolioRole(time_share=1.5, memory_share=0.25, options={TRY_PROOFS.name: True})
 
     def stages(self, request: Request, full: Effort) -> list[tuple[str, Effort]]:
         """Start with small depths, so that a hard property does not delay the others."""
@@ -424,7 +424,7 @@ class InductionEngine(SymbolicEngine):
     name = INDUCTION
     summary = "k-induction with the model's lemmas; liveness if all runs end"
     options = (*SymbolicEngine.options, NO_LEMMAS)
-    role = PortfolioRole(time_share=1, usual_seconds=4, memory_share=0.25)
+    role = PortfolioRole(time_share=2, memory_share=0.25)
 
     def decidable(self, request: Request) -> frozenset[str]:
         return request.selection.names - {NO_MODEL_ERROR.name}
