@@ -41,6 +41,7 @@ class FaultEvents:
         self.trace = trace
         self.model = trace.model
         self.arrows = arrows_of(trace)
+        self.wording = subject_of(trace.model).step_wording(trace)
 
     def query(self, state: State | None, view: str, *arguments: Plain) -> object:
         """Evaluate a method of the model in a state. Return None if the method is missing or raises."""
@@ -90,12 +91,12 @@ class FaultEvents:
         elif self.is_unreachable(state, source, target):
             cause = f", as {self.describe_partition(source, target, arrow.end)}"
 
-        return f"{self.describe_message(arrow.message)} is lost in step {arrow.end}{cause}"
+        return f"{self.describe_message(arrow.message)} is lost {self.wording.during(arrow.end)}{cause}"
 
     def describe_reordering(self, arrow: Arrow) -> str:
         """Describe that a message is duplicated or overtakes another, or return "" if neither is the case."""
         if arrow.duplicated_at is not None:
-            return f"{self.describe_message(arrow.message)} is duplicated in step {arrow.duplicated_at}"
+            return f"{self.describe_message(arrow.message)} is duplicated {self.wording.during(arrow.duplicated_at)}"
         earlier = self.overtaken(arrow)
         if earlier is None:
             return ""
@@ -172,8 +173,8 @@ class FaultEvents:
         first = next((k for k in range(number, 0, -1) if not values[k - 1]), 0)
         last = next((k for k in range(number, len(values)) if not values[k]), None)
         if last is None:
-            return f"since step {first}" if first else _FROM_THE_START
-        return f"from step {first} to {last}" if first else f"up to step {last}"
+            return f"since {self.wording.name(first)}" if first else _FROM_THE_START
+        return self.wording.interval(first, last) if first else f"up to {self.wording.name(last)}"
 
     def describe_new_faults(self, step: TraceStep, baseline: State | None) -> Iterator[str]:
         """Describe the partitions and wrong suspicions that hold after a step but not in ``baseline``."""
@@ -255,18 +256,20 @@ class BlameAnalysis:
 
     def _essential_steps(self) -> list[str]:
         """Describe algorithm steps that every violating loop needs, such as the new ballots of dueling proposers."""
-        occurrences: dict[Step, list[str]] = {}
+        occurrences: dict[Step, list[int]] = {}
         for step in self._loop:
             is_algorithm = step.rule.timing is not Timing.TICK and not step.is_fault_of_environment
             if is_algorithm and step.rule.network is None:
-                occurrences.setdefault(step.step, []).append(str(step.number))
+                occurrences.setdefault(step.step, []).append(step.number)
 
         needed = islice(filter(self.counterfactual.holds_without, occurrences), MAX_ESSENTIAL_STEPS)
         phrases = []
         for essential in needed:
             numbers = occurrences[essential]
-            noun = "steps" if len(numbers) > 1 else "step"
-            phrases.append(f"{essential} in {noun} {join_with_and(numbers)}")
+            if len(numbers) == 1:
+                phrases.append(f"{essential} {self.faults.wording.during(numbers[0])}")
+            else:
+                phrases.append(f"{essential} in steps {join_with_and(map(str, numbers))}")
         if not phrases:
             return []
         return [f"without {', or without '.join(phrases)}, the property would hold"]
@@ -315,13 +318,13 @@ class BlameAnalysis:
             crash = max((s.number for s in earlier if faults.crashed_or_restarted(s) == party), default=0)
             without_crash = Intervention(without=frozenset({crash}))
             yield _Hypothesis(faults.describe_downtime(party, number - 1), (without, without_crash))
-            yield _Hypothesis(f"{faults.name(party)} restarts in step {number}", (without,))
+            yield _Hypothesis(f"{faults.name(party)} restarts {faults.wording.during(number)}", (without,))
         elif step.actor is not None and faults.is_paused(step.state, step.actor):
             yield _Hypothesis(faults.describe_pause(step.actor, number), (without,))
 
         yield from (_Hypothesis(text, (without,)) for text in faults.describe_new_faults(step, step.before))
         if step.rule.network is None:
-            yield _Hypothesis(f"in step {number}, {step.step} happens", (without,))
+            yield _Hypothesis(f"{faults.wording.during(number)}, {step.step} happens", (without,))
 
     def _crash_hypotheses(self, crash: TraceStep, party: Plain, lost: Sequence[Arrow]) -> Iterator[_Hypothesis]:
         """Yield the ways in which a crash may matter: nobody notices it, it loses a message, or the party is down."""

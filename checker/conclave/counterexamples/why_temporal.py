@@ -29,6 +29,8 @@ from conclave.liveness.ltl.lasso_check import ObservedRun, evaluate
 from conclave.runs.absolute_counters import loop_growth, shift_step, with_absolute_counters
 from conclave.runs.interpreter import Message
 from conclave.runs.parties import parties
+from conclave.runs.step_wording import BY_NUMBER, StepWording
+from conclave.runs.subject import subject_of
 from conclave.runs.trace import Trace, TraceStep
 from conclave.runs.trace_text import format_content, join_with_and, node_name, short_node_name
 
@@ -44,7 +46,7 @@ def explain_lasso(trace: Trace, run: ObservedRun, formula: Formula, wording: Rep
     else:
         behavior = _describe_loop(trace, observer, denormalized)
 
-    problem = wording.otherwise or describe_failure(run, formula)
+    problem = wording.otherwise or describe_failure(run, formula, _steps(trace))
     if wording.told_by is None:
         return f"{behavior}, and {problem}"
     return f"{behavior}, and {problem}: {_describe_loop_states(denormalized, run, formula, wording)}"
@@ -67,7 +69,7 @@ def _describe_loop_states(trace: Trace, run: ObservedRun, formula: Formula, word
 
     clauses = []
     for text, number in first_step.items():
-        when = f"after step {number}" if number else "initially"
+        when = _steps(trace).after(number) if number else "initially"
         clauses.append(f"{when}, {text}")
     return ", but ".join(clauses)
 
@@ -107,14 +109,14 @@ def _describe_end(trace: Trace, observer: Observer) -> str:
         text = "only faults are enabled, and faults are optional"
     else:
         text = f"only optional steps are enabled ({_abbreviated_list([str(s) for s in enabled])})"
-    return f"after step {len(trace)} {text}" if len(trace) else text
+    return f"{_steps(trace).after(len(trace))} {text}" if len(trace) else text
 
 
 def _describe_loop(trace: Trace, observer: Observer, denormalized: Trace) -> str:
     """Describe a nonempty loop. ``denormalized`` is the same trace with the actual counter values."""
     assert trace.loop_start is not None
     loop = trace.steps[trace.loop_start :]
-    subject = _describe_repetition(loop[0].number, loop[-1].number)
+    subject = _steps(trace).repetition(loop[0].number, loop[-1].number)
 
     # Random choices and Zeno behavior are left to the blame analysis.
     is_explained = describe_random_choices(trace, loop) or describe_zeno(trace, loop)
@@ -122,7 +124,7 @@ def _describe_loop(trace: Trace, observer: Observer, denormalized: Trace) -> str
     faults = " and ".join(dict.fromkeys(step.rule.name for step in loop if step.is_fault_of_environment))
     repeated = f"each time with the fault {faults}" if faults else ""
     remarks = [text for text in (repeated, starved, _describe_ignored_message(denormalized)) if text]
-    if not remarks and not is_explained:
+    if not remarks and not is_explained and not subject_of(trace.model).has_timeline:
         remarks = [f"the loop contains only {_describe_rules(trace, loop)}"]
 
     if not remarks:
@@ -130,11 +132,8 @@ def _describe_loop(trace: Trace, observer: Observer, denormalized: Trace) -> str
     return f"{subject} forever ({'; '.join(remarks)})"
 
 
-def _describe_repetition(first: int, last: int) -> str:
-    if first == last:
-        return f"step {first} repeats"
-    connective = "and" if last == first + 1 else "to"
-    return f"steps {first} {connective} {last} repeat"
+def _steps(trace: Trace) -> StepWording:
+    return subject_of(trace.model).step_wording(trace)
 
 
 def describe_zeno(trace: Trace, loop: Sequence[TraceStep]) -> str:
@@ -202,7 +201,7 @@ def _describe_ignored_message(trace: Trace) -> str:
             content = format_content(trace.model, step.received)
             target = node_name(trace.model, step.received.target)
             source = node_name(trace.model, step.received.source)
-            return f"{target} ignores the message {content} from {source} in step {step.number}"
+            return f"{target} ignores the message {content} from {source} {_steps(trace).during(step.number)}"
     return ""
 
 
@@ -247,7 +246,7 @@ def _abbreviated_list(names: Sequence[str]) -> str:
 
 def explain_dead_end(trace: Trace, formula: Formula, wording: ReportHints) -> str:
     goal = reachability_goal(formula)
-    when = f"after step {len(trace)}" if len(trace) else "from the start"
+    when = _steps(trace).after(len(trace)) if len(trace) else "from the start"
     details = ""
     if wording.told_by is not None:
         denormalized = with_absolute_counters(trace)
@@ -268,39 +267,39 @@ def explain_dead_end(trace: Trace, formula: Formula, wording: ReportHints) -> st
 
 def explain_bad_prefix(trace: Trace, formula: Formula, wording: ReportHints) -> str:
     run = exit_after(observe_atoms(trace, formula), len(trace))
-    return f"{wording.otherwise or describe_failure(run, formula)}, whatever happens next"
+    return f"{wording.otherwise or describe_failure(run, formula, _steps(trace))}, whatever happens next"
 
 
-def describe_failure(run: ObservedRun, formula: Formula) -> str:
+def describe_failure(run: ObservedRun, formula: Formula, steps: StepWording = BY_NUMBER) -> str:
     """Describe the violation by matching the formula against common patterns."""
     match formula:
         case And(left, right):
-            return describe_failure(run, right if evaluate(run, left)[0] else left)
+            return describe_failure(run, right if evaluate(run, left)[0] else left, steps)
         case Implies(_, right):
-            return describe_failure(run, right)
+            return describe_failure(run, right, steps)
         case Or(left, right) if not is_propositional(formula):
-            return f"{describe_failure(run, left)}, nor otherwise: {describe_failure(run, right)}"
+            return f"{describe_failure(run, left, steps)}, nor otherwise: {describe_failure(run, right, steps)}"
         case Eventually(Always(p)) if is_propositional(p):
             if any(evaluate(run, p)[run.loop_start :]):
                 return f"infinitely often, {describe_false(p)}"
-            return _never_from_loop_on(run, p)
+            return _never_from_loop_on(run, p, steps)
         case Eventually(p) if is_propositional(p):
             return f"at no moment {describe_true(p)}"
         case Always(Eventually(p)) if is_propositional(p):
-            return _never_from_loop_on(run, p)
+            return _never_from_loop_on(run, p, steps)
         case LeadsTo(p, q) | Always(Implies(p, Eventually(q))) if is_propositional(p) and is_propositional(q):
             unanswered = zip(evaluate(run, p), evaluate(run, Eventually(q)), strict=True)
             position = next(k for k, (requested, answered) in enumerate(unanswered) if requested and not answered)
-            when = _describe_position(position)
+            when = _describe_position(position, steps)
             return f"{when} {describe_true(p)}, but from then on at no moment {describe_true(q)}"
         case Always(p) if is_propositional(p):
-            return f"{_describe_position(evaluate(run, p).index(False))} {describe_false(p)}"
+            return f"{_describe_position(evaluate(run, p).index(False), steps)} {describe_false(p)}"
     return f"'{formula}' does not hold of this run"
 
 
-def _never_from_loop_on(run: ObservedRun, p: Formula) -> str:
+def _never_from_loop_on(run: ObservedRun, p: Formula, steps: StepWording) -> str:
     if run.loop_start:
-        return f"from step {run.loop_start + 1} on, {describe_false(p)}"
+        return f"from {steps.name(run.loop_start + 1)} on, {describe_false(p)}"
     return f"at no moment {describe_true(p)}"
 
 
@@ -336,5 +335,5 @@ def describe_false(formula: Formula) -> str:
     return f"'{formula}' does not hold"
 
 
-def _describe_position(position: int) -> str:
-    return f"after step {position}" if position else "at first"
+def _describe_position(position: int, steps: StepWording) -> str:
+    return steps.after(position) if position else "at first"

@@ -46,14 +46,15 @@ from conclave.programs.timeline.entries import timeline_of, variables_of
 from conclave.programs.timeline.moments import moments_of
 from conclave.programs.timeline.observation import format_quietly
 from conclave.programs.timeline.steps import describe_step, stepwise_timeline
-from conclave.programs.timeline.why import explain_invariant, in_seconds
+from conclave.programs.timeline.why import TimeWording, explain_invariant
 from conclave.programs.world import World
 from conclave.runs.engine_names import AUTO, EXPLORER, POR, SIMULATE
 from conclave.runs.subject import Advice, EngineCall
+from conclave.specs.election import recovery
 
 if TYPE_CHECKING:
     from conclave.language.model import Rule
-    from conclave.language.properties import Property
+    from conclave.language.properties import Property, ReportHints, TemporalProperty
     from conclave.language.steps import Step
     from conclave.runs.request import Request
     from conclave.runs.timeline import Timeline
@@ -204,8 +205,13 @@ class ProgramSubject(ActorSubject):
     def corrections_since(self, machine_version: int) -> dict[str, str]:
         return corrections_since(machine_version, self.model)
 
-    def reworded(self, text: str, trace: Trace) -> str:
-        return in_seconds(text, trace)
+    def step_wording(self, trace: Trace) -> TimeWording:
+        return TimeWording(trace)
+
+    def report_hints(self, prop: TemporalProperty) -> ReportHints:
+        if prop.function is recovery and self.model.__is_lock__():  # the nodes of a lock need not agree
+            return replace(prop.hints, otherwise="no node leads again")
+        return prop.hints
 
 
 class LiveSubject(ProgramSubject):

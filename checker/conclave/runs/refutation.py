@@ -3,13 +3,14 @@
 from contextlib import suppress
 
 from conclave.base.errors import ModelFault
-from conclave.base.numerals import plural
 from conclave.language.model import State
 from conclave.language.properties import Property, Scope, is_checked_if_enabled
 from conclave.runs.absolute_counters import with_absolute_counters
 from conclave.runs.interpreter import Interpreter
 from conclave.runs.replay import ReplayError
 from conclave.runs.step_properties import EveryStep
+from conclave.runs.step_wording import BY_NUMBER
+from conclave.runs.subject import subject_of
 from conclave.runs.trace import Trace
 from conclave.runs.verdict import Outcome, Verdict, VerdictBuilder
 
@@ -68,7 +69,8 @@ def describe_violation(prop: Property, trace: Trace, is_shortest: bool) -> str:
     """Describe the last state of a counterexample, with the property's own describer if it has one."""
     when = "Initially"
     if len(trace):
-        when = f"After {plural(len(trace), 'step')}"
+        steps = BY_NUMBER if prop.is_witness else subject_of(trace.model).step_wording(trace)
+        when = steps.at_end(len(trace))
         if is_shortest:
             kind = "witness" if prop.is_witness else "counterexample"
             when += f" (a shortest {kind})"

@@ -21,11 +21,12 @@ from conclave.language.diagnostics.source_positions import position_of
 from conclave.language.election import Election
 from conclave.language.model import Model
 from conclave.language.network import Order
+from conclave.runs.step_wording import BY_NUMBER, StepWording
 
 if TYPE_CHECKING:
     from conclave.base.errors import Position
     from conclave.language.model import Rule
-    from conclave.language.properties import Property
+    from conclave.language.properties import Property, ReportHints, TemporalProperty
     from conclave.language.steps import Step
     from conclave.runs.request import Request
     from conclave.runs.timeline import Timeline
@@ -224,9 +225,13 @@ class Subject(ABC):
         """After a search, return the properties that an earlier machine may have found violated wrongly, and why."""
         return {}
 
-    def reworded(self, text: str, trace: Trace) -> str:
-        """Return a sentence about the steps of a run in the terms in which the run is shown."""
-        return text
+    def step_wording(self, trace: Trace) -> StepWording:
+        """Return the words for the steps of a run, in the terms in which the run is shown."""
+        return BY_NUMBER
+
+    def report_hints(self, prop: TemporalProperty) -> ReportHints:
+        """Return the words for a violation of a temporal property."""
+        return prop.hints
 
 
 class RuleSubject(Subject):

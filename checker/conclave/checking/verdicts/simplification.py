@@ -94,7 +94,7 @@ def simplify_traces(
 
     cache: dict[State, list[StepOutcome]] = {}
     verdicts = [_denormalize(in_time(reorder, verdict)) for verdict in result.verdicts]
-    verdicts = [_reworded(completed(in_time(explained, verdict))) for verdict in verdicts]
+    verdicts = [completed(in_time(explained, verdict)) for verdict in verdicts]
     if not limit.is_interrupted:  # false parts take little time, and explanations may have used up all
         limit = _time_limit(result, deadline)
     verdicts = [in_time(partial(_add_false_parts, chosen.states), verdict) for verdict in verdicts]
@@ -169,13 +169,6 @@ def _time_limit(result: Run, deadline: Deadline | None) -> Deadline:
     if remaining is None:
         return Deadline(None)
     return Deadline(remaining + _GRACE_SECONDS)
-
-
-def _reworded(verdict: Verdict) -> Verdict:
-    if verdict.trace is None or verdict.outcome is not Outcome.VIOLATED:
-        return verdict
-    reword = partial(subject_of(verdict.trace.model).reworded, trace=verdict.trace)
-    return replace(verdict, reason=reword(verdict.reason), why=reword(verdict.why))
 
 
 def _add_false_parts(properties: Collection[Property], verdict: Verdict) -> Verdict:

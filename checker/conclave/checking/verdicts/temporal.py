@@ -25,6 +25,7 @@ from conclave.liveness.resolve import resolve_atoms
 from conclave.liveness.run_graph import RunGraph, check_growing
 from conclave.runs.interpreter import Interpreter
 from conclave.runs.replay import ReplayError, replay
+from conclave.runs.subject import subject_of
 from conclave.runs.trace import Trace
 from conclave.runs.verdict import Outcome, Verdict, VerdictBuilder, met_initially
 
@@ -189,11 +190,12 @@ def formula_errors(prop: TemporalProperty) -> Iterator[None]:
 
 def describe_violation(trace: Trace, prop: TemporalProperty, formula: Formula) -> str:
     """Explain in one sentence how ``trace`` violates a resolved formula. Raise ``ReplayError`` if it does not."""
+    hints = subject_of(trace.model).report_hints(prop)
     if trace.loop_start is not None:
-        reason = explain_lasso(trace, confirm_lasso(trace, formula), formula, prop.hints)
+        reason = explain_lasso(trace, confirm_lasso(trace, formula), formula, hints)
     elif not is_ctl(formula):
-        reason = explain_bad_prefix(trace, formula, prop.hints)
+        reason = explain_bad_prefix(trace, formula, hints)
     else:
         confirm_dead_end(trace, formula)
-        reason = explain_dead_end(trace, formula, prop.hints)
+        reason = explain_dead_end(trace, formula, hints)
     return f"{reason[0].upper()}{reason[1:]}."

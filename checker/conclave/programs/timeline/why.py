@@ -5,7 +5,6 @@ A fault explains a leader if the same run without the fault keeps the invariant,
 
 from __future__ import annotations
 
-import re
 from collections.abc import Iterator, Sequence
 
 from conclave.base.deadline import check_deadlines
@@ -18,6 +17,7 @@ from conclave.programs.timeline.faults import describe_fault
 from conclave.programs.timeline.moments import Moment, Standings, moments_of, system_of, ticks_of, times_of
 from conclave.programs.timeline.payloads import Payloads, with_short_ids
 from conclave.runs.interpreter import Interpreter
+from conclave.runs.step_wording import StepWording
 from conclave.runs.subject import subject_of
 from conclave.runs.timeline import format_seconds
 from conclave.runs.trace import Trace
@@ -162,25 +162,25 @@ class _Rerun:
         return True
 
 
-def in_seconds(text: str, trace: Trace) -> str:
-    """Rewrite what a sentence says in the numbers of steps, which a timeline does not show."""
-    times = times_of(trace)
+class TimeWording(StepWording):
+    """Names steps by their times, since a timeline does not show their numbers."""
 
-    def time(number: str) -> str:
-        return format_seconds(times[min(int(number), len(times) - 1)])
+    def __init__(self, trace: Trace) -> None:
+        self._times = times_of(trace)
 
-    if system_of(trace).__is_lock__():
-        text = text.replace("the live nodes do not agree on one live leader permanently", "no node leads again")
+    def name(self, number: int) -> str:
+        return format_seconds(self._times[min(number, len(self._times) - 1)])
 
-    replacements = {
-        r"\bsteps? \d+(?: (?:to|and) \d+)? repeats? forever": lambda match: "the loop repeats forever",
-        r" \(the loop contains only [^()]*\)": lambda match: "",
-        r"\bfrom step (\d+) to (\d+)": lambda match: f"from {time(match[1])} to {time(match[2])}",
-        r"\b(from|since|up to) step (\d+)": lambda match: f"{match[1]} {time(match[2])}",
-        r"\b(?:in|after) step (\d+)": lambda match: f"at {time(match[1])}",
-        r"^(?:In|After) step (\d+)": lambda match: f"At {time(match[1])}",
-        r"^After \d[\d\s]* steps?\b": lambda match: f"At {format_seconds(times[-1])}",
-    }
-    for pattern, replacement in replacements.items():
-        text = re.sub(pattern, replacement, text, flags=0 if pattern[0] == "^" else re.IGNORECASE)
-    return text[:1].upper() + text[1:]
+    def during(self, number: int) -> str:
+        return f"at {self.name(number)}"
+
+    after = during
+
+    def interval(self, first: int, last: int) -> str:
+        return f"from {self.name(first)} to {self.name(last)}"
+
+    def at_end(self, length: int) -> str:
+        return f"At {self.name(length)}"
+
+    def repetition(self, first: int, last: int) -> str:
+        return "the loop repeats"

@@ -79,7 +79,6 @@ class ExplorerSession:
             trace = self._trace(request)
             caption = self._caption(trace)
             if timeline := self._subject.stepwise_timeline(trace):
-                caption = self._subject.reworded(caption, trace)
                 return {"timeline": timeline_table(timeline, caption), "data": timeline_data(timeline)}
 
             flow = message_flow(trace)
@@ -149,7 +148,11 @@ class ExplorerSession:
         violated = [name for name in self._properties if self._has_value(name, False, trace.states[-1])]
         if violated:
             return f"✗ {', '.join(violated)} violated here"
-        return describe_loop(trace)
+        if not self._subject.has_timeline:
+            return describe_loop(trace)
+        if trace.loop_start in (None, len(trace)):
+            return describe_loop(trace).capitalize()
+        return "End of the loop: the loop repeats forever"
 
     def _has_value(self, name: str, value: bool, state: State) -> bool:
         """A property has no value outside its scope. Agreement, for example, applies only to quiescent states."""
