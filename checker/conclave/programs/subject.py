@@ -194,10 +194,10 @@ class ProgramSubject(ActorSubject):
         return stepwise_timeline(trace, first)
 
     def describe_step(self, rule: Rule, step: Step) -> tuple[str, str]:
-        process, text = describe_step(self.model, rule, step)
-        if process is None:
-            return "clock" if rule.name == "tick" else "network", text
-        return self.model._tables.behavior.config.names[process], text
+        clause = describe_step(self.model, rule, step)
+        if clause.process is None:
+            return "clock" if rule.name == "tick" else "network", clause.text
+        return self.model._tables.behavior.config.names[clause.process], clause.text
 
     def explain_invariant(self, trace: Trace, prop: Property) -> str:
         return explain_invariant(trace, prop)

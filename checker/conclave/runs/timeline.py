@@ -73,6 +73,10 @@ class Entry:
         return format_seconds(self.milliseconds)
 
     @property
+    def takes_lead(self) -> bool:
+        return self.standing is not None and self.standing.leader == self.process
+
+    @property
     def place(self) -> str:
         position = self.position
         return "" if position is None else printable(f"{os.path.basename(position.file)}:{position.line}")

@@ -25,10 +25,29 @@ _ENDINGS = {
 
 
 class Clause(NamedTuple):
-    """What happens to a process; to the network if that is None."""
+    """What happens to a process; to the network if that is None.
+
+    is_possessive: whether the words begin with a part of the process, such as its clock.
+    is_lasting: whether they describe a state that lasts to the end of the run.
+    """
 
     process: int | None
-    text: str
+    words: str
+    is_possessive: bool = False
+    is_lasting: bool = False
+
+    @property
+    def text(self) -> str:
+        """The clause in a timeline, which has the process and the time in other columns."""
+        text = f"its {self.words}" if self.is_possessive else self.words
+        return f"{text} from here on" if self.is_lasting else text
+
+    def in_full(self, names: Sequence[str], time: str) -> str:
+        text = f"{self.words} from {time} on" if self.is_lasting else f"{self.words} at {time}"
+        if self.process is None:
+            return text
+        name = names[self.process]
+        return f"{name}'s {text}" if self.is_possessive else f"{name} {text}"
 
 
 def is_crash(moment: Moment) -> bool:
@@ -63,7 +82,7 @@ def describe_fault(model: ProgramSystem, moment: Moment, moments: Sequence[Momen
         case "restart":
             return Clause(process, "restarts")
         case "pause":
-            return Clause(process, f"is paused {_duration(moment, moments)}")
+            return _describe_pause(moment, moments)
         case "partition":
             sides = [_side(model, given["apart"], side) for side in (True, False)]
             few, many = sorted(sides, key=len)
@@ -76,7 +95,7 @@ def describe_fault(model: ProgramSystem, moment: Moment, moments: Sequence[Momen
         case "heal":
             return Clause(None, "all links work again")
         case "connections_time_out":
-            return Clause(process, f"its TCP connections with {other} time out")
+            return Clause(process, f"TCP connections with {other} time out", is_possessive=True)
         case "delay":
             return Clause(None, f"messages in transit are delayed by {tick}")
         case "start_comes_late":
@@ -88,11 +107,11 @@ def describe_fault(model: ProgramSystem, moment: Moment, moments: Sequence[Momen
         case "trust_again":
             return Clause(process, f"finds the ports of {other} open again")
         case "gain_tick":
-            return Clause(process, f"its clock jumps ahead by {tick}")
+            return Clause(process, f"clock jumps ahead by {tick}", is_possessive=True)
         case "miss_tick":
             late = sorted(given["late"])
             if len(late) == 1:
-                return Clause(late[0], f"its clock falls behind by {tick}")
+                return Clause(late[0], f"clock falls behind by {tick}", is_possessive=True)
             return Clause(None, f"the clocks of {join_with_and(names[i] for i in late)} fall behind by {tick}")
     return Clause(process, doc_summary(step.rule.doc) or format_step(model, step))
 
@@ -103,10 +122,10 @@ def _side(model: ProgramSystem, apart: int, side: bool) -> list[str]:
     return [names[i] for i in members if bool(side_of(model, apart, i)) is side]
 
 
-def _duration(fault: Moment, moments: Sequence[Moment]) -> str:
+def _describe_pause(fault: Moment, moments: Sequence[Moment]) -> Clause:
     ending = ending_of(fault, moments)
     if ending is None:
-        return "from here on"
+        return Clause(fault.process, "is paused", is_lasting=True)
     if ending.milliseconds == fault.milliseconds:
-        return "for a moment"
-    return f"for {format_seconds(ending.milliseconds - fault.milliseconds)}"
+        return Clause(fault.process, "is paused for a moment")
+    return Clause(fault.process, f"is paused for {format_seconds(ending.milliseconds - fault.milliseconds)}")

@@ -86,7 +86,9 @@ class _StepwiseBuilder(TimelineBuilder):
             if entry.process == first.process:
                 place = "" if entry.place == first.place else entry.place
                 first.details += [f"{place} {entry.text}".strip(), *entry.details]
-                first.outcome = entry.outcome or first.outcome
+                if entry.outcome:
+                    first.outcome = entry.outcome
+                    first.standing = entry.standing
             elif entry.process is not None:
                 first.details.append(printable(f"{self._names[entry.process]} {entry.outcome}"))
 
@@ -99,7 +101,8 @@ class _StepwiseBuilder(TimelineBuilder):
 
     def _add_plain(self, moment: Moment) -> Entry:
         """Add the entry of a step that the timeline of a counterexample leaves out."""
-        entry = self._add(moment, -1, *describe_step(self._model, moment.step.rule, moment.step.step))
+        clause = describe_step(self._model, moment.step.rule, moment.step.step)
+        entry = self._add(moment, -1, clause.process, clause.text)
         if letter := moment.received:
             entry.text += f" {self._payloads[letter]} from {self._names[letter.source]} to {self._names[letter.target]}"
         elif any(letter.is_prompt_reply for letter in moment.sent):

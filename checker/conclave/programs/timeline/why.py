@@ -13,7 +13,7 @@ from conclave.language.properties import Property
 from conclave.language.rules import RuleKind, Timing
 from conclave.language.steps import Argument, Step
 from conclave.programs.leaderless import LEADER_WITHIN, LeaderlessSystem
-from conclave.programs.timeline.faults import describe_fault
+from conclave.programs.timeline.faults import Clause, describe_fault
 from conclave.programs.timeline.moments import Moment, Standings, moments_of, system_of, ticks_of, times_of
 from conclave.programs.timeline.payloads import Payloads, with_short_ids
 from conclave.runs.interpreter import Interpreter
@@ -83,23 +83,15 @@ def _explain_leaderless(trace: Trace, model: LeaderlessSystem) -> str:
 def _describe(trace: Trace, fault: Moment, moments: Sequence[Moment]) -> str:
     model = system_of(trace)
     config = model._constants._behavior.config
-    when = f"at {format_seconds(fault.milliseconds)}"
+    time = format_seconds(fault.milliseconds)
     message = fault.step.received
     if message is not None and fault.step.rule.action is not RuleAction.METHOD:
         content = Payloads(config, moments)[fault.received] if fault.received else "a message"
         verb = "lost" if fault.step.rule.action is RuleAction.LOSE else "duplicated"
-        return f"{content} from {config.names[message.source]} to {config.names[message.target]} is {verb} {when}"
+        return f"{content} from {config.names[message.source]} to {config.names[message.target]} is {verb} at {time}"
 
-    clause = describe_fault(model, fault, moments)
-    process, text = clause or (fault.process, _ARMED.get(fault.rule, fault.rule))
-    if text.endswith(" from here on"):
-        text = text.removesuffix(" from here on")
-        when = f"from {format_seconds(fault.milliseconds)} on"
-    if process is None:
-        return f"{text} {when}"
-    if text.startswith("its "):
-        return f"{config.names[process]}'s {text.removeprefix('its ')} {when}"
-    return f"{config.names[process]} {text} {when}"
+    clause = describe_fault(model, fault, moments) or Clause(fault.process, _ARMED.get(fault.rule, fault.rule))
+    return clause.in_full(config.names, time)
 
 
 class _Rerun:

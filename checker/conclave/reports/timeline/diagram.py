@@ -71,7 +71,7 @@ def timeline_diagram(timeline: Timeline, width: int) -> str:
             sign = "▶" if head > tail else "◀"
             cells[head - 1 if head > tail else head + 1] = "✗" if entry.direction is Direction.LOST else sign
         if is_first and entry.process is not None:
-            cells[grid.column(entry.process)] = "★" if entry.outcome.startswith("leads") else "●"
+            cells[grid.column(entry.process)] = "★" if entry.takes_lead else "●"
         lines.append("".join(cells) + words)
     return "\n".join(line.rstrip() for line in [*lines, timeline.ending] if line)
 

@@ -46,13 +46,13 @@ def _entry(timeline: Timeline, entry: Entry, number: int) -> Markup:
         kind = f"{'right' if head > tail else 'left'}{' lost' * (entry.direction is Direction.LOST)}"
         lanes.append(element("i", class_=kind, style=style))
 
-    is_leading = entry.outcome.startswith("leads")
+    outcome_class = "outcome leads" if entry.takes_lead else "outcome"
     words = element(
         "div",
         element("b", timeline.name_of(entry)),
         element("span", f" {entry.place} ", class_="muted"),
         element("span", entry.text, " ", class_="text"),
-        element("span", entry.outcome, class_="outcome leads" if is_leading else "outcome") if entry.outcome else "",
+        element("span", entry.outcome, class_=outcome_class) if entry.outcome else "",
         *(element("div", line, class_="detail") for line in entry.details),
         class_="words",
     )
