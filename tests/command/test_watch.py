@@ -79,14 +79,18 @@ def test_incompatible_options_are_refused(capsys: pytest.CaptureFixture[str]) ->
 
 def test_a_line_for_each_configuration_that_has_changed(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
     file = str(tmp_path / "last.json")
-    for outcome in ("holds", "violated in 3 steps", "violated in 3 steps"):
+    for outcome in (["holds"], ["violated", "3 steps"], ["violated", "3 steps"]):
         last = PreviousCheck(file)
-        last.report_changes({name: {"agreement": outcome, "states": "7"} for name in ("three", "four")})
+        last.report_changes({name: {"agreement": outcome, "states": ["7"]} for name in ("three", "four")})
     lines = ["changed: three: violated now: agreement (3 steps)", "changed: four: violated now: agreement (3 steps)"]
     assert capsys.readouterr().out.splitlines() == [*lines, "nothing has changed"]
-    PreviousCheck(file).report_changes({"three": {"agreement": "holds", "states": "8"}})
-    PreviousCheck(file).report_changes({"four": {"agreement": "holds", "states": "7"}})  # known from before
+    PreviousCheck(file).report_changes({"three": {"agreement": ["holds"], "states": ["8"]}})
+    PreviousCheck(file).report_changes({"four": {"agreement": ["holds"], "states": ["7"]}})  # known from before
     assert capsys.readouterr().out == "changed: holds now: agreement; states: 7 → 8\nchanged: holds now: agreement\n"
+    PreviousCheck(file).report_changes(
+        {"four": {"agreement": ["holds in runs without a model error"], "states": ["7"]}}
+    )
+    assert capsys.readouterr().out == "changed: holds in runs without a model error now: agreement\n"
 
 
 @pytest.mark.middle

@@ -14,20 +14,21 @@ STATES_KEY = "states"
 
 _MAX_LINES = 5
 
-Summaries = dict[str, dict[str, str]]
-"""Texts by configuration, then by property or ``STATES_KEY``."""
+Summary = dict[str, list[str]]
+"""The outcome of each property, then the length of its trace if it has one. ``STATES_KEY`` has the count of states."""
+Summaries = dict[str, Summary]
+"""By configuration."""
 
 
-def summarize(result: Run) -> dict[str, str]:
+def summarize(result: Run) -> Summary:
     summary = {}
     for verdict in result.verdicts:
-        text = verdict.outcome.value + verdict.qualifier
+        summary[verdict.property] = [verdict.outcome.value + verdict.qualifier]
         if verdict.trace:
-            text += f" in {plural(len(verdict.trace), 'step')}"
-        summary[verdict.property] = text
+            summary[verdict.property].append(plural(len(verdict.trace), "step"))
 
     if result.figures is not None:
-        summary[STATES_KEY] = format_count(result.figures.states)
+        summary[STATES_KEY] = [format_count(result.figures.states)]
     return summary
 
 
@@ -59,14 +60,14 @@ class PreviousCheck:
 def _changes(before: Summaries, current: Summaries) -> Iterator[str]:
     for name, new in current.items():
         old = dict(before.get(name, {}))
-        old_states = old.pop(STATES_KEY, "none")
-        new_states = new.get(STATES_KEY, "none")
+        [old_states] = old.pop(STATES_KEY, ["none"])
+        [new_states] = new.get(STATES_KEY, ["none"])
 
         by_outcome: dict[str, list[str]] = {}
         for key in dict.fromkeys([*old, *new]):
             if key != STATES_KEY and old.get(key) != new.get(key):
-                outcome, _, length = new.get(key, "not asked").partition(" in ")
-                by_outcome.setdefault(outcome, []).append(f"{key} ({length})" if length else key)
+                outcome, *length = new.get(key, ["not asked"])
+                by_outcome.setdefault(outcome, []).append(f"{key} ({length[0]})" if length else key)
 
         parts = [f"{outcome} now: {', '.join(names)}" for outcome, names in by_outcome.items()]
         if old_states != new_states:

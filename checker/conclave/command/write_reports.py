@@ -103,7 +103,7 @@ def row_of(checked: SuiteResult) -> SuiteRow:
         environment=setting,
         expected=configuration.expect,
         run=result,
-        differences=tuple(RowDifference(difference.subject, str(difference)) for difference in checked.differences),
+        differences=tuple(RowDifference(one.subject, str(one), one.refuted) for one in checked.differences),
         mistake=checked.mistake,
         because=configuration.because,
         mistake_at=checked.position,

@@ -52,11 +52,15 @@ class ChangedLines:
 
 @dataclass(frozen=True)
 class DistinguishingRun:
-    """A run that the other version cannot match. ``last`` describes the observable effect of its last step."""
+    """A run that the other version cannot match. ``effects`` describes what one can observe of its last step."""
 
     trace: Trace
-    last: str
+    effects: tuple[str, ...]
     lines: ChangedLines | None = None
+
+    @property
+    def last(self) -> str:
+        return "; ".join(self.effects)
 
 
 @dataclass(frozen=True)
@@ -125,12 +129,10 @@ class _ExploredVersion:
         else:  # the versions differ from the start
             before = counterpart.observe(int(counterpart.behavior.initial[0]))
         after = self.observe(states[-1])
-        text = describe_change(before, after, self._names)
+        effects = describe_change(before, after, self._names)
         if not after.get(TERMINAL) and not after.get(QUIESCENT) and self._may_end_in(states, counterpart):
-            if text:
-                text += "; "
-            text += "the run goes on, where it may end in the other version"
-        return DistinguishingRun(trace, text)
+            effects.append("the run goes on, where it may end in the other version")
+        return DistinguishingRun(trace, tuple(effects))
 
     def _may_end_in(self, states: Sequence[int], counterpart: _ExploredVersion) -> bool:
         """Return whether ``counterpart`` has a run with the same observations, which differs in that it may end."""

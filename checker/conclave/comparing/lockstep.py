@@ -277,13 +277,13 @@ class Lockstep:
 
         path = path.prefix(position)
         if path.fault is not None:
-            last = f"there is a model error: {path.fault.problem}"
+            effects = [f"there is a model error: {path.fault.problem}"]
         else:
             before = observations[position - 1] if position else other_start
-            last = describe_change(before, observations[position], leader.observer.table)
+            effects = describe_change(before, observations[position], leader.observer.table)
         with leader.entered():
             trace = replay(leader.model, path.initial, [outcome.step for outcome in path.outcomes])
-        self.found = DistinguishingRun(trace, last)
+        self.found = DistinguishingRun(trace, tuple(effects))
         return path
 
 

@@ -78,6 +78,7 @@ class MutantResult:
     evidence: str = ""
     is_outside_suite: bool = False
     """Whether a property is violated, but in a configuration that no suite has."""
+    failed_property: str = ""
 
 
 @dataclass(frozen=True)
@@ -235,7 +236,7 @@ def _classify(
         decided = {verdict.property for verdict in result.verdicts if verdict.outcome is not Outcome.UNKNOWN}
         if base.configuration.engine != EXPLORER:  # a proof that is lost fails the suite, too
             decided |= {verdict.property for verdict in result.verdicts if verdict.cause is Cause.INCONCLUSIVE}
-        failure = next((str(mismatch) for mismatch in differences if mismatch.subject in decided), "")
+        failure = next((mismatch for mismatch in differences if mismatch.subject in decided), None)
         if failure:
             if not base.is_new:
                 end = MutantStatus.CAUGHT
@@ -247,7 +248,8 @@ def _classify(
                 mutant,
                 status=end,
                 configuration=base.configuration.name,
-                evidence=failure,
+                evidence=str(failure),
+                failed_property=failure.subject,
                 is_outside_suite=base.is_new,
             )
         noticed |= bool(differences) and not base.is_new

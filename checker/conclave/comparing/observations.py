@@ -105,7 +105,7 @@ def _group_states(states: int, columns: Sequence[NDArray[np.int64]]) -> tuple[ND
     return first, group
 
 
-def describe_change(before: Mapping[str, int], after: Mapping[str, int], table: ValueTable) -> str:
+def describe_change(before: Mapping[str, int], after: Mapping[str, int], table: ValueTable) -> list[str]:
     """Describe how the observations of two states differ. Both are given as value numbers by title."""
     parts = []
     for title in sorted(dict.fromkeys([*before, *after]), key=table.links.__contains__):
@@ -123,7 +123,7 @@ def describe_change(before: Mapping[str, int], after: Mapping[str, int], table: 
             parts.append(f"{title} gets {kept[0]}{str(new).removeprefix(kept)}")
         else:
             parts.append(f"{title} changes from {old or 'empty'} to {new or 'empty'}")
-    return "; ".join(parts)
+    return parts
 
 
 def temporal_atoms(model: Model) -> tuple[dict[str, Atom], set[str]]:

@@ -28,7 +28,7 @@ def difference_text(checked: SuiteResult) -> str:
     if checked.run is None:
         return checked.mistake
 
-    differing = {difference.subject.removeprefix("counterexample to ") for difference in checked.differences}
+    differing = {difference.refuted or difference.subject for difference in checked.differences}
     shown = [verdict for verdict in checked.run.verdicts if verdict.property in differing and verdict.trace is not None]
     explained = simplify_traces(replace(checked.run, verdicts=tuple(shown)))
 

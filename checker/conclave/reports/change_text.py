@@ -108,7 +108,7 @@ def _change_lines(change: VersionChange, detail: Detail) -> Iterator[str]:
     for run, side, in_tree in ((diff.only_new, "new", change.in_new), (diff.only_old, "old", change.in_old)):
         if run is not None:
             where = "the run below, at whose end" if len(run.trace) else "an initial state that differs:"
-            last = run.last if detail is Detail.ALL else _first_of(run.last.split("; "), _EFFECTS)
+            last = run.last if detail is Detail.ALL else _first_of(run.effects, _EFFECTS)
             yield f"  Possible only in the {side} version: {where} {last}"
             yield from _run_lines(run.trace, in_tree, detail, steps)
             if steps == _STEPS or detail is Detail.ALL:

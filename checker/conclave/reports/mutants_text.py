@@ -42,7 +42,7 @@ def _score_lines(mutants: Sequence[MutantResult], tally: Counter[MutantStatus]) 
     else:
         yield "no mutant changes the behavior"
 
-    by_property = Counter(m.evidence.partition(": ")[0] for m in mutants if m.status is MutantStatus.CAUGHT)
+    by_property = Counter(m.failed_property for m in mutants if m.status is MutantStatus.CAUGHT)
     if by_property:
         yield f"  by a property: {', '.join(f'{name} {count}' for name, count in by_property.most_common())}"
     for status, label in (

@@ -23,9 +23,11 @@ class RowDifference(NamedTuple):
     subject: str
     """A property, a size, a rule, or ``counterexample to`` a property."""
     text: str
+    refuted: str = ""
+    """The property whose counterexample is the subject, if any."""
 
     def concerns(self, name: str) -> bool:
-        return self.subject in (name, f"counterexample to {name}")
+        return name in (self.subject, self.refuted)
 
 
 @dataclass(frozen=True)

@@ -28,6 +28,7 @@ class Mismatch:
     """A result that differs from the expectation. ``is_permanent``: recording would not resolve it.
 
     is_size: whether it is about the number of states or steps, and not about what can happen.
+    refuted: the property whose counterexample is the subject, if any.
     """
 
     subject: str
@@ -35,6 +36,7 @@ class Mismatch:
     actual: str
     is_permanent: bool = False
     is_size: bool = False
+    refuted: str = ""
 
     def __str__(self) -> str:
         return f"{self.subject}: expected {self.expected}, found {self.actual}"
@@ -181,7 +183,7 @@ def _verdict_mismatches(configuration: Configuration, result: Run, verdict: Verd
     length = configuration.counterexamples.get(name)
     if length is not None and verdict.trace is not None and len(verdict.trace) != length:
         actual = plural(len(verdict.trace), "step")
-        yield Mismatch(f"counterexample to {name}", plural(length, "step"), actual, is_size=True)
+        yield Mismatch(f"counterexample to {name}", plural(length, "step"), actual, is_size=True, refuted=name)
 
     is_vacuity_expected = name in configuration.vacuous or _predates_vacuity_check(configuration, result, verdict)
     if verdict.vacuous and not is_vacuity_expected:
