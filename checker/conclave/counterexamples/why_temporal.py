@@ -30,29 +30,30 @@ from conclave.runs.absolute_counters import loop_growth, shift_step, with_absolu
 from conclave.runs.interpreter import Message
 from conclave.runs.parties import parties
 from conclave.runs.step_wording import BY_NUMBER, StepWording
-from conclave.runs.subject import subject_of
 from conclave.runs.trace import Trace, TraceStep
 from conclave.runs.trace_text import format_content, join_with_and, node_name, short_node_name
 
 MAX_NAMED_STEPS = 3
 
 
-def explain_lasso(trace: Trace, run: ObservedRun, formula: Formula, wording: ReportHints) -> str:
+def explain_lasso(trace: Trace, run: ObservedRun, formula: Formula, wording: ReportHints, steps: StepWording) -> str:
     """Describe what repeats forever, how that violates the formula, and the states of the loop."""
     observer = Observer(trace.model, loop_growth(trace))
     denormalized = with_absolute_counters(trace)
     if trace.loop_start == len(trace):
-        behavior = _describe_end(trace, observer)
+        behavior = _describe_end(trace, observer, steps)
     else:
-        behavior = _describe_loop(trace, observer, denormalized)
+        behavior = _describe_loop(trace, observer, denormalized, steps)
 
-    problem = wording.otherwise or describe_failure(run, formula, _steps(trace))
+    problem = wording.otherwise or describe_failure(run, formula, steps)
     if wording.told_by is None:
         return f"{behavior}, and {problem}"
-    return f"{behavior}, and {problem}: {_describe_loop_states(denormalized, run, formula, wording)}"
+    return f"{behavior}, and {problem}: {_describe_loop_states(denormalized, run, formula, wording, steps)}"
 
 
-def _describe_loop_states(trace: Trace, run: ObservedRun, formula: Formula, wording: ReportHints) -> str:
+def _describe_loop_states(
+    trace: Trace, run: ObservedRun, formula: Formula, wording: ReportHints, steps: StepWording
+) -> str:
     """Describe the loop's state with the property's formatter or, if states differ, those that together refute it."""
     assert wording.told_by is not None and trace.loop_start is not None
     descriptions = []
@@ -69,7 +70,7 @@ def _describe_loop_states(trace: Trace, run: ObservedRun, formula: Formula, word
 
     clauses = []
     for text, number in first_step.items():
-        when = _steps(trace).after(number) if number else "initially"
+        when = steps.after(number) if number else "initially"
         clauses.append(f"{when}, {text}")
     return ", but ".join(clauses)
 
@@ -99,7 +100,7 @@ def _liveness_goals(formula: Formula) -> Iterator[Formula]:
             yield p
 
 
-def _describe_end(trace: Trace, observer: Observer) -> str:
+def _describe_end(trace: Trace, observer: Observer, steps: StepWording) -> str:
     """Describe why the run may end in its last state."""
     rules = {rule.name: rule for rule in trace.model.rules}
     enabled = [step for step in observer.enabled(trace.states[-1]) if not rules[step.rule].is_delivery_optional]
@@ -109,31 +110,27 @@ def _describe_end(trace: Trace, observer: Observer) -> str:
         text = "only faults are enabled, and faults are optional"
     else:
         text = f"only optional steps are enabled ({_abbreviated_list([str(s) for s in enabled])})"
-    return f"{_steps(trace).after(len(trace))} {text}" if len(trace) else text
+    return f"{steps.after(len(trace))} {text}" if len(trace) else text
 
 
-def _describe_loop(trace: Trace, observer: Observer, denormalized: Trace) -> str:
+def _describe_loop(trace: Trace, observer: Observer, denormalized: Trace, steps: StepWording) -> str:
     """Describe a nonempty loop. ``denormalized`` is the same trace with the actual counter values."""
     assert trace.loop_start is not None
     loop = trace.steps[trace.loop_start :]
-    subject = _steps(trace).repetition(loop[0].number, loop[-1].number)
+    subject = steps.repetition(loop[0].number, loop[-1].number)
 
     # Random choices and Zeno behavior are left to the blame analysis.
     is_explained = describe_random_choices(trace, loop) or describe_zeno(trace, loop)
     starved = _describe_starved_steps(denormalized, loop, observer)
     faults = " and ".join(dict.fromkeys(step.rule.name for step in loop if step.is_fault_of_environment))
     repeated = f"each time with the fault {faults}" if faults else ""
-    remarks = [text for text in (repeated, starved, _describe_ignored_message(denormalized)) if text]
-    if not remarks and not is_explained and not subject_of(trace.model).has_timeline:
+    remarks = [text for text in (repeated, starved, _describe_ignored_message(denormalized, steps)) if text]
+    if not remarks and not is_explained and steps.names_rules:
         remarks = [f"the loop contains only {_describe_rules(trace, loop)}"]
 
     if not remarks:
         return f"{subject} forever"
     return f"{subject} forever ({'; '.join(remarks)})"
-
-
-def _steps(trace: Trace) -> StepWording:
-    return subject_of(trace.model).step_wording(trace)
 
 
 def describe_zeno(trace: Trace, loop: Sequence[TraceStep]) -> str:
@@ -195,13 +192,13 @@ def describe_parties(trace: Trace, nodes: Sequence[Plain | None]) -> str:
     return join_with_and(names)
 
 
-def _describe_ignored_message(trace: Trace) -> str:
+def _describe_ignored_message(trace: Trace, steps: StepWording) -> str:
     for step in trace.steps[trace.loop_start :]:
         if step.received is not None and not (step.changes or step.sent or step.is_fault_of_environment):
             content = format_content(trace.model, step.received)
             target = node_name(trace.model, step.received.target)
             source = node_name(trace.model, step.received.source)
-            return f"{target} ignores the message {content} from {source} {_steps(trace).during(step.number)}"
+            return f"{target} ignores the message {content} from {source} {steps.during(step.number)}"
     return ""
 
 
@@ -244,9 +241,9 @@ def _abbreviated_list(names: Sequence[str]) -> str:
     return f"{', '.join(names[:MAX_NAMED_STEPS])} and {len(names) - MAX_NAMED_STEPS} more"
 
 
-def explain_dead_end(trace: Trace, formula: Formula, wording: ReportHints) -> str:
+def explain_dead_end(trace: Trace, formula: Formula, wording: ReportHints, steps: StepWording = BY_NUMBER) -> str:
     goal = reachability_goal(formula)
-    when = _steps(trace).after(len(trace)) if len(trace) else "from the start"
+    when = steps.after(len(trace)) if len(trace) else "from the start"
     details = ""
     if wording.told_by is not None:
         denormalized = with_absolute_counters(trace)
@@ -265,9 +262,9 @@ def explain_dead_end(trace: Trace, formula: Formula, wording: ReportHints) -> st
     return f"'{formula}' fails in the initial state of this run{details}"
 
 
-def explain_bad_prefix(trace: Trace, formula: Formula, wording: ReportHints) -> str:
+def explain_bad_prefix(trace: Trace, formula: Formula, wording: ReportHints, steps: StepWording) -> str:
     run = exit_after(observe_atoms(trace, formula), len(trace))
-    return f"{wording.otherwise or describe_failure(run, formula, _steps(trace))}, whatever happens next"
+    return f"{wording.otherwise or describe_failure(run, formula, steps)}, whatever happens next"
 
 
 def describe_failure(run: ObservedRun, formula: Formula, steps: StepWording = BY_NUMBER) -> str:

@@ -50,11 +50,10 @@ from conclave.programs.timeline.why import TimeWording, explain_invariant
 from conclave.programs.world import World
 from conclave.runs.engine_names import AUTO, EXPLORER, POR, SIMULATE
 from conclave.runs.subject import Advice, EngineCall
-from conclave.specs.election import recovery
 
 if TYPE_CHECKING:
     from conclave.language.model import Rule
-    from conclave.language.properties import Property, ReportHints, TemporalProperty
+    from conclave.language.properties import Property
     from conclave.language.steps import Step
     from conclave.runs.request import Request
     from conclave.runs.timeline import Timeline
@@ -207,11 +206,6 @@ class ProgramSubject(ActorSubject):
 
     def step_wording(self, trace: Trace) -> TimeWording:
         return TimeWording(trace)
-
-    def report_hints(self, prop: TemporalProperty) -> ReportHints:
-        if prop.function is recovery and self.model.__is_lock__():  # the nodes of a lock need not agree
-            return replace(prop.hints, otherwise="no node leads again")
-        return prop.hints
 
 
 class LiveSubject(ProgramSubject):

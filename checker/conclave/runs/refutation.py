@@ -9,8 +9,7 @@ from conclave.runs.absolute_counters import with_absolute_counters
 from conclave.runs.interpreter import Interpreter
 from conclave.runs.replay import ReplayError
 from conclave.runs.step_properties import EveryStep
-from conclave.runs.step_wording import BY_NUMBER
-from conclave.runs.subject import subject_of
+from conclave.runs.step_wording import BY_NUMBER, StepWording
 from conclave.runs.trace import Trace
 from conclave.runs.verdict import Outcome, Verdict, VerdictBuilder
 
@@ -65,11 +64,10 @@ def _confirm_scope(interpreter: Interpreter, prop: Property, state: State) -> No
             raise ReplayError(f"{prop.name} is not asked in a state where {step} is possible")
 
 
-def describe_violation(prop: Property, trace: Trace, is_shortest: bool) -> str:
+def describe_violation(prop: Property, trace: Trace, is_shortest: bool, steps: StepWording = BY_NUMBER) -> str:
     """Describe the last state of a counterexample, with the property's own describer if it has one."""
     when = "Initially"
     if len(trace):
-        steps = BY_NUMBER if prop.is_witness else subject_of(trace.model).step_wording(trace)
         when = steps.at_end(len(trace))
         if is_shortest:
             kind = "witness" if prop.is_witness else "counterexample"

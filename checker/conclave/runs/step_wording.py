@@ -1,10 +1,17 @@
 """The words with which an explanation points to the steps of a run."""
 
 from conclave.base.numerals import plural
+from conclave.language.properties import ReportHints, TemporalProperty
 
 
 class StepWording:
     """Names steps by their numbers. A subject whose runs are shown without numbers has a subclass."""
+
+    names_rules = True
+    """Whether the names of rules mean anything to the reader."""
+
+    def hints(self, prop: TemporalProperty) -> ReportHints:
+        return prop.hints
 
     def name(self, number: int) -> str:
         """Return what follows "from", "since" or "up to"."""

@@ -26,7 +26,7 @@ from conclave.runs.step_wording import BY_NUMBER, StepWording
 if TYPE_CHECKING:
     from conclave.base.errors import Position
     from conclave.language.model import Rule
-    from conclave.language.properties import Property, ReportHints, TemporalProperty
+    from conclave.language.properties import Property
     from conclave.language.steps import Step
     from conclave.runs.request import Request
     from conclave.runs.timeline import Timeline
@@ -228,10 +228,6 @@ class Subject(ABC):
     def step_wording(self, trace: Trace) -> StepWording:
         """Return the words for the steps of a run, in the terms in which the run is shown."""
         return BY_NUMBER
-
-    def report_hints(self, prop: TemporalProperty) -> ReportHints:
-        """Return the words for a violation of a temporal property."""
-        return prop.hints
 
 
 class RuleSubject(Subject):

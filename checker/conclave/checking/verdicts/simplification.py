@@ -6,7 +6,7 @@ Each changed counterexample is confirmed again. Suites compare the runs of the e
 from __future__ import annotations
 
 import math
-from collections.abc import Callable, Collection, Iterator
+from collections.abc import Callable, Collection, Iterator, Mapping
 from contextlib import ExitStack, contextmanager, suppress
 from dataclasses import replace
 from functools import partial
@@ -94,7 +94,7 @@ def simplify_traces(
 
     cache: dict[State, list[StepOutcome]] = {}
     verdicts = [_denormalize(in_time(reorder, verdict)) for verdict in result.verdicts]
-    verdicts = [completed(in_time(explained, verdict)) for verdict in verdicts]
+    verdicts = [_with_shown_reason(completed(in_time(explained, verdict)), states, temporal) for verdict in verdicts]
     if not limit.is_interrupted:  # false parts take little time, and explanations may have used up all
         limit = _time_limit(result, deadline)
     verdicts = [in_time(partial(_add_false_parts, chosen.states), verdict) for verdict in verdicts]
@@ -169,6 +169,24 @@ def _time_limit(result: Run, deadline: Deadline | None) -> Deadline:
     if remaining is None:
         return Deadline(None)
     return Deadline(remaining + _GRACE_SECONDS)
+
+
+def _with_shown_reason(
+    verdict: Verdict, states: Mapping[str, Property], temporal: Mapping[str, tuple[TemporalProperty, Formula]]
+) -> Verdict:
+    """Describe a violation again if its run is shown as a timeline. The reason of an engine counts steps."""
+    trace = verdict.trace
+    if trace is None or verdict.outcome is not Outcome.VIOLATED or not subject_of(trace.model).has_timeline:
+        return verdict
+
+    steps = subject_of(trace.model).step_wording(trace)
+    if verdict.property in states:
+        return replace(verdict, reason=why_refuted(states[verdict.property], trace, verdict.is_shortest, steps))
+    if verdict.property in temporal:
+        from conclave.checking.verdicts.temporal import describe_violation  # it imports NumPy
+
+        return replace(verdict, reason=describe_violation(trace, *temporal[verdict.property], steps))
+    return verdict
 
 
 def _add_false_parts(properties: Collection[Property], verdict: Verdict) -> Verdict:

@@ -25,7 +25,7 @@ from conclave.liveness.resolve import resolve_atoms
 from conclave.liveness.run_graph import RunGraph, check_growing
 from conclave.runs.interpreter import Interpreter
 from conclave.runs.replay import ReplayError, replay
-from conclave.runs.subject import subject_of
+from conclave.runs.step_wording import BY_NUMBER, StepWording
 from conclave.runs.trace import Trace
 from conclave.runs.verdict import Outcome, Verdict, VerdictBuilder, met_initially
 
@@ -138,7 +138,9 @@ def _predicate_error(
     return None
 
 
-def unreached_goal_note(runs: RunGraph, prop: TemporalProperty, formula: Formula) -> str:
+def unreached_goal_note(
+    runs: RunGraph, prop: TemporalProperty, formula: Formula, steps: StepWording = BY_NUMBER
+) -> str:
     """Return a note if a goal that should stay reachable holds in no state before the horizon."""
     if runs.sink is None:
         return ""
@@ -188,14 +190,14 @@ def formula_errors(prop: TemporalProperty) -> Iterator[None]:
         raise ModelMistake(f"the property {prop.name}: {problem}", "", position_of(prop.function)) from None
 
 
-def describe_violation(trace: Trace, prop: TemporalProperty, formula: Formula) -> str:
+def describe_violation(trace: Trace, prop: TemporalProperty, formula: Formula, steps: StepWording = BY_NUMBER) -> str:
     """Explain in one sentence how ``trace`` violates a resolved formula. Raise ``ReplayError`` if it does not."""
-    hints = subject_of(trace.model).report_hints(prop)
+    hints = steps.hints(prop)
     if trace.loop_start is not None:
-        reason = explain_lasso(trace, confirm_lasso(trace, formula), formula, hints)
+        reason = explain_lasso(trace, confirm_lasso(trace, formula), formula, hints, steps)
     elif not is_ctl(formula):
-        reason = explain_bad_prefix(trace, formula, hints)
+        reason = explain_bad_prefix(trace, formula, hints, steps)
     else:
         confirm_dead_end(trace, formula)
-        reason = explain_dead_end(trace, formula, hints)
+        reason = explain_dead_end(trace, formula, hints, steps)
     return f"{reason[0].upper()}{reason[1:]}."

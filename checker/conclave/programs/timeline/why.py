@@ -6,10 +6,11 @@ A fault explains a leader if the same run without the fault keeps the invariant,
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
+from dataclasses import replace
 
 from conclave.base.deadline import check_deadlines
 from conclave.language.model import RuleAction, State
-from conclave.language.properties import Property
+from conclave.language.properties import Property, ReportHints, TemporalProperty
 from conclave.language.rules import RuleKind, Timing
 from conclave.language.steps import Argument, Step
 from conclave.programs.leaderless import LEADER_WITHIN, LeaderlessSystem
@@ -22,6 +23,7 @@ from conclave.runs.subject import subject_of
 from conclave.runs.timeline import format_seconds
 from conclave.runs.trace import Trace
 from conclave.runs.trace_text import printable
+from conclave.specs.election import recovery
 
 _MAX_STEPS = 300
 """A longer run is not repeated."""
@@ -157,8 +159,16 @@ class _Rerun:
 class TimeWording(StepWording):
     """Names steps by their times, since a timeline does not show their numbers."""
 
+    names_rules = False
+
     def __init__(self, trace: Trace) -> None:
+        self._model = system_of(trace)
         self._times = times_of(trace)
+
+    def hints(self, prop: TemporalProperty) -> ReportHints:
+        if prop.function is recovery and self._model.__is_lock__():  # the nodes of a lock need not agree
+            return replace(prop.hints, otherwise="no node leads again")
+        return prop.hints
 
     def name(self, number: int) -> str:
         return format_seconds(self._times[min(number, len(self._times) - 1)])
