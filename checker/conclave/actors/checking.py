@@ -239,8 +239,7 @@ def explain_growth(result: Run) -> Run:
     def explained(verdict: Verdict) -> Verdict:
         if verdict.cause is None or verdict.cause not in causes:
             return verdict
-        of_runs, separator, _ = verdict.reason.rpartition("No proof: ")  # what live runs have shown stays
-        return replace(verdict, reason=f"{of_runs}{separator}out of {verdict.cause.value}: {growth}")
+        return replace(verdict, reason=f"{verdict.preamble}out of {verdict.cause.value}: {growth}")
 
     return replace(result, verdicts=tuple(map(explained, result.verdicts)))
 

@@ -24,7 +24,7 @@ from conclave.language.classes.marks import END_LEMMA, INITIAL, INVARIANT, LEMMA
 from conclave.language.data import types
 from conclave.language.data.ever_sent import SentSetType
 
-FORGOT_ALL = "did you forget all(...) or any(...)? To test for elements, write len(list(...)) > 0"
+FORGOT_ALL = "did you forget all(...) or any(...)? To test for elements, write len(list({})) > 0"
 
 NO_RESULT = Static(None)
 """The result of a pure function that lacks a ``return``. It is distinguished from ``NONE`` by identity."""
@@ -98,18 +98,18 @@ def _diagnose(evaluator: Evaluator, obj: Any, node: core.Node) -> tuple[str, str
         return "a Map of truth values", "index it, or write all(...) or any(...) over its keys"
     if holds_bools and isinstance(value_type, LocalSetType):
         holds_false = contains(evaluator, value, truth(evaluator.terms.false), node)
-        return None if holds_false is evaluator.terms.false else ("a set of truth values", FORGOT_ALL)
+        return None if holds_false is evaluator.terms.false else ("a set of truth values", FORGOT_ALL.format("..."))
 
     if isinstance(value, Cases):
         return next(filter(None, (_diagnose(evaluator, case, node) for case, _ in value.cases)), None)
     if isinstance(value, Stream) and not value.is_view:
-        return "an iterator", FORGOT_ALL.replace("list(...)", f"list({node.text})")
+        return "an iterator", FORGOT_ALL.format(node.text)
     if isinstance(value, Method | Closure):
         return describe(value), "call it"
 
     is_plain = isinstance(value, Aggregate) and value.cls is None and value.kind != "dict"
     if is_plain and _hides_false(evaluator, value, node):
-        return f"a {value.kind} of truth values", FORGOT_ALL
+        return f"a {value.kind} of truth values", FORGOT_ALL.format("...")
     return None
 
 

@@ -94,8 +94,10 @@ class Parameter(Expression):
             return "numbers separated by commas"
         if isinstance(self.default, str):
             return "a word"
+        return f"a whole number{self._describe_range()}"
 
-        text = "a whole number"
+    def _describe_range(self) -> str:
+        text = ""
         if self.least is not None and self.most is not None:
             text += f" from {self.least} to {self.most}"
         elif self.least is not None:
@@ -166,7 +168,7 @@ class FractionParameter(Parameter):
         return number
 
     def describe_values(self) -> str:
-        return super().describe_values().replace("whole ", "") + ", written as 0.001, 1e-6 or 1/1000"
+        return f"a number{self._describe_range()}, written as 0.001, 1e-6 or 1/1000"
 
     def parse(self, text: str) -> Fraction:
         return self.accept(text)

@@ -34,7 +34,16 @@ from conclave.runs.progress import Progress
 from conclave.runs.request import Request
 from conclave.runs.scope_text import Extent, Method
 from conclave.runs.simulation_options import RUNS, SEED, STEPS
-from conclave.runs.verdict import ALL_DECIDED, STOPPED_AT_ERROR, Outcome, Run, Stop, Verdict, VerdictBuilder
+from conclave.runs.verdict import (
+    ALL_DECIDED,
+    STOPPED_AT_ERROR,
+    Outcome,
+    Run,
+    Stop,
+    Verdict,
+    VerdictBuilder,
+    with_preamble,
+)
 
 RUN_SECONDS = 20.0
 """Without a time limit, live runs take this much processor time if nothing else can decide."""
@@ -306,9 +315,9 @@ class RunThenProve:
             return replace(unknown, **stop._asdict())
 
         tally = self._runs.tally
-        reason = unknown.reason
         if unknown.property in self._verdicts.properties and tally.runs and not found and not _has_model_error(result):
-            reason = f"no violation in {tally} (tried for {max(self._runs.seconds, 1):.0f} s). No proof: {reason}"
+            unknown = with_preamble(unknown, f"no violation in {tally} (tried for {max(self._runs.seconds, 1):.0f} s)")
+        reason = unknown.reason
         if isinstance(self._runs.problem, GaveUp):
             reason = f"{reason}; {self._runs.problem}"
         if result.figures is None and tally.runs:  # the runs are all that there was
@@ -375,8 +384,8 @@ class _Verdicts:
         def shown(verdict: Verdict) -> Verdict:
             if not outage.is_stalled or verdict.property not in names or verdict.is_final or replay() is None:
                 return verdict
-            reason = f"{outage.symptom}; leader_within in the class makes that a violation. No proof: {verdict.reason}"
-            return replace(verdict, trace=replay(), reason=reason, is_shortest=False, is_hint=True)
+            verdict = with_preamble(verdict, f"{outage.symptom}; leader_within in the class makes that a violation")
+            return replace(verdict, trace=replay(), is_shortest=False, is_hint=True)
 
         return result if result.interrupted else replace(result, verdicts=tuple(map(shown, result.verdicts)))
 

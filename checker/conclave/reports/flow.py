@@ -147,11 +147,13 @@ class FinalStatus:
     """A node's status at the end of a trace: leader, down, or follower.
 
     is_wrong: whether the node follows one that is down or not a leader.
+    short: the text for a narrow lane, if there is a shorter one.
     """
 
     text: str
     leads: bool = False
     is_wrong: bool = False
+    short: str = ""
 
 
 def final_statuses(flow: MessageFlow) -> Iterator[FinalStatus]:
@@ -168,7 +170,7 @@ def final_statuses(flow: MessageFlow) -> Iterator[FinalStatus]:
             yield FinalStatus("leads", leads=True)
         elif followed is not None and any(is_same_party(followed, owner) for owner in flow.lanes):
             name = short_node_name(trace.model, followed)
-            yield FinalStatus(f"follows {name}", is_wrong=flow.lane(followed) not in leaders)
+            yield FinalStatus(f"follows {name}", is_wrong=flow.lane(followed) not in leaders, short=f"→ {name}")
         else:
             yield FinalStatus("")
 

@@ -13,7 +13,7 @@ from conclave.reports.output import SuiteRow, group_by_model, property_names, su
 from conclave.reports.page import html_page, paragraph, slug, warning_boxes
 from conclave.reports.sequence.svg import sequence_svg
 from conclave.reports.standalone.standalone_page import EmbeddedExplorer, embedded_explorer, explorer_scripts
-from conclave.reports.text import attained_bounds, describe_cost
+from conclave.reports.text import describe_cost
 from conclave.runs.coverage import UnreachedLines
 from conclave.runs.scope_text import absent_faults
 from conclave.runs.trace import Trace
@@ -145,7 +145,7 @@ def _cost_section(run: Run) -> Markup:
         for c in run.costs
     ]
 
-    longest = next((bound.trace for label, bound in attained_bounds(run.costs) if label == "maximum of messages"), None)
+    longest = next((cost.most.trace for cost in run.costs if cost.what == "messages"), None)
     picture = EMPTY
     if longest is not None:
         picture = element("details", element("summary", "A run with the most messages"), Markup(sequence_svg(longest)))

@@ -49,6 +49,7 @@ class TableRow:
     is_nested: whether the row goes into a separate table, shared by the rows with the same headings.
     is_budget: whether the variable only counts faults.
     is_algorithm: whether the variable belongs to the algorithm rather than the environment.
+    attribute: the attribute of actors that the row shows, if any.
     """
 
     name: str
@@ -57,6 +58,7 @@ class TableRow:
     is_nested: bool = False
     is_budget: bool = False
     is_algorithm: bool = False
+    attribute: str = ""
 
     def texts(self, state: State) -> list[str]:
         return [cell.text(state) for cell in self.cells]
@@ -84,7 +86,7 @@ class StateTable:
                 plain = _per_node_rows(cell, self.columns) if is_per_node else _global_rows(cell)
                 attributes = list(_attribute_rows(cell, self.columns, run, bool(choice.shown)))
                 for row in attributes or plain:
-                    if not choice.shows(row.name.rpartition(": ")[2] if attributes else name):
+                    if not choice.shows(row.attribute or name):
                         continue
                     rows.append(replace(row, is_budget=name in budgets, is_algorithm=is_algorithm))
 
@@ -169,11 +171,13 @@ def _attribute_rows(
 
     nodes = actors[: len(columns)]
     for name in names(nodes):
-        yield TableRow(printable(name), columns, tuple(attribute(actor, name) for actor in nodes))
+        yield TableRow(printable(name), columns, tuple(attribute(actor, name) for actor in nodes), attribute=name)
 
     for number, actor in list(enumerate(actors))[len(columns) :]:
         for name in names([actor]):
-            yield TableRow(printable(f"{typ.domain.show(number)}: {name}"), (), (attribute(actor, name),))
+            yield TableRow(
+                printable(f"{typ.domain.show(number)}: {name}"), (), (attribute(actor, name),), attribute=name
+            )
 
 
 def _global_rows(parent: TableCell) -> Iterator[TableRow]:

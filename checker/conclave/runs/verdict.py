@@ -110,6 +110,8 @@ class Verdict:
     """Whether the trace of an unknown only suggests a violation, which more time may confirm or rule out."""
     false_parts: tuple[Condition, ...] = ()
     """The conditions that make the author's property or assertion false at the end of the trace."""
+    preamble: str = ""
+    """The beginning of the reason for an unknown, if it says what live runs have shown before why there is no proof."""
 
     def __post_init__(self) -> None:
         cause = None
@@ -162,6 +164,11 @@ class Verdict:
 
     def _repr_html_(self) -> str | None:
         return render_picture(self)
+
+
+def with_preamble(unknown: Verdict, finding: str) -> Verdict:
+    text = f"{finding}. No proof: "
+    return replace(unknown, reason=text + unknown.reason, preamble=text + unknown.preamble)
 
 
 def met_initially(verdict: Verdict, goal: object) -> Verdict:

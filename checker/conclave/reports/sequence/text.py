@@ -87,8 +87,9 @@ class _TextDiagram:
 
         yield self._blank_line(len(trace.states) - 1)
         footer = [" "] * self.width
-        for k, text in enumerate(status.text for status in final_statuses(self.flow)):
-            self._put_centered(footer, k, text if cell_len(text) < self.lane_width else text.replace("follows", "→"))
+        for k, status in enumerate(final_statuses(self.flow)):
+            is_shortened = status.short and cell_len(status.text) >= self.lane_width
+            self._put_centered(footer, k, status.short if is_shortened else status.text)
         yield footer
 
     def epilogue(self) -> Iterator[str]:

@@ -30,7 +30,7 @@ from conclave.runs.limits import Limit
 from conclave.runs.refutation import confirm_violation
 from conclave.runs.replay import ReplayError, replay
 from conclave.runs.request import Option, Request
-from conclave.runs.scope_text import Extent, Method
+from conclave.runs.scope_text import Extent, Method, describe_scope
 from conclave.runs.verdict import Outcome, Run, Stop, Verdict, VerdictBuilder
 from conclave.smt.effort import BOUNDED, INDUCTION, REACHABILITY, Effort
 
@@ -490,7 +490,7 @@ class InductionEngine(SymbolicEngine):
             interrupted = result.interrupted
 
         errors = others.get(NO_MODEL_ERROR.name)
-        verdicts = {name: _given_errors(v, errors, name in check.conditional) for name, v in verdicts.items()}
+        verdicts = {name: _given_errors(model, v, errors, name in check.conditional) for name, v in verdicts.items()}
         if errors is not None and not chosen.errors and errors.outcome is not Outcome.MODEL_ERROR:
             del others[NO_MODEL_ERROR.name]
         others = {name: v for name, v in others.items() if v.outcome is not Outcome.UNKNOWN or name not in proved}
@@ -524,7 +524,7 @@ def has_fitting_lemmas(request: Request) -> bool:
     return _has_usable_lemmas(model) and (is_argued or not temporal)
 
 
-def _given_errors(verdict: Verdict, errors: Verdict | None, is_conditional: bool) -> Verdict:
+def _given_errors(model: Model, verdict: Verdict, errors: Verdict | None, is_conditional: bool) -> Verdict:
     """Adapt a proof that leaves model errors open to the verdict on them, if there is one."""
     outcome = Outcome.UNKNOWN if errors is None else errors.outcome
     if not verdict.extent.excludes_errors or (outcome is Outcome.UNKNOWN and not is_conditional):
@@ -537,6 +537,5 @@ def _given_errors(verdict: Verdict, errors: Verdict | None, is_conditional: bool
 
     if errors is not None and not {*errors.limits} <= {*verdict.limits}:
         return verdict
-    (caveat,) = verdict.extent.restrictions
     extent = replace(verdict.extent, limits=tuple(limit for limit in verdict.limits if limit.is_horizon))
-    return replace(verdict, extent=extent, scope=verdict.scope.replace(f", {caveat}", ""))
+    return replace(verdict, extent=extent, scope=describe_scope(model, extent))
