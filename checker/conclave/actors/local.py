@@ -96,6 +96,7 @@ class MoveOutcome(NamedTuple):
     options: the number of options of each ``choose``.
     draws: the last entries of ``options``, which belong to random choices.
     lines: the executed lines that were not yet known to be reached.
+    chosen: the texts of the chosen options.
     """
 
     move: ActorMove | None
@@ -107,6 +108,7 @@ class MoveOutcome(NamedTuple):
     options: tuple[int, ...] = ()
     draws: tuple[int, ...] = ()
     lines: tuple[SourceLine, ...] = ()
+    chosen: tuple[str, ...] = ()
 
     @property
     def leaves_bound(self) -> bool:
@@ -330,24 +332,25 @@ class Behavior:
 
         self.makes_requests |= process.has_requested
         shown: list[str] = []
+        chosen: tuple[str, ...] = ()
         counts: tuple[int, ...] = ()
         if process.chosen or move.choices:
             move = move._replace(choices=tuple(k for k, _ in process.chosen))
             counts = tuple(len(options) for _, options in process.chosen)
-            shown = self._shown_choices(process)
+            chosen = tuple(self._shown_choices(process))
         if output is not None and output.tell():
             shown += [f"| {line}" for line in output.getvalue().splitlines()[:_MAX_OUTPUT_LINES]]
         shown += lines
 
         if failure is not None or not is_within:
-            return MoveOutcome(move, None, output=tuple(shown), failure=failure, draws=process.draws)
+            return MoveOutcome(move, None, output=tuple(shown), failure=failure, draws=process.draws, chosen=chosen)
         sent = tuple([(target, self._intern_message(value, local.me)) for target, value in process.sent])
         ticks = tuple([(name, left) for name, left in process.ticks.items() if left or local.timers.get(name)])
         after = self._intern_state(process, local, move)
-        return MoveOutcome(move, after, sent, ticks, tuple(shown), None, counts, process.draws)
+        return MoveOutcome(move, after, sent, ticks, tuple(shown), None, counts, process.draws, chosen=chosen)
 
     def _shown_choices(self, process: CheckedProcess) -> list[str]:
-        return [f"chooses {format_value(options[k])}" for k, options in process.chosen]
+        return [format_value(options[k]) for k, options in process.chosen]
 
     def _view(self, process: CheckedProcess) -> tuple[Any, Any, bool]:
         return election_view(process.actor)

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterable
+
 from conclave.actors.local import LocalState, MoveOutcome
 from conclave.actors.model import ActorSystem
 from conclave.actors.numbering import LookupKind
@@ -39,6 +41,10 @@ def outcome_of(model: ActorSystem, rule: Rule, step: Step, before: State) -> tup
     return None if outcome is None else (local, outcome)
 
 
+def choice_lines(chosen: Iterable[str]) -> list[str]:
+    return [f"chooses {option}" for option in chosen]
+
+
 def output_of(model: ActorSystem, rule: Rule, step: Step, before: State, number: int) -> tuple[str, ...]:
     """Return what an actor chooses, prints and raises in a step. Step 1 includes the output of silent starts."""
     numbering = model._tables.numbering
@@ -50,7 +56,7 @@ def output_of(model: ActorSystem, rule: Rule, step: Step, before: State, number:
             if local.parent is not None and local.move is not None:
                 start = numbering.behavior.step(local.parent, local.move.event).outcomes[0]
                 name = numbering.behavior.config.names[local.me]
-                lines += [f"{line} ({name}, at its start)" for line in start.output]
+                lines += [f"{line} ({name}, at its start)" for line in (*choice_lines(start.chosen), *start.output)]
     if result is not None:
-        lines += result[1].output
+        lines += [*choice_lines(result[1].chosen), *result[1].output]
     return tuple(lines)

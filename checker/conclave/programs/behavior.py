@@ -22,7 +22,7 @@ from types import ModuleType
 from typing import Any
 
 from conclave.actors.actor import HANDLERS, Actor, overrides
-from conclave.actors.formatting import format_state, format_value
+from conclave.actors.formatting import format_state
 from conclave.actors.frames import UnreadableState
 from conclave.actors.local import Behavior, EventOutcomes, HiddenState, LocalState, MoveOutcome
 from conclave.actors.process import ActorEvent, ActorMove, CheckedProcess, EventKind, InternedMessage
@@ -33,7 +33,7 @@ from conclave.language.diagnostics.source_positions import class_position, posit
 from conclave.language.tables import ROW_LOCK
 from conclave.programs.config import ProgramConfig
 from conclave.programs.directory import DirectoryProcess, sharing_mistakes
-from conclave.programs.formatting import format_packet, format_program
+from conclave.programs.formatting import format_option, format_packet, format_program
 from conclave.programs.loading.modules import Modules
 from conclave.programs.machine.gaps import as_failure
 from conclave.programs.machine.packets import Alarm, Reset
@@ -255,7 +255,7 @@ class ProgramBehavior(Behavior):
             self._spares.pop(oldest).close()
 
     def _shown_choices(self, process: CheckedProcess) -> list[str]:
-        return [f"chooses {format_value(options[k])}" for k, options in process.chosen if options[k] is not Unshown]
+        return [format_option(options[k]) for k, options in process.chosen if options[k] is not Unshown]
 
     def _observe(self, process: CheckedProcess) -> bool:
         if not isinstance(process, ProgramProcess):

@@ -8,11 +8,12 @@ import re
 import textwrap
 from collections import defaultdict
 from collections.abc import Iterable
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, cast
 
-from conclave.actors.formatting import election_parts, flatten, format_message, format_value
+from conclave.actors.formatting import election_parts, flatten, format_message, format_value, has_type
 from conclave.programs.machine import pids
 from conclave.programs.machine.packets import Datagram, FileCall, FileResult, Reset, Segment
+from conclave.programs.machine.scheduler import Phrase
 from conclave.programs.machine.volume import Opened, Status
 from conclave.programs.pickles import format_pickles
 
@@ -129,3 +130,8 @@ def format_program(process: ProgramProcess) -> dict[str, str]:
 def format_files(process: ProgramProcess) -> dict[str, str]:
     files = {key: format_bytes(v) if type(v) is bytes else format_value(v) for key, v in process.disk.items()}
     return {f"disk[{format_value(key)}]": text for key, text in files.items()}
+
+
+def format_option(option: object) -> str:
+    """A phrase keeps its class, which tells a timeline how to show it."""
+    return cast(Phrase, option) if has_type(option, Phrase) else format_value(option)

@@ -10,7 +10,7 @@ from typing import Any
 
 from conclave.actors.import_draws import is_stdlib
 from conclave.language.diagnostics.source_positions import is_checker_file
-from conclave.programs.machine.scheduler import Phrase, frames_of, of_process
+from conclave.programs.machine.scheduler import Draw, frames_of, of_process
 
 FEW = 8
 """Up to this many options, each is tried."""
@@ -60,7 +60,7 @@ def _ties(site: Site, limit: int, count: int) -> bool:
         world.use(is_id)
 
     if count == 1:
-        options = [Phrase("a random number of its own"), Phrase("the same random number as others")]
+        options = [Draw("a random number of its own"), Draw("the same random number as others")]
         machine.ties[site] = _choose(options, _SAMPLE) is options[1]
     return machine.ties.get(site, False)
 

@@ -30,7 +30,7 @@ from conclave.programs.machine.peers import (
 )
 from conclave.programs.machine.polling import Epoll
 from conclave.programs.machine.ports import Ports, port_of
-from conclave.programs.machine.scheduler import Machine, Phrase, Unshown, lowest_free
+from conclave.programs.machine.scheduler import Machine, Mishap, Phrase, Unlisted, Unshown, lowest_free
 from conclave.programs.machine.socket_options import resets_on_close
 from conclave.programs.machine.volume import os_error
 from conclave.programs.servers.server import Server
@@ -208,7 +208,10 @@ class Network:
         seconds = math.ceil(_SYN_INTERVAL / tick) * tick / 1000
         while not self.machine.wait(endpoint.is_writable, seconds):
             self._try_to_connect(endpoint, host, port)
-            options = [Phrase("to go on connecting"), Phrase("that connecting times out")]
+            options = [
+                Unlisted("to go on connecting"),
+                Mishap("that connecting times out", "an attempt to connect times out"),
+            ]
             if endpoint.is_connecting and self.machine.process.choose(options, False):
                 endpoint.is_connecting = False
                 self._fail(endpoint, errno.ETIMEDOUT)
@@ -399,7 +402,8 @@ class Network:
             return False
 
         what = f"the segment {'to' if is_outgoing else 'from'} {process.config.names[link[0]]}"
-        if process.choose([Phrase(f"that {what} is lost"), Unshown], False):
+        loss = Mishap(f"that {what} is lost", f"{what} is lost", is_last=True, is_outgoing=is_outgoing)
+        if process.choose([loss, Unshown], False):
             self._spared.add(key)
             return False
         self._has_lost = True
@@ -413,7 +417,11 @@ class Network:
             self._pause(_RETRANSMISSION_INTERVAL)
             if key not in self._held:
                 return
-            options = [Phrase("that the connection hangs"), Phrase("a reset"), Phrase("a retransmission")]
+            options = [
+                Unlisted("that the connection hangs"),
+                Phrase("a reset"),
+                Mishap("a retransmission", "TCP repeats the lost segment"),
+            ]
             choice = self.machine.process.choose(options[:2] if self._held[key].is_doomed else options, False)
             if choice == 1:
                 self._abort(key[0])

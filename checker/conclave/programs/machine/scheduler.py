@@ -270,9 +270,10 @@ class Machine:
 
         place = caller()
         where = f" at {os.path.basename(place.file)}:{place.line}" if place else ""
-        options = [*[Unshown] * self.world.odds_against_preemption, Phrase(f"to preempt a thread{where}")]
+        preemption = Mishap(f"to preempt a thread{where}", f"a thread is preempted{where}", is_last=True)
+        options = [*[Unshown] * self.world.odds_against_preemption, preemption]
         if options[self.process.choose(options, False)] is not Unshown:
-            del place, where, options  # this frame is part of the state
+            del place, where, preemption, options  # this frame is part of the state
             self.end_step()
 
     def end_step(self) -> None:
@@ -324,6 +325,33 @@ class Phrase(str):
     """An option that a report shows without quotes."""
 
     __repr__ = str.__str__
+
+
+class Draw(Phrase):
+    """A random number or the order of a set. A timeline leaves out those of libraries."""
+
+
+class Unlisted(Phrase):
+    """An option that the timeline of a counterexample does not list among the choices."""
+
+
+class Mishap(Unlisted):
+    """An option that a timeline shows as a fault, with the text ``event``.
+
+    is_last: whether it comes after all else that the move does.
+    is_outgoing: the direction of the segment that is lost, if one is.
+    """
+
+    event: str
+    is_last: bool
+    is_outgoing: bool | None
+
+    def __new__(cls, text: str, event: str = "", is_last: bool = False, is_outgoing: bool | None = None) -> Mishap:
+        option = super().__new__(cls, text)
+        option.event = event
+        option.is_last = is_last
+        option.is_outgoing = is_outgoing
+        return option
 
 
 _discarded: dict[int, list[Thread]] = {}

@@ -9,7 +9,7 @@ from __future__ import annotations
 from itertools import combinations
 from typing import Any
 
-from conclave.programs.machine.scheduler import Machine, Phrase
+from conclave.programs.machine.scheduler import Draw, Machine
 
 _ALL_ORDERS = 4
 """Up to this many members, each order is tried."""
@@ -83,7 +83,7 @@ def _arrange(machine: Machine, names: list[str]) -> list[str]:
         if len(firsts) == 1:
             first = firsts[0]
         elif is_free:
-            first = firsts[process.choose([Phrase(f"{name} as next in a set") for name in firsts], False)]
+            first = firsts[process.choose([Draw(f"{name} as next in a set") for name in firsts], False)]
         else:
             if is_backwards is None:
                 is_backwards = _is_backwards(machine)
@@ -104,9 +104,7 @@ def _is_backwards(machine: Machine) -> bool:
 
     limit = f"a set of more than {_ALL_ORDERS} strings is in ascending or descending order (loop over sorted(...))"
     machine.world.assumptions.add(limit)
-    return bool(
-        machine.process.choose([Phrase("a set in ascending order"), Phrase("a set in descending order")], False)
-    )
+    return bool(machine.process.choose([Draw("a set in ascending order"), Draw("a set in descending order")], False))
 
 
 class _SetIterator:

@@ -10,7 +10,7 @@ import sys
 from typing import Any
 
 from conclave.actors.import_draws import is_stdlib
-from conclave.programs.machine.scheduler import Machine, Phrase, is_own_code, of_process
+from conclave.programs.machine.scheduler import Machine, Phrase, Unlisted, is_own_code, of_process
 
 OWN_UPTIME = "uptime as a number"
 SKEWED = "skewed wall clocks"
@@ -30,7 +30,7 @@ def choose_traits(machine: Machine, is_restart: bool) -> None:
 
     # The first process serves as the reference, against which each other one is earlier or later.
     if OWN_UPTIME in features and (process.me or is_restart):
-        options = [Phrase("a long uptime"), Phrase("a short uptime")]
+        options = [Unlisted("a long uptime"), Phrase("a short uptime")]
         machine.traits["is young"] = bool(process.choose(options, False))
 
     if SKEWED in features:

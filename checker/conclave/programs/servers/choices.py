@@ -14,4 +14,5 @@ def in_any_order(server: Server, items: Sequence[Item], what: str) -> list[Item]
 
 def choose_among(server: Server, *options: str) -> int:
     """Return the index of a chosen option, whose text follows "chooses" in a counterexample unless it is empty."""
-    return server._runtime.choose([Phrase(text) if text else Unshown for text in options], False)
+    phrases = (text if isinstance(text, Phrase) else Phrase(text) for text in options)
+    return server._runtime.choose([phrase or Unshown for phrase in phrases], False)

@@ -6,6 +6,7 @@ from collections.abc import Iterable
 from functools import partial
 from typing import ClassVar
 
+from conclave.programs.machine.scheduler import Unlisted
 from conclave.programs.servers import zookeeper_wire as wire
 from conclave.programs.servers.choices import choose_among, in_any_order
 from conclave.programs.servers.server import Connection, Server
@@ -65,7 +66,7 @@ class ZooKeeperServer(Server):
         if self._is_starting:  # it listens before it has loaded its data
             self._is_starting = False
             self.assume("ZooKeeper turns at most one connection away while it starts again")
-            if choose_among(self, "to be ready", "to be still starting"):
+            if choose_among(self, Unlisted("to be ready"), "to be still starting"):
                 self.hang_up(connection)
                 return
 
@@ -102,7 +103,9 @@ class ZooKeeperServer(Server):
     def on_deadline(self) -> None:
         self.assume("a session of ZooKeeper expires at its timeout or a whole tickTime later, not in between")
         session = self.choose([session for session, left in self._left.items() if left == 0])
-        if session not in self._overdue and choose_among(self, "to end the session", "to wait for another tickTime"):
+        if session not in self._overdue and choose_among(
+            self, Unlisted("to end the session"), "to wait for another tickTime"
+        ):
             self._overdue.add(session)
             self._left[session] = self.tick_time
             return

@@ -14,11 +14,14 @@ from collections import Counter
 from collections.abc import Iterator, Sequence
 from operator import attrgetter
 
+from conclave.actors.local import MoveOutcome
 from conclave.actors.process import EventKind
+from conclave.actors.steps import choice_lines
 from conclave.base.errors import Position
 from conclave.language.model import RuleAction
 from conclave.programs.config import ProgramConfig
 from conclave.programs.machine.packets import FileCall, Reset, Segment
+from conclave.programs.machine.scheduler import Mishap, Unlisted
 from conclave.programs.program import Program
 from conclave.programs.timeline.faults import ARMING, describe_fault, is_crash
 from conclave.programs.timeline.folding import fold
@@ -43,19 +46,6 @@ _MAX_VALUE = 70
 _UNTELLING = re.compile(r"\[?<[A-Za-z_]\w*>.*|\('[\w.]+', \d+\)")
 """Matches objects of libraries, and addresses of sockets."""
 _COLOR = re.compile("\x1b\\[[0-9;]*m")
-_FAULTY_CHOICES = {
-    "a retransmission": "TCP repeats the lost segment",
-    "that connecting times out": "an attempt to connect times out",
-}
-_IDLE_CHOICES = (
-    "that the connection hangs",
-    "to go on connecting",
-    "a long uptime",
-    "that the segment ",
-    "to preempt ",
-    "to be ready",
-    "to end the session",
-)
 
 Key = tuple[float, float]
 """The place of an entry: the number of a step, and the order within it."""
@@ -153,7 +143,7 @@ class TimelineBuilder:
         for local in self._model._tables.numbering.initial:
             if local.parent is not None and local.move is not None:
                 entry = Entry(0, [0], local.me, "starts")
-                entry.details = self._output(behavior.step(local.parent, local.move.event).outcomes[0].output, Note())
+                entry.details = self._output(behavior.step(local.parent, local.move.event).outcomes[0], Note())
                 if local.me < len(standings) and standings[local.me] != Standing():
                     entry.standing = standings[local.me]
                 if entry.details or entry.standing:
@@ -207,7 +197,7 @@ class TimelineBuilder:
 
         standing = None if moment.process is None or is_crash(moment) else moment.standings.get(moment.process)
         variables = self._variables(moment, standing is not None)
-        details = [*self._output(moment.outcome.output, note), *variables]
+        details = [*self._output(moment.outcome, note), *variables]
         raised = [one for one in note.raised if self._is_telling(one.name)]
         if moment.outcome.failure is not None:
             raised = raised[:-1]
@@ -277,20 +267,15 @@ class TimelineBuilder:
         """Add the faults that are choices of a move: lost segments and preemptions."""
         assert moment.outcome is not None and moment.process is not None
         note = self._note(moment)
-        for line in moment.outcome.output:
-            choice = line.removeprefix("chooses ") if line.startswith("chooses ") else ""
-            text = _FAULTY_CHOICES.get(choice, "")
-            order = -1.5
-            if choice.startswith("to preempt "):
-                text = f"a thread is preempted{choice.removeprefix('to preempt a thread')}"
-                order = _LAST - 1
-            elif choice.startswith("that the segment "):
+        for option in moment.outcome.chosen:
+            if not isinstance(option, Mishap):
+                continue
+            text = option.event
+            if option.is_outgoing is not None:
                 contents = (self._payloads[Letter(moment.process, peer, one, moment)] for peer, one in note.held)
-                content = next(contents, "") if " to " in choice else ""
-                text = f"{choice.removeprefix('that ')}{f' ({content})' * bool(content)}, and the connection hangs"
-                order = _LAST - 1
-            if text:
-                self._add(moment, order, moment.process, text).is_fault = True
+                content = next(contents, "") if option.is_outgoing else ""
+                text += f"{f' ({content})' * bool(content)}, and the connection hangs"
+            self._add(moment, _LAST - 1 if option.is_last else -1.5, moment.process, text).is_fault = True
 
     # What begins a move
 
@@ -519,16 +504,15 @@ class TimelineBuilder:
 
     # Details
 
-    def _output(self, recorded: Sequence[str], note: Note) -> list[str]:
-        output = recorded if self._everything or note.output is None else note.output
-        printed = [with_plain_times(_COLOR.sub("", line)) for line in output if line.startswith("| ")]
-        choices = [line.removeprefix("chooses ") for line in output if line.startswith("chooses ")]
-        choices = [one for one in choices if one not in _FAULTY_CHOICES and not one.startswith(_IDLE_CHOICES)]
+    def _output(self, recorded: MoveOutcome, note: Note) -> list[str]:
+        seen = recorded if self._everything or note.output is None else note
+        printed = [with_plain_times(_COLOR.sub("", line)) for line in seen.output or () if line.startswith("| ")]
+        choices = [option for option in seen.chosen if not isinstance(option, Unlisted)]
         if not self._everything:
             printed = [line for line in printed if not line.startswith("| DEBUG")][-_MAX_OUTPUT:]
         if note.losses:  # they tell what a server has chosen to expire
             choices = []
-        return [*(f"chooses {choice}" for choice in dict.fromkeys(choices)), *printed]
+        return [*choice_lines(dict.fromkeys(choices)), *printed]
 
     def _variables(self, moment: Moment, is_turn: bool) -> list[str]:
         """Show the variables that rarely change, and all that change where the election turns or the run ends."""

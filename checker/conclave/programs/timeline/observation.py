@@ -14,7 +14,7 @@ from dataclasses import dataclass, field
 from types import FrameType
 from typing import Any, NamedTuple
 
-from conclave.actors.formatting import flatten, format_state, format_value
+from conclave.actors.formatting import flatten, format_state
 from conclave.actors.local import Behavior, LocalState
 from conclave.actors.process import CheckedProcess, EventKind
 from conclave.actors.rewriting import HIDDEN
@@ -23,10 +23,10 @@ from conclave.base.deadline import GaveUp, check_deadlines
 from conclave.base.errors import Position
 from conclave.language.diagnostics.source_positions import is_checker_file
 from conclave.language.tables import ROW_LOCK
-from conclave.programs.formatting import format_files
+from conclave.programs.formatting import format_files, format_option
 from conclave.programs.machine.clock import UPTIME
 from conclave.programs.machine.packets import Segment
-from conclave.programs.machine.scheduler import Machine, Phrase, Unshown, is_users, position_in
+from conclave.programs.machine.scheduler import Draw, Machine, Phrase, Unshown, is_users, position_in
 from conclave.programs.machine.traits import uptime_offset
 from conclave.programs.process import ProgramProcess
 from conclave.programs.timeline.holdings import Holding, holdings_of, is_store
@@ -64,7 +64,8 @@ class Note:
     woken: the line at which the first thread that runs had waited.
     turn: the line after which the node has its new leader or term, in the order of the sites.
     changes: the new values of variables. Those that have had none have ``appeared``.
-    output: what the program prints, logs and chooses, but for the routine of libraries; None if that is unknown.
+    output: what the program prints and logs, but for the routine of libraries; None if that is unknown.
+    chosen: what it chooses, but for the draws of libraries.
     held: the segments that TCP has lost, each with its peer.
     losses: what a server has held before the move, and not after it.
     """
@@ -79,6 +80,7 @@ class Note:
     appeared: set[str] = field(default_factory=set)
     threads: Sequence[tuple[str, Position]] | None = None
     output: list[str] | None = None
+    chosen: list[str] = field(default_factory=list)
     held: list[tuple[int, Segment]] = field(default_factory=list)
     losses: list[Holding] = field(default_factory=list)
 
@@ -270,7 +272,6 @@ class _Watch:
         self._error: BaseException | None = None
         self._wanted = moment.standings.get(process.me)
         self._looks = 0
-        self._choices: list[str] = []
         self._printed = ""
         self._is_line_shown: bool | None = None
 
@@ -301,7 +302,7 @@ class _Watch:
 
         sites = {id(packet): site for packet, site in self._posts}
         note.sites = [sites.get(id(packet), Site(None, 0)) for _, packet in process.sent]
-        note.output = [*self._choices, *(f"| {line}" for line in self._printed.splitlines())]
+        note.output = [f"| {line}" for line in self._printed.splitlines()]
         note.held = [(key[0][0], one.segment) for key, one in process.network._held.items() if key not in held]
         if is_traced or any(site.position is None for site in note.sites):
             note.threads = process.waits()
@@ -322,10 +323,10 @@ class _Watch:
     def _choose(self, options: Sequence[Any], at_random: bool) -> int:
         index = type(self._process).choose(self._process, options, at_random)
         if len(options) > 1 and options[index] is not Unshown:
-            text = format_value(options[index])
-            is_drawn = not isinstance(options[index], Phrase) or "random" in text or " set" in text
+            text = format_option(options[index])
+            is_drawn = isinstance(text, Draw) or not isinstance(text, Phrase)
             if not is_drawn or not _is_called_by_package(sys._getframe()):
-                self._choices.append(f"chooses {text}")
+                self._note.chosen.append(text)
         return index
 
     def write(self, text: str) -> int:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from conclave.actors.steps import choice_lines
 from conclave.language.model import Rule, RuleAction
 from conclave.language.steps import Step
 from conclave.programs.model import ProgramSystem
@@ -70,8 +71,8 @@ class _StepwiseBuilder(TimelineBuilder):
 
         # Two enabled steps may differ in nothing but a choice of a library.
         shown = {line for entry in entries for line in entry.details}
-        output = dict.fromkeys(moment.outcome.output if moment.outcome else ())
-        entries[0].details += [line for line in output if line.startswith("chooses ") and line not in shown]
+        chosen = dict.fromkeys(moment.outcome.chosen if moment.outcome else ())
+        entries[0].details += [line for line in choice_lines(chosen) if line not in shown]
 
         for entry in entries:
             entry.steps = [moment.number]
