@@ -182,11 +182,10 @@ def _is_exempt(frame: FrameType) -> bool:
 
 
 @contextmanager
-def without_collector(is_needed: bool = True) -> Iterator[None]:
+def without_collector() -> Iterator[None]:
     """Switch the garbage collector off. It would decide when a program's finalizers run, and so close its sockets."""
-    was_enabled = is_needed and gc.isenabled()
-    if was_enabled:
-        gc.disable()
+    was_enabled = gc.isenabled()
+    gc.disable()
     try:
         yield
     finally:

@@ -29,6 +29,7 @@ BYTES_PER_NODE = 40
 """Memory of an OxiDD node, including its share of the tables."""
 STACK_BYTES = 64 << 20
 """Stack of a manager's worker thread. OxiDD's default is 1 GiB, and it aborts if it cannot reserve that much."""
+_CACHE_ENTRIES = 1 << 20
 MAX_SPARE_NODES = 1 << 21
 """At most this many nodes are made between two garbage collections."""
 
@@ -89,10 +90,10 @@ def _keys(value_type: Type) -> Iterator[SortKey]:
     return ((k, *rest) for k in range(len(value_type.keys)) for rest in inner)
 
 
-def new_manager(max_nodes: int, cache_entries: int = 1 << 20) -> BCDDManager:
+def new_manager(max_nodes: int) -> BCDDManager:
     """Return a manager with one thread, whose operations raise ``MemoryError`` beyond ``max_nodes`` nodes."""
     os.environ.setdefault("OXIDD_STACK_SIZE", str(STACK_BYTES))
-    return BCDDManager(max_nodes, min(max_nodes, cache_entries), 1)
+    return BCDDManager(max_nodes, min(max_nodes, _CACHE_ENTRIES), 1)
 
 
 @dataclass(frozen=True)

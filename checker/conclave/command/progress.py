@@ -87,7 +87,7 @@ class _TerminalDisplay(ProgressDisplay):
         self._everything = everything
         self._diagram = diagram
         self._choice = choice
-        self._is_shown = False
+        self._line = StatusLine()
         self._pending: list[Verdict] = []
         self.watch = self._show
 
@@ -100,9 +100,7 @@ class _TerminalDisplay(ProgressDisplay):
             return
         if self._pending and sys.stdout.isatty():
             self._print_violations()
-        self._is_shown = True
-        sys.stderr.write(_CLEAR_LINE + _truncate(progress_line(progress)))
-        sys.stderr.flush()
+        self._line.show(progress_line(progress))
 
     def _print_violations(self) -> None:
         """Print the first counterexample, or all with ``everything``. The rest appear in the final report."""
@@ -123,9 +121,7 @@ class _TerminalDisplay(ProgressDisplay):
         self._pending = []
 
     def end(self) -> None:
-        if self._is_shown:
-            sys.stderr.write(_CLEAR_LINE)
-            sys.stderr.flush()
+        self._line.clear()
 
 
 @contextmanager
@@ -133,10 +129,9 @@ def progress_display(
     quiet: bool = False, everything: bool = False, diagram: bool = False, choice: VariableChoice = ALL_VARIABLES
 ) -> Iterator[ProgressDisplay]:
     """Provide the display that suits the output. ``everything`` and ``diagram`` are as for ``show_run``."""
-    is_terminal = sys.stderr.isatty() and os.environ.get("TERM") != "dumb"
     if quiet:
         display = ProgressDisplay()
-    elif is_terminal:
+    elif _can_overwrite():
         display = _TerminalDisplay(everything, diagram, choice)
     else:
         display = _LogDisplay()
@@ -157,6 +152,10 @@ def load_kernels(quiet: bool) -> None:
     load_kernels(None if quiet else warn)
 
 
+def _can_overwrite() -> bool:
+    return sys.stderr.isatty() and os.environ.get("TERM") != "dumb"
+
+
 def _truncate(line: str) -> str:
     """Fit a status line to the terminal by dropping trailing parts, and the title if it is too long."""
     import shutil
@@ -173,7 +172,7 @@ class StatusLine:
     """One line on a terminal that is overwritten. Without a terminal, nothing is printed."""
 
     def __init__(self) -> None:
-        self._is_terminal = sys.stderr.isatty() and os.environ.get("TERM") != "dumb"
+        self._is_terminal = _can_overwrite()
         self._text = ""
 
     def show(self, text: str) -> None:
@@ -195,7 +194,7 @@ class ProgressCounter:
     def __init__(self, total: int) -> None:
         self._total = total
         self._done = 0
-        self._is_shown = sys.stderr.isatty() and os.environ.get("TERM") != "dumb"
+        self._is_shown = _can_overwrite()
 
     def __enter__(self) -> ProgressCounter:
         self.show(0)

@@ -75,7 +75,7 @@ class NativeTranslator:
 
     def any_has_length(self, lengths: Mapping[Expr, int]) -> str:
         """Return whether one of the queues has at least the given length."""
-        tests = [self._queue_emitter(queue).has_at_least(self.translate(queue), n) for queue, n in lengths.items()]
+        tests = [self.queue_emitter(queue).has_at_least(self.translate(queue), n) for queue, n in lengths.items()]
         return self._chain("or", "false", tests)
 
     @contextmanager
@@ -227,7 +227,7 @@ class NativeTranslator:
         return split
 
     def _emit_query(self, query: MembershipQuery, indices: Sequence[int]) -> str:
-        code = self._queue_emitter(query.queue)
+        code = self.queue_emitter(query.queue)
         queue = self.translate(query.queue)
         field = (query.shift, query.width)
         field_max = (1 << query.width) - 1
@@ -255,7 +255,7 @@ class NativeTranslator:
         """Return the query's result if the searched value does not fit in the element's field."""
         if query.equal:
             return "false"
-        return self._queue_emitter(query.queue).has_at_least(self.translate(query.queue), min(indices) + 1)
+        return self.queue_emitter(query.queue).has_at_least(self.translate(query.queue), min(indices) + 1)
 
     def _compare(self, expr: Expr) -> Value:
         left, right = expr.args
@@ -278,7 +278,7 @@ class NativeTranslator:
 
     def _compare_length(self, expr: Expr, length: Expr) -> str:
         left, right = expr.args
-        code = self._queue_emitter(length.args[0])
+        code = self.queue_emitter(length.args[0])
         parts = self.translate(length.args[0])
         if expr.op is Op.EQ:
             return code.length_is(parts, (right if left is length else left).data)
@@ -361,29 +361,29 @@ class NativeTranslator:
 
     # Queues.
 
-    def _queue_emitter(self, queue: Expr) -> QueueEmitter:
+    def queue_emitter(self, queue: Expr) -> QueueEmitter:
         return QueueEmitter(self.code, QueueShape.for_elements(*Terms.shape(queue)))
 
     def _fifo_empty(self, expr: Expr) -> Value:
-        return self._queue_emitter(expr).empty()
+        return self.queue_emitter(expr).empty()
 
     def _push(self, expr: Expr) -> Value:
-        return self._queue_emitter(expr).push(self.translate(expr.args[0]), self.scalar(expr.args[1]))
+        return self.queue_emitter(expr).push(self.translate(expr.args[0]), self.scalar(expr.args[1]))
 
     def _prepend(self, expr: Expr) -> Value:
-        return self._queue_emitter(expr).prepend(self.translate(expr.args[0]), self.scalar(expr.args[1]))
+        return self.queue_emitter(expr).prepend(self.translate(expr.args[0]), self.scalar(expr.args[1]))
 
     def _pop(self, expr: Expr) -> Value:
         queue = expr.args[0]
-        return self._queue_emitter(queue).pop(self.translate(queue), ("filled", queue) in self.cache)
+        return self.queue_emitter(queue).pop(self.translate(queue), ("filled", queue) in self.cache)
 
     def _length(self, expr: Expr) -> Value:
-        return (self._queue_emitter(expr.args[0]).length(self.translate(expr.args[0])),)
+        return (self.queue_emitter(expr.args[0]).length(self.translate(expr.args[0])),)
 
     def _item(self, expr: Expr) -> Value:
         queue, index = expr.args
         position = index.data if index.is_const else self.scalar(index)
-        return (self._queue_emitter(queue).item(self.translate(queue), position),)
+        return (self.queue_emitter(queue).item(self.translate(queue), position),)
 
 
 def _compared_length(expr: Expr) -> Expr | None:

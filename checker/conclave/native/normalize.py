@@ -11,7 +11,6 @@ from conclave.native.changes import changed_words
 from conclave.native.expressions import NativeTranslator
 from conclave.native.layout import StateLayout
 from conclave.native.queue_code import QueueEmitter
-from conclave.native.queues import QueueShape
 from conclave.transitions.expr import Expr, Terms
 from conclave.transitions.system import LinkNormalizer, Normalizer
 
@@ -49,7 +48,7 @@ def add_normalize(module: ModuleBuilder, normalization: Normalizer, layout: Stat
     function.start_block("rises")
     for links in normalization.links:
         for queue in links.queues:
-            emitter = _queue_emitter(translator, queue)
+            emitter = translator.queue_emitter(queue)
             push = partial(_push_normalized, translator, links, emitter)
             normalized = _fold_queue(translator, links, queue, emitter.empty(), push)
             placeholder = updates[queue.data[0]] = Terms().fifo_cell(*queue.data)
@@ -73,10 +72,6 @@ def _push_normalized(
     return ops.push(tuple(queue), translator.scalar(links.shifted))
 
 
-def _queue_emitter(translator: NativeTranslator, queue: Expr) -> QueueEmitter:
-    return QueueEmitter(translator.code, QueueShape.for_elements(*Terms.shape(queue)))
-
-
 def _fold_queue(
     translator: NativeTranslator,
     links: LinkNormalizer,
@@ -91,7 +86,7 @@ def _fold_queue(
     """
     function = translator.function
     cache = translator.cache
-    emitter = _queue_emitter(translator, queue)
+    emitter = translator.queue_emitter(queue)
     inputs = (*initial, *translator.translate(queue))
     preheader = function.block
     header, body, end = (function.new_block(stem) for stem in ("head", "turn", "end"))

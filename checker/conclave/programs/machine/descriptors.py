@@ -94,6 +94,13 @@ def usable(descriptor: Any) -> OpenFile:
     return file
 
 
+def as_bytes(buffer: Any) -> bytes:
+    try:
+        return bytes(memoryview(buffer))
+    except TypeError:
+        raise TypeError(f"a bytes-like object is required, not '{type(buffer).__name__}'") from None
+
+
 def as_path(path: Any) -> Any:
     if not isinstance(path, str | bytes) and not hasattr(type(path), "__fspath__"):
         raise TypeError(f"path should be string, bytes or os.PathLike, not {type(path).__name__}")

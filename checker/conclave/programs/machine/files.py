@@ -17,6 +17,7 @@ from conclave.programs.machine.descriptors import (
     STANDARD_STREAMS,
     Naming,
     OpenFile,
+    as_bytes,
     as_path,
     call_on,
     claim,
@@ -144,13 +145,6 @@ def _read_into(fd: int, buffer: Any, /) -> int:
     return len(data)
 
 
-def _bytes_of(buffer: Any) -> bytes:
-    try:
-        return bytes(memoryview(buffer))
-    except TypeError:
-        raise TypeError(f"a bytes-like object is required, not '{type(buffer).__name__}'") from None
-
-
 def _put(file: OpenFile, data: bytes, offset: Any) -> Any:
     """Write, and return the offset after that."""
     if not file.is_writable:
@@ -167,7 +161,7 @@ def _put(file: OpenFile, data: bytes, offset: Any) -> Any:
 
 
 def _write(fd: int, data: Any, /) -> int:
-    data = _bytes_of(data)
+    data = as_bytes(data)
     if fd in (1, 2):  # standard output and error
         print(data.decode(errors="replace"), end="")
     else:
@@ -178,7 +172,7 @@ def _write(fd: int, data: Any, /) -> int:
 
 
 def _write_at(fd: int, data: Any, offset: int, /) -> int:
-    data = _bytes_of(data)
+    data = as_bytes(data)
     if integer(offset) < 0:
         raise os_error(errno.EINVAL)
     _put(opened(fd), data, offset)

@@ -9,6 +9,7 @@ import sys
 from collections.abc import Iterable
 from typing import Any
 
+from conclave.programs.machine.descriptors import as_bytes
 from conclave.programs.machine.endpoints import ANY_HOST, LOOPBACK, Endpoint
 from conclave.programs.machine.finalizers import track
 from conclave.programs.machine.network import Network, require_permission
@@ -65,13 +66,6 @@ def _integer(value: Any) -> int:
 def _require_known(flags: int) -> None:
     if _integer(flags) & ~_KNOWN_FLAGS:
         refuse(f"the program passes the flags {flags!r} to a socket, which are not virtual", "leave them out")
-
-
-def _bytes_of(buffer: Any) -> bytes:
-    try:
-        return bytes(memoryview(buffer))
-    except TypeError:
-        raise TypeError(f"a bytes-like object is required, not '{type(buffer).__name__}'") from None
 
 
 class Socket:
@@ -395,18 +389,18 @@ class Socket:
     def sendto(self, *arguments: Any) -> int:
         if len(arguments) not in (2, 3):
             raise TypeError(f"sendto() takes 2 or 3 arguments ({len(arguments)} given)")
-        data = _bytes_of(arguments[0])
+        data = as_bytes(arguments[0])
         flags = _integer(arguments[1]) if len(arguments) == 3 else 0
         return self._send(data, flags, address_of(arguments[-1], self._family, "sendto"))
 
     def send(self, buffer: Any, flags: int = 0, /) -> int:
-        return self._send(_bytes_of(buffer), flags)
+        return self._send(as_bytes(buffer), flags)
 
     def sendall(self, buffer: Any, flags: int = 0, /) -> None:
-        self._send(_bytes_of(buffer), flags)
+        self._send(as_bytes(buffer), flags)
 
     def sendmsg(self, buffers: Iterable[Any], ancillary: Any = (), flags: int = 0, address: Any = None, /) -> int:
-        data = b"".join(map(_bytes_of, buffers))
+        data = b"".join(map(as_bytes, buffers))
         if list(ancillary):
             refuse("the program sends ancillary data, which is not virtual", "send it among the bytes")
         return self._send(data, flags, None if address is None else address_of(address, self._family, "sendmsg"))

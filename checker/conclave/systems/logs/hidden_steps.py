@@ -89,7 +89,7 @@ class HiddenSteps:
         for _ in range(1 if faults else MAX_HIDDEN_SENDS):
             next_level: list[HiddenPath] = []
             for moves, before in level:
-                for step in self._relevant_steps(before, event, positions, faults):
+                for step in self._relevant_steps(event, positions, faults):
                     move = self._take(before, step, self.environment | self.links)
                     if move and move.after not in visited:
                         visited.add(move.after)
@@ -97,7 +97,7 @@ class HiddenSteps:
                         yield next_level[-1]
             level = next_level
 
-    def _relevant_steps(self, state: State, event: Event, progress: Sequence[int], faults: bool) -> Iterator[Step]:
+    def _relevant_steps(self, event: Event, progress: Sequence[int], faults: bool) -> Iterator[Step]:
         """Yield the steps that may affect ``event``: global ones, and those of its node or its sender."""
         names = self.matcher.names.nodes
         ended = {names[log[-1].node] for log, done in zip(self.logs, progress, strict=True) if log and done == len(log)}
