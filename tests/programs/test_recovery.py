@@ -1,5 +1,6 @@
 """Recovery of locks, the time without a leader, and the end of a process."""
 
+import re
 import subprocess
 import sys
 import textwrap
@@ -54,6 +55,10 @@ def test_a_lock_recovers_if_some_node_leads_again(tmp_path, main, members, expec
     result = run(tmp_path, main, members, "recovery", crashes=int(is_lock))
     assert outcomes(result) == [expected]
     assert (LOCK_NOTE in result.notes) == is_lock
+    if expected == "violated":
+        verdict = result.verdict("recovery")
+        assert ("no node leads again" in verdict.reason) == is_lock
+        assert not re.search(r"(?i)\b(in|after|since) step \d", f"{verdict.reason} {verdict.why}")
 
 
 @pytest.mark.parametrize("engine", ["simulate", middle("explorer")])
