@@ -138,9 +138,7 @@ def _predicate_error(
     return None
 
 
-def unreached_goal_note(
-    runs: RunGraph, prop: TemporalProperty, formula: Formula, steps: StepWording = BY_NUMBER
-) -> str:
+def unreached_goal_note(runs: RunGraph, prop: TemporalProperty, formula: Formula) -> str:
     """Return a note if a goal that should stay reachable holds in no state before the horizon."""
     if runs.sink is None:
         return ""
