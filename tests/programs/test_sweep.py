@@ -266,6 +266,9 @@ def test_the_interpreter_takes_each_random_run_through_the_same_states(tmp_path,
             urgent = self.rules.interpreter.steps(self.queue.dump(), self.rules.urgent)
             omitted = set(urgent) - set(self.urgent_steps())
             assert not any(self.rules.interpreter.perform(self.queue.dump(), one) for one in omitted)
+
+            for fault in filter(self.is_spent, self.rules.optional):
+                assert not any(map(self.is_enabled, self.steps_of(fault)))
             return was_taken
 
     body = lock("EX 2", 1, "leader_within = 2") if seed % 4 < 2 else heartbeats(seed)[0]

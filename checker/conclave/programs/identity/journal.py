@@ -166,8 +166,15 @@ class Journal:
         return issubclass(type(value), (dict, set, CellType, *_SEQUENCES)) or bool(self._layout(type(value))[2])
 
     def changes(self) -> list[Change]:
-        suspects = (one for chunk in self._chunks if not chunk.is_unchanged() for one in chunk.collections)
-        return [change for change in map(self._change, sorted(suspects, key=id)) if change.removed or change.entries]
+        changes = []
+        for k, chunk in enumerate(self._chunks):
+            if chunk.is_unchanged():
+                continue
+            found = [change for change in map(self._change, chunk.collections) if change.removed or change.entries]
+            if not found:  # a difference that does not count is never undone, and would keep the chunk suspect
+                self._chunks[k] = _Chunk(chunk.collections)
+            changes += found
+        return sorted(changes, key=lambda change: id(change.collection))
 
     def _change(self, collection: Any) -> Change:
         first = self._first[id(collection)]

@@ -113,15 +113,18 @@ class LiveBehavior(ProgramBehavior):
         """Like ``close``, if no collection comes before the next run. That spares a comparison of the libraries."""
         with ROW_LOCK, capture_output():
             while self._living:
-                me, (_, process) = self._living.popitem()
-                modules = self.own_modules[me]
-                is_compared = modules.owner is process and modules.has_run
-                process.close()
-                if is_compared:  # the process is in a cycle, so its objects live until a collection
-                    modules.was_observed = False
+                _, (_, process) = self._living.popitem()
+                self._end(process)
             if gc.get_count()[0] > _COLLECTION_THRESHOLD:
                 gc.collect(0)  # the libraries are older, and take long to go through
                 self._expect_finalizers()
+
+    def _end(self, process: CheckedProcess) -> None:
+        modules = self.own_modules[process.me]
+        is_compared = modules.owner is process and modules.has_run
+        process.close()
+        if is_compared:  # the process is in a cycle, so its objects live until a collection
+            modules.was_observed = False
 
     def _expect_finalizers(self) -> None:
         for modules in self.own_modules:
@@ -159,7 +162,9 @@ class LiveBehavior(ProgramBehavior):
                 self._spend(len(moves))
                 self.repeat(local, process, moves)
             else:
-                if process is not None:
+                if process is not None and self._output is not None:  # no collection comes while it is stepping
+                    self._end(process)
+                elif process is not None:
                     process.close()
                 self._spend(local.depth)
                 process = self.replay(local)

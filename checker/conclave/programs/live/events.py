@@ -12,7 +12,7 @@ from typing import TYPE_CHECKING, Any, ClassVar
 from conclave.actors.local import EventOutcomes, LocalState
 from conclave.actors.model import MESSAGE, START, TIMEOUT, ActorSystem
 from conclave.actors.process import ActorEvent, EventKind
-from conclave.actors.tables import LEADER, RIGHTFUL, RUNNING, TERM
+from conclave.actors.tables import LEADER, RIGHTFUL, RUNNING, TERM, TIMED, TIMERS
 from conclave.base.errors import Disabled
 from conclave.language.data.types import MapType, Plain, Type
 from conclave.language.model import Rule, State
@@ -114,6 +114,8 @@ class _PlainSystem(LiveSystem):
             return 0 if local.leader is None else local.leader + 1
         if field == TERM:
             return local.term
+        if field == TIMERS + ALARM and local.timers.get(Alarm.wait):
+            return TIMED
         return local.is_rightful if field == RIGHTFUL else ActorSystem._view(self, i, field)
 
     def _machine(self, i: int, field: int) -> int:

@@ -136,6 +136,12 @@ class LiveRun:
     def steps_of(self, rule: Rule) -> list[Step]:
         return list(self.rules.interpreter.steps(self.state, [rule]))
 
+    def is_spent(self, fault: Rule) -> bool:
+        """Return whether a fault has used up its budget. The interpreter takes as long as a step to say so."""
+        counter = fault.counter or f"{fault.bound}_left"
+        is_counted = fault.is_bounded and counter in self.rules.model.variables
+        return is_counted and getattr(self.queue.system, counter) == 0
+
     def is_enabled(self, step: Step) -> bool:
         return self.rules.interpreter.perform(self.state, step) is not None
 

@@ -134,7 +134,8 @@ class Swarm:
         faults = possible_faults(run.rules)
         chosen = [rule for rule in faults if random.random() < 0.75] or faults
         self._faults = [self._planned(rule) for rule in chosen]
-        has_crashes = any(rule.name.startswith("crash") for rule in chosen)
+        self._crashes = [rule for rule in faults if rule.name.startswith("crash")]
+        has_crashes = any(rule in self._crashes for rule in chosen)
         self._cuts = random.choice((0.0, 0.0, 0.3)) if has_crashes else 0.0
         """The probability of a crash within a step that changes files."""
 
@@ -215,7 +216,7 @@ class Swarm:
             victims = victims or [*self._last_senders]  # the store that has just granted something
             victim = self._random.choice(victims) if victims else None
             steps.sort(key=lambda step: step.arguments[place].value != victim)
-        return any(self._run.take(step) for step in steps)
+        return not self._run.is_spent(rule) and any(map(self._run.take, steps))
 
     def _plan_recoveries(self) -> None:
         for rule in filter(is_recovery, self._run.rules.optional):
@@ -290,7 +291,7 @@ class Swarm:
         name = CUTS.get(step.rule, "")
         if name not in self._run.rules.by_name or self._random.random() >= self._cuts:
             return False
-        if not self._run.take(Step(name, step.arguments)):
+        if all(map(self._run.is_spent, self._crashes)) or not self._run.take(Step(name, step.arguments)):
             return False
         self._last_event = len(self._run.steps)
         self._plan_recoveries()
