@@ -461,13 +461,9 @@ def _report_progress(
         return
     progress = Progress(
         request.title,
-        states=0,
         transitions=tally.steps,
         depth=tally.max_steps,
-        frontier=0,
-        memory=0,
         limit=request.memory,
-        rate=0,
         seconds=request.deadline.elapsed,
         violated=tuple(violated),
         runs=tally.runs,

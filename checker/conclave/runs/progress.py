@@ -21,14 +21,14 @@ class Progress:
     """
 
     title: str
-    states: int
-    transitions: int
-    depth: int
-    frontier: int
-    memory: int
-    limit: int
-    rate: float
-    seconds: float
+    states: int = 0
+    transitions: int = 0
+    depth: int = 0
+    frontier: int = 0
+    memory: int = 0
+    limit: int = 0
+    rate: float = 0.0
+    seconds: float = 0.0
     is_reclaiming: bool = False
     violated: tuple[str, ...] = ()
     has_all_states: bool = False

@@ -112,7 +112,7 @@ class Request:
         if self.on_progress is None:
             return
 
-        nothing = Progress(self.title, 0, 0, 0, 0, memory=0, limit=self.memory, rate=0, seconds=self.deadline.elapsed)
+        nothing = Progress(self.title, limit=self.memory, seconds=self.deadline.elapsed)
         self.on_progress(replace(nothing, activity=activity, is_promising=is_promising))
 
     @property

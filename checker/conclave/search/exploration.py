@@ -157,7 +157,7 @@ def _compile_reporter(request: Request) -> Callable[[Rule, int], None]:
             next_report = seconds + _SLICE
             noun = "instances" if instances > 1 else "instance"
             activity = f"compiling the rule {rule.name} ({format_count(instances)} {noun})"
-            request.on_progress(Progress(request.title, 0, 0, 0, 0, 0, request.memory, 0, seconds, activity=activity))
+            request.on_progress(Progress(request.title, limit=request.memory, seconds=seconds, activity=activity))
 
     return report
 

@@ -114,13 +114,7 @@ def _progress_reporter(request: Request) -> Callable[[str], None]:
             request.on_progress(
                 Progress(
                     title=request.title,
-                    states=0,
-                    transitions=0,
-                    depth=0,
-                    frontier=0,
-                    memory=0,
                     limit=request.memory,
-                    rate=0,
                     seconds=last,
                     activity=activity,
                 )

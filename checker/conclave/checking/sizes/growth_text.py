@@ -286,13 +286,8 @@ def _suggest_smaller(model: Model, totals: Sequence[int]) -> str:
                 Progress(
                     title="",
                     states=found,
-                    transitions=0,
                     depth=level,
                     frontier=found - expanded,
-                    memory=0,
-                    limit=0,
-                    rate=0,
-                    seconds=0,
                 )
             )
 

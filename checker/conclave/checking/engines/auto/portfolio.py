@@ -54,7 +54,7 @@ class Portfolio:
         self._thread = threading.get_ident()
         self._next_poll = math.inf
 
-        self._progress = Progress(request.title, 0, 0, 0, 0, memory=0, limit=request.memory, rate=0, seconds=0)
+        self._progress = Progress(request.title, limit=request.memory)
         self._has_workers = False
         self._is_searching = True
         self._activity = ""

@@ -167,13 +167,8 @@ class BddCheck:
             memory = nodes * BYTES_PER_NODE
             progress = Progress(
                 title=request.title,
-                states=0,
-                transitions=0,
-                depth=0,
-                frontier=0,
                 memory=memory,
                 limit=request.memory,
-                rate=0,
                 seconds=seconds,
                 activity=phase,
                 left_out=self._left_out,

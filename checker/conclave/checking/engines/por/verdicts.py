@@ -122,11 +122,7 @@ class ReducedCheck:
                 title=request.title,
                 states=stats.states,
                 transitions=stats.transitions,
-                depth=0,
-                frontier=0,
-                memory=0,
                 limit=request.memory,
-                rate=0,
                 seconds=stats.total,
             )
             self._on_progress(replace(progress, left_out=frozenset(result.left_out), is_promising=True))

@@ -171,8 +171,6 @@ class Simulation:
                 states=steps + self.runs,
                 transitions=steps,
                 depth=self.longest,
-                frontier=0,
-                memory=0,
                 limit=request.memory,
                 rate=self._rate.update(now, steps),
                 seconds=request.deadline.elapsed,
