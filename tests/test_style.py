@@ -68,24 +68,25 @@ def test_what_counts_as_squeezed(source: str, is_joined: bool, is_nested: bool) 
     assert any(map(nests_conditional_expressions, nodes)) == is_nested
 
 
-def private_names_defined_in(package: str) -> set[str]:
-    names = set()
-    for _, node in nodes_of(package, ast.Attribute | ast.Name | ast.FunctionDef):
-        if isinstance(node, ast.Attribute | ast.Name) and isinstance(node.ctx, ast.Store):
-            names.add(node.attr if isinstance(node, ast.Attribute) else node.id)
-        elif isinstance(node, ast.FunctionDef):
-            names.add(node.name)
-    return {name for name in names if name.startswith("_") and not name.endswith("_")}
+def private_names_of(package: str) -> tuple[set[str], list[tuple[str, str]]]:
+    """The names that a package defines, and the place and name of each attribute that it reads of other objects."""
+    defined, read = set(), []
+    for place, node in nodes_of(package, ast.Attribute | ast.Name | ast.FunctionDef):
+        name = getattr(node, "attr", None) or getattr(node, "id", None) or node.name
+        if not name.startswith("_") or name.endswith("_"):
+            continue
+        if isinstance(node, ast.FunctionDef) or isinstance(node.ctx, ast.Store):
+            defined.add(name)
+        elif isinstance(node, ast.Attribute) and ast.unparse(node.value) not in ("self", "cls", "super()"):
+            read.append((place, name))
+    return defined, read
 
 
 def test_no_private_attribute_is_read_from_another_package() -> None:
-    defined = {package: private_names_defined_in(package) for package in PACKAGES}
-    ours = set().union(*defined.values()) - FOREIGN
-    forbidden = {package: ours - defined[package] - INHERITED.get(package, set()) for package in PACKAGES}
-    reads = [
-        f"{place} {node.attr}"
-        for package in PACKAGES
-        for place, node in nodes_of(package, ast.Attribute)
-        if node.attr in forbidden[package] and ast.unparse(node.value) not in ("self", "cls", "super()")
-    ]
+    names = {package: private_names_of(package) for package in PACKAGES}
+    ours = set().union(*(defined for defined, _ in names.values())) - FOREIGN
+    reads = []
+    for package, (defined, read) in names.items():
+        forbidden = ours - defined - INHERITED.get(package, set())
+        reads += [f"{place} {name}" for place, name in read if name in forbidden]
     assert reads == []
