@@ -1,6 +1,7 @@
 """A program is not blamed for what Conclave does, and a report shows what the program has done."""
 
 import pickle
+import subprocess
 import sys
 import zoneinfo
 from datetime import datetime
@@ -180,3 +181,11 @@ def test_a_loop_is_folded_whatever_it_sends(lines):
         entry.position = Position("node.py", k % lines, 1)
     fold(entries, 2, ())
     assert lines < sum(not entry.is_folded for entry in entries) <= 2 * lines + 1
+
+
+@pytest.mark.quick
+def test_packages_of_another_environment_are_not_the_users_code(tmp_path):
+    homes = [str(tmp_path / name) for name in ("site-packages", "dist-packages", "source")]
+    source = f"import sys; sys.path += {homes}; from {scheduler.__name__} import is_users\n"
+    source += f"print([is_users(home + '/lock.py') for home in {homes}])"
+    assert subprocess.check_output([sys.executable, "-c", source], text=True) == "[False, False, True]\n"

@@ -14,8 +14,11 @@ from typing import Any
 
 from conclave.base.errors import ConclaveError, ModelFault, ModelMistake, Position
 
-LIBRARY_DIRS = tuple({sysconfig.get_path(name) + os.sep for name in ("stdlib", "platstdlib", "purelib", "platlib")})
-"""Directories of the standard library and of installed packages."""
+LIBRARY_DIRS = tuple(
+    {sysconfig.get_path(name) + os.sep for name in ("stdlib", "platstdlib", "purelib", "platlib")}
+    | {os.path.abspath(entry) + os.sep for entry in sys.path if Path(entry).name in ("site-packages", "dist-packages")}
+)
+"""Directories of the standard library and of installed packages, also those of the user and of other environments."""
 
 _PACKAGE = str(Path(__file__).parents[2]) + os.sep
 SHIPPED_DIRS = tuple(f"{_PACKAGE}{name}{os.sep}" for name in ("models", "specs"))
