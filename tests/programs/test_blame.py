@@ -3,6 +3,7 @@
 import pickle
 import subprocess
 import sys
+import warnings
 import zoneinfo
 from datetime import datetime
 from itertools import product
@@ -189,3 +190,10 @@ def test_packages_of_another_environment_are_not_the_users_code(tmp_path):
     source = f"import sys; sys.path += {homes}; from {scheduler.__name__} import is_users\n"
     source += f"print([is_users(home + '/lock.py') for home in {homes}])"
     assert subprocess.check_output([sys.executable, "-c", source], text=True) == "[False, False, True]\n"
+
+
+@pytest.mark.quick
+def test_a_program_that_catches_warnings_leaves_those_of_the_checker_alone(jobs):
+    filters = warnings.filters
+    source = "import warnings; result = warnings.catch_warnings(record=True).__enter__()"
+    assert jobs.run(source) == [] and warnings.filters is filters

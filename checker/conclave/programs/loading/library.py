@@ -140,6 +140,19 @@ class _Cycle:
         return self.seen[-1]
 
 
+class _CatchWarnings:
+    """``warnings.catch_warnings``. The real one swaps the checker's filters, which all processes would share."""
+
+    def __init__(self, *, record: bool = False, **options: Any) -> None:
+        self._record = record
+
+    def __enter__(self) -> list[Any] | None:
+        return [] if self._record else None
+
+    def __exit__(self, *error: object) -> None:
+        return None
+
+
 def _cached(function: Any, limit: int | None, is_typed: bool, info: Any) -> Any:
     """``lru_cache`` without its counts of hits, which would make the states endless."""
     results: dict[Any, Any] = {}
@@ -277,7 +290,10 @@ REPLACED: dict[str, dict[str, Any]] = {
         "set_asyncgen_hooks": set_generator_hooks,
         "settrace": _let_others_run,
     },
-    "warnings": dict.fromkeys(("warn", "simplefilter", "filterwarnings", "_deprecated"), _nothing),
+    "warnings": {
+        **dict.fromkeys(("warn", "simplefilter", "filterwarnings", "resetwarnings", "_deprecated"), _nothing),
+        "catch_warnings": _CatchWarnings,
+    },
 }
 """What a program's copy of a shared module has instead."""
 gaps.register(REPLACED | {"builtins": BUILTINS})
