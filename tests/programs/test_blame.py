@@ -197,3 +197,11 @@ def test_a_program_that_catches_warnings_leaves_those_of_the_checker_alone(jobs)
     filters = warnings.filters
     source = "import warnings; result = warnings.catch_warnings(record=True).__enter__()"
     assert jobs.run(source) == [] and warnings.filters is filters
+
+
+@pytest.mark.quick
+@pytest.mark.skipif(kernel.guard() is None, reason="compiled packages need the kernel's guard")
+def test_pid_exists_of_psutil_asks_the_virtual_machine(jobs):
+    pytest.importorskip("psutil")
+    source = "import os, psutil; result = [psutil.pid_exists(pid) for pid in (os.getpid(), os.getpid() + 1, 0, -1)]"
+    assert jobs.run(source) == [True, False, False, False]

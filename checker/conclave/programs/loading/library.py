@@ -282,6 +282,7 @@ REPLACED: dict[str, dict[str, Any]] = {
     "ctypes.util": {"find_library": lambda name: f"lib{name}.so"},
     "gc": finalizers.GC,
     "itertools": {"count": _Count, "cycle": _Cycle},
+    "psutil": {"pid_exists": pids.pid_exists},
     "ssl": SSL,
     "sys": {
         **dict.fromkeys(("stdout", "stderr", "__stdout__", "__stderr__"), CONSOLE),

@@ -51,7 +51,7 @@ def register() -> None:
         of_process().process.files.call((True, str(getpid())), REGISTER, waits=False)
 
 
-def _exists(pid: int) -> bool:
+def pid_exists(pid: int) -> bool:
     of_process().world.assumptions.add(NO_REUSE)
     if pid in (_PARENT, getpid()):
         return True
@@ -64,7 +64,7 @@ def _exists(pid: int) -> bool:
 def kill(pid: int, number: int, /) -> None:
     if not isinstance(pid, int):
         raise TypeError(f"'{type(pid).__name__}' object cannot be interpreted as an integer")
-    if pid < -1 or (pid > 0 and not _exists(pid)):
+    if pid < -1 or (pid > 0 and not pid_exists(pid)):
         raise os_error(errno.ESRCH)
     if number and pid == getpid():
         raise_signal(number)
@@ -82,7 +82,7 @@ def outside_of_proc(path: str, call: str) -> str:
 
     pid, rest = match.groups() if (match := _IN_PROC.fullmatch(normal)) else (0, None)
     del match  # this frame is part of the state
-    if int(pid) < FIRST_PID or not _exists(int(pid)):
+    if int(pid) < FIRST_PID or not pid_exists(int(pid)):
         return path
     if rest or call != "stat":
         refuse(f"the program reads /proc/<pid>{rest or ''}, which is not virtual", _REMEDY)
