@@ -205,3 +205,11 @@ def test_pid_exists_of_psutil_asks_the_virtual_machine(jobs):
     pytest.importorskip("psutil")
     source = "import os, psutil; result = [psutil.pid_exists(pid) for pid in (os.getpid(), os.getpid() + 1, 0, -1)]"
     assert jobs.run(source) == [True, False, False, False]
+
+
+@pytest.mark.quick
+def test_different_requests_of_one_call_are_not_folded():
+    texts = ["exists /a", "create /a", "get_children /a", "get /a", "set /a", "delete /a", *["ping"] * 10]
+    entries = [Entry(k, [k], 0, text) for k, text in enumerate(texts)]
+    fold(entries, 2, ())
+    assert {entry.text for entry in entries if entry.is_folded} == {"ping"}

@@ -16,6 +16,7 @@ _SHORT = 12
 """A timeline of up to so many entries is shown in full."""
 _VERY_LONG = 200
 _FEW_PAYLOADS = 4
+_FEW_COMMANDS = 10
 _VARYING = re.compile(r"<[^<>]* s>|[0-9a-f]{4}…|b['\"].*\\x.*|\d+(\.\d+)?")
 """Matches what may differ from round to round: times, random ids, binary data, and numbers."""
 
@@ -54,14 +55,20 @@ def fold(entries: Sequence[Entry], nodes: int, singled_out: Collection[Entry]) -
 
 
 def _by_lines(entries: Sequence[Entry], kinds: Sequence[Hashable]) -> list[Hashable]:
-    """If the same lines of code run with many different payloads, these tell nothing, and the lines are the kind."""
+    """If the same lines of code run with many different payloads, these tell nothing, and the lines are the kind.
+
+    One call of a library may send several commands, which are no loop. The first word tells these apart.
+    """
     places = [(entry.process, entry.peers, entry.direction, entry.position, entry.standing) for entry in entries]
     payloads = Counter(place for place, _ in set(zip(places, kinds, strict=True)))
+    words = [_VARYING.sub("#", entry.text).partition(" ")[0] for entry in entries]
+    commands = Counter(place for place, _ in set(zip(places, words, strict=True)))
     lines: dict[Hashable, frozenset[Hashable]] = {}
     merged = []
-    for entry, place, kind in zip(entries, places, kinds, strict=True):
+    for entry, place, kind, word in zip(entries, places, kinds, words, strict=True):
         lines[place] = frozenset(entry.lines) or lines.get(place, frozenset())  # a long run is traced only in parts
-        merged.append((place, lines[place]) if payloads[place] > _FEW_PAYLOADS else kind)
+        command = word if commands[place] <= _FEW_COMMANDS else ""
+        merged.append((place, lines[place], command) if payloads[place] > _FEW_PAYLOADS else kind)
     return merged
 
 
