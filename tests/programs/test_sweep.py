@@ -282,3 +282,18 @@ def test_the_interpreter_takes_each_random_run_through_the_same_states(tmp_path,
                 steps += len(run.steps)
             except Retuned:
                 model = rebind(model)
+
+
+@pytest.mark.quick
+def test_one_pause_outlasts_a_lease_of_minutes(tmp_path, monkeypatch):
+    monkeypatch.setattr("conclave.programs.live.sweep._WAITING_STEPS", 50)
+    monkeypatch.setattr(LiveSimulation, "_schedule", lambda simulation: simulation._sweep.runs())
+    body = """
+    def main(self):
+        for _ in range(150 * self.me):
+            time.sleep(1)
+        self.leader = self.me
+        time.sleep(120)
+        self.leader = None
+    """
+    assert swept(program(tmp_path, body), 3, n=2, pauses=1, properties="uniqueness").violated

@@ -27,6 +27,8 @@ _PLAIN_STEPS = 100
 _SURVEY_STEPS = 600
 _WAITING_STEPS = 2500
 """The limit for the duration of a fault, and for the wait for a leader."""
+_LEASE_STEPS = 15_000
+"""The limit for the first pause of a leader. It outlasts a lease of five minutes that is polled every 0.1 s."""
 _AFTERMATH_STEPS = 150
 _PATIENCE = 10
 """A run has stalled if it has no leader for this many times the longest duration."""
@@ -171,7 +173,9 @@ class Sweep:
         if duration == _UNTIL_SUCCESSOR:
             if place.strikes_leader or not leaders:
                 # A successor that polls takes many steps. One place is enough to show that a lease can run out.
-                steps = _WAITING_STEPS if len(self._struck[place.fault]) == 1 else _SURVEY_STEPS
+                is_first = len(self._struck[place.fault]) == 1
+                most = _LEASE_STEPS if place.fault == "pause" and place.strikes_leader else _WAITING_STEPS
+                steps = most if is_first else _SURVEY_STEPS
                 self._wait(run, 3 * self._longest(), steps, lambda: set(run.leaders()) - leaders)
         elif duration and not self._wait(run, duration // self._world.tick + 1, _WAITING_STEPS):
             self._too_long[place.fault] = duration
