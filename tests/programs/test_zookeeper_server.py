@@ -333,7 +333,7 @@ def test_requests_that_fail_leave_the_state_as_it_is():
     [
         (wire.Create("/a", b"", security.READ_ACL_UNSAFE, 0), "access control"),
         (wire.SetACL("/", OPEN, -1), "set_acls"),
-        (wire.Create("/a", b"", OPEN, 4), "containers"),
+        (wire.Create("/a", b"", OPEN, 5), "nodes with a TTL"),
         (wire.Create("a//b", b"", OPEN, 0), "the path 'a//b'"),
         (wire.GetData("/zookeeper/config", False), "the path"),
         (wire.Transaction([wire.GetData("/", False)]), "get"),
@@ -344,7 +344,7 @@ def test_what_is_not_modeled_is_refused(request_, words):
         connected(Driven(ZooKeeperServer)).ask(request_)
 
 
-@pytest.mark.parametrize("data", [b"ruok", b"GET / HTTP/1.1\r\n\r\n", b"\0\0\0\1x"])
+@pytest.mark.parametrize("data", [b"mntr", b"GET / HTTP/1.1\r\n\r\n", b"\0\0\0\1x"])
 def test_another_protocol_is_refused(data):
     with pytest.raises(ModelMistake, match="ZooKeeperServer does not support"):
         Driven(ZooKeeperServer).ask(data)
@@ -388,3 +388,17 @@ def test_a_server_that_starts_again_may_turn_a_connection_away():
         return tuple(bool(driven.ask(struct.pack("!i", len(frame)) + frame, (0, k))) for k in range(2))
 
     assert every_outcome(ZooKeeperServer, answered) == {(True, True), (False, True)}
+
+
+@pytest.mark.quick
+@pytest.mark.parametrize("cut", [0, 2])
+def test_a_four_letter_command_tells_the_version(cut):
+    driven = Driven(ZooKeeperServer)
+    assert driven.ask(b"srvr", cut=cut).startswith(b"Zookeeper version: 3.8.0-") and driven.closed
+
+
+@pytest.mark.quick
+def test_the_flag_of_a_container_alone_creates_a_plain_node():
+    driven = Driven(ZooKeeperServer)
+    assert connected(driven).ask(wire.Create("/a", b"", OPEN, 4))[2] == "/a"
+    assert not driven.server.nodes["/a"].owner

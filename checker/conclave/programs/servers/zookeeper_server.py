@@ -21,6 +21,7 @@ _PATH = re.compile(r"/|(/(?!\.\.?(/|$))[^/\0-\x1f\x7f-\x9f\ud800-\uf8ff\ufff0-\U
 _CONNECTED = 3
 """The state of the session in a watch event."""
 _SESSIONS_EACH = 1_000_000
+_STATUS = b"Zookeeper version: 3.8.0-conclave\nMode: standalone\n"
 
 
 class ZooKeeperServer(Server):
@@ -71,8 +72,13 @@ class ZooKeeperServer(Server):
                 return
 
         frames, rest = wire.split_frames(self._unread.pop(connection, b"") + data)
-        if int.from_bytes(rest[:4]) > wire.MAX_FRAME:
-            self.refuse(repr(rest[:20]), "it takes requests of up to 1 MB, and no four-letter commands")
+        if rest.startswith(b"srvr") and not frames and connection not in self._sessions:
+            self.assume("of ZooKeeper's reply to srvr, a program needs only the version and the mode")
+            self.write(connection, _STATUS)
+            self.hang_up(connection)
+            return
+        if len(rest) >= 4 and int.from_bytes(rest[:4]) > wire.MAX_FRAME:
+            self.refuse(repr(rest[:20]), "it takes requests of up to 1 MB, and no four-letter command but srvr")
 
         for frame in frames:
             try:
@@ -200,8 +206,9 @@ class ZooKeeperServer(Server):
             self.refuse(request.name, "it has create, delete, exists, get, set, get_children, sync and multi")
         if request.operation in _CREATES and request.acl != wire.OPEN_ACL:
             self.refuse(f"access control, as in {request}", "leave acl= and default_acl= out")
-        if request.flags & ~(wire.EPHEMERAL | wire.SEQUENTIAL):
-            self.refuse(f"containers and nodes with a TTL, such as {request.path}", "create a plain node")
+        # Only create_container makes a container. With this flag alone, the real server creates a plain node.
+        if request.flags & ~(wire.EPHEMERAL | wire.SEQUENTIAL) and request.flags != wire.CONTAINER:
+            self.refuse(f"nodes with a TTL, such as {request.path}", "create a plain node")
 
         path = request.path + "0" * bool(request.flags & wire.SEQUENTIAL)
         if not _PATH.fullmatch(path) or f"{path}/".startswith("/zookeeper/"):
