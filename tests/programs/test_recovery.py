@@ -238,3 +238,21 @@ def test_a_recorded_false_alarm_passes_only_from_an_earlier_machine(tmp_path, ca
         suite.write_text(textwrap.dedent(text))
         assert conclave(["check", str(suite)]) == (machine == 4)
         assert ("recorded a false alarm" in capsys.readouterr().out) == (machine == 3)
+
+
+@pytest.mark.parametrize(
+    ("wait", "work", "outcome"),
+    [
+        pytest.param("pass", "time.sleep(1); os.rmdir('/var/lock/a')", "unknown", marks=pytest.mark.quick),
+        middle("time.sleep(1)", "time.sleep(1); os.rmdir('/var/lock/a')", "violated"),
+        middle("pass", "pass", "holds"),
+    ],
+)
+def test_nothing_is_proved_if_a_node_polls_without_letting_time_pass(tmp_path, wait, work, outcome):
+    main = f"""
+    while self.leader is None:
+        try: os.mkdir('/var/lock/a'); self.leader = self.me
+        except OSError: {wait}
+    {work}
+    """
+    assert outcomes(run(tmp_path, main, SHARED, "uniqueness")) == [outcome]
