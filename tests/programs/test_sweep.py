@@ -297,3 +297,20 @@ def test_one_pause_outlasts_a_lease_of_minutes(tmp_path, monkeypatch):
         self.leader = None
     """
     assert swept(program(tmp_path, body), 3, n=2, pauses=1, properties="uniqueness").violated
+
+
+@pytest.mark.quick
+def test_a_sweep_names_a_loop_that_stops_time(tmp_path, monkeypatch):
+    for name in ("_SURVEY_STEPS", "_WAITING_STEPS", "_AFTERMATH_STEPS"):
+        monkeypatch.setattr(f"conclave.programs.live.sweep.{name}", 60)
+    body = """
+    shared = "/var/lock"
+
+    def main(self):
+        import os
+        while self.me:
+            os.path.exists("/var/lock/a")
+        time.sleep(1)
+    """
+    result = check(program(tmp_path, body), engine="simulate", options={"runs": 30, "steps": 100}, n=2, crashes=1)
+    assert "no time passes" in result.verdict("uniqueness").reason

@@ -64,6 +64,7 @@ class Sweep:
         """The number of choices in the step that was last struck."""
         self._expects_leader = True
         self._has_given_up = False
+        self._is_time_stopped = False
         self.given_up: LiveRun | None = None
         """The last run that has waited for a leader in vain."""
 
@@ -119,6 +120,8 @@ class Sweep:
             if fault in self._too_long:
                 text += f" (too many steps for {_listed(self._durations[len(reached) :])})"
             parts.append(text)
+        if parts and self._is_time_stopped:
+            parts.append(f"but no time passes in the first {_SURVEY_STEPS} steps: if a loop polls, add a sleep to it")
         return "; ".join(parts)
 
     # Single runs
@@ -135,6 +138,7 @@ class Sweep:
             if run.now - survey.last_news > 2 * self._longest() and run.first_leader is not None:
                 break
         self._places = sorted(survey.places, key=lambda place: not place.strikes_leader)
+        self._is_time_stopped = len(run.steps) >= _SURVEY_STEPS and not run.now
 
         self._await_leader(run)
         self._expects_leader = bool(run.leaders() or run.violations)
