@@ -256,3 +256,10 @@ def test_nothing_is_proved_if_a_node_polls_without_letting_time_pass(tmp_path, w
     {work}
     """
     assert outcomes(run(tmp_path, main, SHARED, "uniqueness")) == [outcome]
+
+
+@pytest.mark.quick
+def test_an_idle_program_gets_no_advice_about_on_start(tmp_path):
+    with pytest.warns(match="only one state"):
+        [warning] = run(tmp_path, "self.leader = 0", "", "uniqueness").warnings
+    assert "on_start" not in warning.remedy

@@ -167,6 +167,9 @@ class ActorSubject(Subject):
         outcomes = (outcome for local in states for step in local.steps.values() for outcome in step.outcomes)
         if any(outcome.leaves_bound for outcome in outcomes):
             return "is_within is false after the first step; it has to be true in the states that are to be explored"
+        return self._idle_start_remedy()
+
+    def _idle_start_remedy(self) -> str:
         return "on_start has to send a message or to set a timer"
 
     def leaderless_advice(self) -> Advice | None:

@@ -136,6 +136,9 @@ class ProgramSubject(ActorSubject):
                 with interruptible(request.deadline):
                     model = rebind(model)
 
+    def _idle_start_remedy(self) -> str:
+        return "no process sends anything or waits for time; check that the script or main starts the election"
+
     def leaderless_cause(self) -> str:
         return describe_leaderless(self.model._constants.world)
 
