@@ -213,3 +213,9 @@ def test_different_requests_of_one_call_are_not_folded():
     entries = [Entry(k, [k], 0, text) for k, text in enumerate(texts)]
     fold(entries, 2, ())
     assert {entry.text for entry in entries if entry.is_folded} == {"ping"}
+
+
+@pytest.mark.quick
+def test_an_error_names_the_members_of_a_group(tmp_path):
+    [text] = cases_of(tmp_path, ["raise ExceptionGroup('tasks', [ValueError('the reason')])"]).outcomes(1)
+    assert text.endswith("ValueError: the reason")

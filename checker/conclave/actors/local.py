@@ -543,9 +543,7 @@ class Behavior:
         """Return an exception as a model error, with its traceback outside of Conclave."""
         frames = [frame for frame in traceback.extract_tb(error.__traceback__) if not is_checker_file(frame.filename)]
         frames = [frame for frame in frames if "importlib/_bootstrap" not in frame.filename]  # as Python does
-        # A syntax error begins with its place, which is indented.
-        message = "".join(dropwhile(lambda line: line[0] == " ", traceback.format_exception_only(error)))
-        problem = " ".join(filter(None, map(str.strip, message.splitlines())))
+        problem = _whole_message(error)
         if isinstance(error, SyntaxError) and error.filename and error.lineno:
             frames = [frame for frame in frames if frame.filename != ast.__file__]
             frames.append(traceback.FrameSummary(error.filename, error.lineno, "<module>"))
@@ -553,6 +551,15 @@ class Behavior:
         lines = "".join(["Traceback (most recent call last):\n", *calls, problem])
         position = user_position(reversed(list(traceback.walk_tb(error.__traceback__))))
         return ModelFault(problem, position or self._position("", me)), lines.splitlines()
+
+
+def _whole_message(error: BaseException) -> str:
+    # A syntax error begins with its place, which is indented.
+    message = "".join(dropwhile(lambda line: line[0] == " ", traceback.format_exception_only(error)))
+    text = " ".join(filter(None, map(str.strip, message.splitlines())))
+    if isinstance(error, BaseExceptionGroup):
+        return f"{text}: {'; '.join(map(_whole_message, error.exceptions))}"
+    return text
 
 
 def _other_choices(move: ActorMove, process: CheckedProcess) -> Iterator[ActorMove]:
