@@ -314,3 +314,9 @@ def test_a_sweep_names_a_loop_that_stops_time(tmp_path, monkeypatch):
     """
     result = check(program(tmp_path, body), engine="simulate", options={"runs": 30, "steps": 100}, n=2, crashes=1)
     assert "no time passes" in result.verdict("uniqueness").reason
+
+
+@pytest.mark.quick
+def test_a_model_error_does_not_end_the_sweep(tmp_path):
+    body = "def main(self):\n end = time.time() + 3\n time.sleep(1)\n assert time.time() < end"
+    assert "a pause at" in check(program(tmp_path, body), n=1, pauses=1).verdict("uniqueness").reason

@@ -239,7 +239,8 @@ class RunThenProve:
             if self._request.deadline.seconds is None and runs.tally.processor_seconds > RUN_SECONDS:
                 return True
             if _has_model_error(result) or NO_MODEL_ERROR.name in runs.found:
-                return runs.tally.is_sample or not self._verdicts.is_any_open(decided | runs.found)
+                is_enough = runs.tally.is_sample and runs.tally.is_swept
+                return is_enough or not self._verdicts.is_any_open(decided | runs.found)
             return not _is_stuck(result) or bool(runs.found & invariants)
 
         return self._wait(is_done)
@@ -312,9 +313,14 @@ class RunThenProve:
         had_time = self._request.deadline.remaining != 0 and not result.interrupted
         if (found or self._refuted_by_search) and had_time and unknown.cause is Cause.TIME:
             stop = STOPPED_AT_ERROR if _has_model_error(result) else ALL_DECIDED
-            return replace(unknown, **stop._asdict())
+            unknown = replace(unknown, **stop._asdict())
+            if stop is ALL_DECIDED:
+                return unknown
 
         tally = self._runs.tally
+        if unknown.cause is Cause.MODEL_ERROR:
+            is_swept = tally.swept and unknown.property in self._verdicts.properties.keys() - self._runs.found
+            return with_preamble(unknown, f"no violation in {tally}") if is_swept else unknown
         if unknown.property in self._verdicts.properties and tally.runs and not found and not _has_model_error(result):
             unknown = with_preamble(unknown, f"no violation in {tally} (tried for {max(self._runs.seconds, 1):.0f} s)")
         reason = unknown.reason
