@@ -93,7 +93,7 @@ def test_any_error_within_a_virtual_function_is_a_gap(run, monkeypatch, kind):
     }
     broken = {}
     exec(compile(f"def bytes_of(data): {bodies[kind]}", console.__file__, "exec"), broken)
-    monkeypatch.setattr(files, "_bytes_of", broken["bytes_of"])
+    monkeypatch.setattr(files, "as_bytes", broken["bytes_of"])
     with pytest.raises(ModelMistake, match=kind.__name__):
         run("os.write(1, 'text')", 1)
 
