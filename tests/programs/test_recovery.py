@@ -263,3 +263,27 @@ def test_an_idle_program_gets_no_advice_about_on_start(tmp_path):
     with pytest.warns(match="only one state"):
         [warning] = run(tmp_path, "self.leader = 0", "", "uniqueness").warnings
     assert "on_start" not in warning.remedy
+
+
+@pytest.mark.parametrize(
+    ("start", "wait"), [pytest.param(400, "pass", marks=pytest.mark.quick), middle(0, "tries = (tries + 1) % 200")]
+)
+def test_polling_is_noticed_if_it_starts_late_or_counts(tmp_path, start, wait):
+    main = f"""
+    tries = 0; time.sleep({start})
+    while self.leader is None:
+        try: os.mkdir('/var/lock/a'); self.leader = self.me
+        except OSError: {wait}
+    time.sleep(1); os.rmdir('/var/lock/a')
+    """
+    assert outcomes(run(tmp_path, main, SHARED, "uniqueness")) == ["unknown"]
+
+
+@pytest.mark.quick
+def test_polling_is_noticed_if_it_follows_a_late_fault(tmp_path):
+    main = """
+    while os.path.exists('ran') and not os.path.exists('/var/lock/a'): pass
+    if self.me: time.sleep(40); open('ran', 'w').close()
+    while True: time.sleep(1)
+    """
+    assert outcomes(run(tmp_path, main, SHARED, "uniqueness", crashes=1, restarts=1)) == ["unknown"]

@@ -3,8 +3,10 @@
 The search then ends without having seen any timeout expire. Such a timelock is looked for in a few random runs.
 """
 
+from collections import Counter
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
+from itertools import islice
 from random import Random
 
 from conclave.base.deadline import Cause
@@ -14,17 +16,20 @@ from conclave.runs.interpreter import Interpreter
 from conclave.runs.verdict import Outcome, Run, Verdict
 
 TIME_STOPS = "time cannot pass, since a loop sends requests or messages without a wait; add a sleep to that loop"
-_FAULT_RATES = (0, 0.02, 0.05, 0.1, 0.2)
+_FAULT_RATES = (0.02, 0.05, 0.1, 0.2)
 """For each run, the share of the steps that try a fault."""
 _STEPS = 300
-_MAX_STATES = 300
-"""A timelock with more states is missed."""
+_PLAIN_STEPS = 5000
+_LATE_FAULTS = 12
+"""The number of runs that begin with a fault where the plain run, or another of them, has ended."""
+_MAX_STATES = 2000
+"""So many states in which time cannot pass count as a timelock."""
 
 
 def withhold_if_time_stops(result: Run) -> Run:
     if result.figures is None or not result.figures.complete or not any(map(_is_proved, result.verdicts)):
         return result
-    if not any(map(_Runs(result.model).meets_timelock, _FAULT_RATES)):
+    if not _Runs(result.model).meet_timelock():
         return result
 
     def withheld(verdict: Verdict) -> Verdict:
@@ -47,17 +52,35 @@ class _Runs:
         self._others = [rule for rule in rules if rule.timing is not Timing.PROMPT]
         self._ticks = [rule for rule in rules if rule.timing is Timing.TICK]
 
-    def meets_timelock(self, fault_rate: float) -> bool:
-        """Take one run, until it keeps coming back to a state."""
-        state = next(self._interpreter.initial_states(), None)
-        path: list[State] = []
-        while state is not None and len(path) < _STEPS:
-            if path.count(state) == 2:
-                return self._is_timelock(state)
-            path.append(state)
+    def meet_timelock(self) -> bool:
+        return any(map(self._is_timelock, self._last_states()))
+
+    def _last_states(self) -> Iterator[State]:
+        first = next(self._interpreter.initial_states())
+        settled = [self._run(first, _PLAIN_STEPS)]
+        yield settled[0]
+
+        struck = (after for state in settled for after in self._successors(state, self._faults))
+        for state in islice(struck, _LATE_FAULTS):
+            last = self._run(state, _STEPS)
+            if last not in settled:
+                settled.append(last)
+                yield last
+
+        for rate in _FAULT_RATES:
+            yield self._run(first, _STEPS, rate)
+
+    def _run(self, state: State, steps: int, fault_rate: float = 0) -> State:
+        """Return the last state of a run, which ends early if it keeps coming back to a state."""
+        visits = Counter[State]()
+        for _ in range(steps):
+            visits[state] += 1
             kinds = self._faults if self._random.random() < fault_rate else [], self._urgent, self._others
-            state = next((after for rules in kinds for after in self._successors(path[-1], rules)), None)
-        return False
+            after = next((after for rules in kinds for after in self._successors(state, rules)), None)
+            if after is None or visits[state] > 2:
+                break
+            state = after
+        return state
 
     def _successors(self, state: State, rules: Sequence[Rule]) -> Iterator[State]:
         steps = list(self._interpreter.steps(state, rules))
@@ -72,11 +95,11 @@ class _Runs:
         interpreter = self._interpreter
         seen = {first}
         stack = [first]
-        while stack and len(seen) <= _MAX_STATES:
+        while stack and len(seen) - len(stack) < _MAX_STATES:
             state = stack.pop()
             successors = list(self._successors(state, self._urgent))
             if not successors or all(interpreter.obstacle(state, one) for one in interpreter.steps(state, self._ticks)):
                 return False
-            stack += [after for after in successors if after not in seen]
+            stack += [after for after in dict.fromkeys(successors) if after not in seen]
             seen.update(successors)
-        return not stack
+        return True
