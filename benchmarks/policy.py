@@ -1,6 +1,6 @@
 """Replays the policy of the default engine on recorded engines, and runs nothing: ``python -m benchmarks.policy``.
 
-Change a share or a constant of the scheduler, and see at once what that does to forty questions on two cores.
+Change a share or a constant of the scheduler, and see at once what that does to the questions on two cores.
 An engine that gets more time than was recorded goes on as it last reported, and decides nothing.
 """
 
