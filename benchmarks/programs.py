@@ -1,6 +1,6 @@
 """The time until the default engine has found two leaders in a program: ``python -m benchmarks.programs``.
 
-It needs the extra ``examples``, ``pip install --no-deps raftos``, and for the first row ``pip install detangle``.
+It needs the extra ``examples``, ``pip install --no-deps raftos msgpack``, and ``detangle`` for the first row.
 """
 
 from __future__ import annotations
