@@ -48,7 +48,7 @@ def with_next_step(result: Run, race: Race) -> Run:
     candidates = [entrant for entrant in race.entrants if not entrant.ending and entrant.decidable & {*stated}]
     notes = list(result.notes)
     if candidates:
-        # Random runs have the largest share, but prove nothing.
+        # Random runs have a large share, but prove nothing.
         best = max(candidates, key=lambda entrant: (entrant.name != SIMULATE, entrant.is_promising, entrant.share))
         parameters = [f"{name}={value}" for name, value in result.parameters.items()]
         selection = [word for name in stated if name in best.decidable for word in ("--property", name)]

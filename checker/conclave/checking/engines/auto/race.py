@@ -13,7 +13,8 @@ from conclave.runs.engine_names import EXPLORER, POR
 HEAD_START_SECONDS = 1.5
 """The explorer works alone for this much processor time. Most checks end in it, with the same output each time."""
 PATIENCE_SECONDS = 120.0
-"""A search that takes longer is not waited for. Without a time limit, the others get this long in its place."""
+"""Without a time limit, the other engines get this long for what the explorer will not decide. They also keep their
+whole shares beside a search that expects to take longer."""
 PROMISE_FACTOR = 8.0
 """Multiplies the share of an engine that is on its way to a proof, and divides that of one that saves no time."""
 _PARALLEL_CORES = 2
