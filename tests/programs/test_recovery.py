@@ -287,3 +287,17 @@ def test_polling_is_noticed_if_it_follows_a_late_fault(tmp_path):
     while True: time.sleep(1)
     """
     assert outcomes(run(tmp_path, main, SHARED, "uniqueness", crashes=1, restarts=1)) == ["unknown"]
+
+
+@pytest.mark.parametrize("seed", [middle(0), large(1), large(2)])
+def test_polling_is_noticed_after_rare_choices(tmp_path, seed):
+    main = f"""
+    import random
+    for needed in {Random(seed).choices(range(3), k=8)}:
+        time.sleep(1)
+        if not self.me or random.randrange(3) != needed: break
+    else:
+        while not os.path.exists('/var/lock/a'): pass
+    while True: time.sleep(1)
+    """
+    assert "a loop of node 1 and" in run(tmp_path, main, SHARED, "uniqueness").verdict("uniqueness").reason

@@ -22,6 +22,7 @@ from conclave.actors.model import ActorSystem
 from conclave.actors.predicates import always_none_error
 from conclave.actors.replay import confirm
 from conclave.actors.tables import TABLES
+from conclave.actors.timelock import withhold_if_time_stops
 from conclave.actors.unreached import unreached_lines
 from conclave.base.deadline import Cause, GaveUp, cancel_alarm, interruptible
 from conclave.base.errors import UsageError
@@ -86,6 +87,7 @@ class ActorCheck:
                 confirm(verdict.trace)
 
         result = _with_findings(model, result, engine)
+        result = withhold_if_time_stops(request, result)
         return with_last_tick_named(_reword_reasons(self._audit(request, result)))
 
     def _check_eventual_agreement(self, request: Request, result: Run) -> Run:

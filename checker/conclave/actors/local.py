@@ -137,6 +137,8 @@ class Behavior:
     """Widens the limits of the warm-up, of the ways of a step, and of the histories of states that are not endless."""
     runtime_timers: ClassVar[tuple[type, ...]] = (WaitKind, Clock)
     """The types of the names of those timers that the runtime sets, and no handler gets."""
+    has_stopwatches = False
+    """Whether processes notice time by other means than timers, and each of their steps sets their timers again."""
 
     def __init__(self, config: ActorConfig, may_crash: Sequence[bool]) -> None:
         self.config = config
@@ -209,6 +211,10 @@ class Behavior:
             return 0
         last_tick: int = self.config.values["last_tick"]
         return last_tick + 1 - reading
+
+    def has_time_passed(self, local: LocalState, event: ActorEvent) -> bool:
+        """Return whether an event shows that a tick has passed since the last step of its process."""
+        return False
 
     def format_message(self, message: object) -> str:
         return format_message(message)

@@ -59,6 +59,7 @@ _TESTED_REPLAYS = 20
 class ProgramBehavior(Behavior):
     scale = 5
     runtime_timers = (*Behavior.runtime_timers, Alarm)
+    has_stopwatches = True
 
     config: ProgramConfig
 
@@ -127,6 +128,9 @@ class ProgramBehavior(Behavior):
 
     def time_at(self, local: LocalState, reading: int) -> int:
         return local.machine.span - reading
+
+    def has_time_passed(self, local: LocalState, event: ActorEvent) -> bool:
+        return event.now > 0 and not self.config.has_absolute_time(local.me)
 
     def format_message(self, message: object) -> str:
         return format_packet(message, servers_of(self.config))

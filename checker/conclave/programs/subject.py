@@ -47,7 +47,6 @@ from conclave.programs.timeline.moments import moments_of
 from conclave.programs.timeline.observation import format_quietly
 from conclave.programs.timeline.steps import describe_step, stepwise_timeline
 from conclave.programs.timeline.why import TimeWording, explain_invariant
-from conclave.programs.timelock import withhold_if_time_stops
 from conclave.programs.world import World
 from conclave.runs.engine_names import AUTO, EXPLORER, POR, SIMULATE
 from conclave.runs.subject import Advice, EngineCall
@@ -131,7 +130,7 @@ class ProgramSubject(ActorSubject):
         while True:
             try:
                 with without_collector():
-                    return reject_idle_faults(withhold_if_time_stops(search(replace(request, model=model))))
+                    return reject_idle_faults(search(replace(request, model=model)))
             except Retuned:
                 with interruptible(request.deadline):
                     model = rebind(model)
