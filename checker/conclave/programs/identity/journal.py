@@ -5,15 +5,13 @@ the objects in them. It finds what a process has changed, takes that back when a
 """
 
 import _random
-import ctypes
 import gc
-import sys
 from collections import OrderedDict, deque
 from collections.abc import Iterable, Iterator
 from contextlib import suppress
 from functools import cache
-from itertools import chain, compress
-from operator import is_
+from itertools import chain, compress, repeat
+from operator import is_, is_not
 from types import CellType, GeneratorType
 from typing import Any, NamedTuple
 
@@ -21,14 +19,9 @@ from conclave.actors.formatting import has_type
 from conclave.actors.frames import UnreadableState
 from conclave.actors.snapshot import layout
 from conclave.programs.identity.fingerprint import PLAIN, is_host_class, is_resource, reader_of
+from conclave.programs.identity.watch import Watch, is_same
 
 _SEQUENCES = (list, deque, bytearray)
-_CHUNK = 250
-
-_HAS_VERSIONS = sys.version_info < (3, 13)
-"""Whether each change of a dict gives it a new version (PEP 509). Later Pythons can change attributes without that."""
-_POINTER = ctypes.sizeof(ctypes.c_void_p)
-_VERSION_OFFSET = object.__basicsize__ + ctypes.sizeof(ctypes.c_ssize_t)
 
 
 class Change(NamedTuple):
@@ -39,75 +32,8 @@ class Change(NamedTuple):
     entries: list[tuple[Any, Any]]
 
 
-class _Chunk:
-    """Some collections, which are compared with their first contents all at once."""
-
-    def __init__(self, collections: list[Any]) -> None:
-        self.collections = collections
-        self._others = list[Any]()
-        dicts = list[Any]()
-        views = list[Any]()
-
-        for collection in collections:
-            if has_type(collection, type):
-                dicts += gc.get_referents(vars(collection))  # the dict behind the proxy
-            elif has_type(collection, OrderedDict):  # its order is not that of the dict beneath
-                views += OrderedDict.keys(collection), OrderedDict.values(collection)
-            elif has_type(collection, dict):
-                dicts.append(collection)
-            elif has_type(collection, (set, *_SEQUENCES)):
-                views.append(collection)
-            else:
-                self._others.append(collection)
-
-        keys = (dict.keys(one) for one in dicts if "__builtins__" not in one)
-        self._dicts = _Items([*keys, *map(dict.values, dicts)])
-        self._rest = _Items(views)
-        self._referents = _Identities(gc.get_referents(*self._others))
-
-        self._counters = [ctypes.c_uint64.from_address(id(one) + _VERSION_OFFSET) for one in dicts if _HAS_VERSIONS]
-        self._versions = b"".join(self._counters)
-        """The versions of the dicts when they last had their first contents."""
-
-    def is_unchanged(self) -> bool:
-        versions = b"".join(self._counters)
-        if versions != self._versions or not _HAS_VERSIONS:
-            if not self._dicts.is_unchanged():
-                return False
-            self._versions = versions
-        return self._rest.is_unchanged() and self._referents.are(gc.get_referents(*self._others))
-
-
-class _Items:
-    """The first items of some live views."""
-
-    def __init__(self, views: list[Any]) -> None:
-        self._views = views
-        self._lengths = list(map(len, views))
-        self._filled = list(compress(views, self._lengths))
-        self._items = _Identities(chain.from_iterable(self._filled))
-
-    def is_unchanged(self) -> bool:
-        return list(map(len, self._views)) == self._lengths and self._items.are(chain.from_iterable(self._filled))
-
-
-class _Identities:
-    """Some objects. Comparing the pointers in two tuples as bytes is several times faster than ``is`` on each pair."""
-
-    def __init__(self, objects: Iterable[Any]) -> None:
-        self._objects = tuple(objects)  # their addresses must not be reused
-        self._pointers = _pointers(self._objects)
-
-    def are(self, objects: Iterable[Any]) -> bool:
-        return _pointers(tuple(objects)) == self._pointers
-
-
-def _pointers(objects: tuple[Any, ...]) -> bytes:
-    return ctypes.string_at(id(objects) + tuple.__basicsize__, _POINTER * len(objects)) if objects else b""
-
-
-def _is_same(items: Any, others: Any) -> bool:
-    return len(items) == len(others) and all(map(is_, items, others))
+def _container_of(cls: type) -> Any:
+    return next((kind for kind in (OrderedDict, dict, set, *_SEQUENCES) if issubclass(cls, kind)), None)
 
 
 def _is_at_rest(value: Any) -> bool:
@@ -123,10 +49,9 @@ class Journal:
         """How to take apart the instances of shared classes."""
         self._layout: Any = cache(layout.__wrapped__)
         self._reader_of: Any = cache(reader_of)
+        self._container_of: Any = cache(_container_of)
         self._first: dict[int, dict[Any, Any]] = {}
-        self._chunks: list[_Chunk] = []
-        self._busy: set[int] = set()
-        """The collections that have changed once, each of which has a chunk to itself."""
+        self._watch = Watch()
 
     def leave_alone(self, objects: Iterable[Any]) -> None:
         """Name objects of the checker's own Python, which it may change at any time."""
@@ -134,8 +59,7 @@ class Journal:
 
     def accept(self, roots: list[Any], is_strict: bool = False) -> bool:
         """Take the present contents as the first. If ``is_strict``, decline if some object could not be put back."""
-        changed = [k for k, chunk in enumerate(self._chunks) if not chunk.is_unchanged()]
-        old = [collection for k in changed for collection in self._chunks[k].collections]
+        old = self._watch.written()
         queue = [*roots, *(item for one in old for item in self._read(one).items())]
         found = {}
         for value in queue:  # the list grows during the loop
@@ -152,10 +76,7 @@ class Journal:
         self.shared |= found
         new = [value for value in found.values() if self._is_collection(value)]
         self._first |= {id(collection): self._read(collection) for collection in (*old, *new)}
-
-        for k in changed:
-            self._chunks[k] = _Chunk(self._chunks[k].collections)
-        self._chunks += [_Chunk(new[k : k + _CHUNK]) for k in range(0, len(new), _CHUNK)]
+        self._watch.add([*old, *new])
         return True
 
     def _is_collection(self, value: Any) -> bool:
@@ -166,25 +87,16 @@ class Journal:
         return issubclass(type(value), (dict, set, CellType, *_SEQUENCES)) or bool(self._layout(type(value))[2])
 
     def changes(self) -> list[Change]:
-        changes = []
-        for k, chunk in enumerate(self._chunks):
-            if chunk.is_unchanged():
-                continue
-            found = [change for change in map(self._change, chunk.collections) if change.removed or change.entries]
-            if not found:  # a difference that does not count is never undone, and would keep the chunk suspect
-                self._chunks[k] = _Chunk(chunk.collections)
-            changes += found
-        return sorted(changes, key=lambda change: id(change.collection))
+        return [change for change in map(self._change, self._watch.written()) if change.removed or change.entries]
 
     def _change(self, collection: Any) -> Change:
         first = self._first[id(collection)]
         present = self._read(collection)
-        if _is_same(first, present) and _is_same(first.values(), present.values()):
-            return Change(collection, [], [])
         if has_type(collection, _SEQUENCES):
-            if _is_same(first[0], present[0]):
-                return Change(collection, [], [])
-            return Change(collection, [], [(0, present[0])])
+            return Change(collection, [], [] if is_same(first[0], present[0]) else [(0, present[0])])
+        if len(present) >= len(first) and all(map(is_, first, present)):  # this usual case needs no loop in Python
+            is_new = chain(map(is_not, first.values(), present.values()), repeat(True))
+            return Change(collection, [], [*compress(present.items(), is_new)])
 
         kept = [key for key in first if key in present]
         if has_type(collection, dict) and kept != list(present)[: len(kept)]:  # the order has changed
@@ -196,24 +108,22 @@ class Journal:
         for change in changes:
             self._write(change.collection, self._first[id(change.collection)])
 
-        # What has changed once is likely to change again. In a chunk of its own, it makes no others suspect.
-        for collection in (change.collection for change in changes if id(change.collection) not in self._busy):
-            self._busy.add(id(collection))
-            k = next(k for k, chunk in enumerate(self._chunks) if id(collection) in map(id, chunk.collections))
-            rest = [other for other in self._chunks[k].collections if other is not collection]
-            self._chunks[k : k + 1] = _Chunk(rest), _Chunk([collection])
-
     def redo(self, changes: list[Change]) -> None:
         for collection, removed, entries in changes:
-            kept = {key: value for key, value in self._first[id(collection)].items() if key not in removed}
+            kept = self._first[id(collection)]
+            if removed:
+                kept = {key: value for key, value in kept.items() if key not in removed}
             self._write(collection, kept | dict(entries))
 
     def _read(self, collection: Any) -> dict[Any, Any]:
+        if type(collection) is dict:
+            return collection.copy()
         if has_type(collection, type):
-            return {name: member for name, member in vars(collection).items() if name != "__slotnames__"}
+            members: dict[str, Any] = vars(collection).copy()
+            members.pop("__slotnames__", None)  # Python caches it when an instance is copied
+            return members
         if has_type(collection, dict):
-            base: Any = OrderedDict if has_type(collection, OrderedDict) else dict
-            return dict(base.items(collection))
+            return dict(self._container_of(type(collection)).items(collection))
         if has_type(collection, set):
             return dict.fromkeys(collection)
         if has_type(collection, _SEQUENCES):
@@ -228,7 +138,7 @@ class Journal:
         return slots
 
     def _write(self, collection: Any, contents: dict[Any, Any]) -> None:
-        kind: Any = next((k for k in (OrderedDict, dict, set, *_SEQUENCES) if has_type(collection, k)), None)
+        kind = self._container_of(type(collection))
         if kind is not None:
             # The methods of the base class are called, since a subclass may override them.
             kind.clear(collection)

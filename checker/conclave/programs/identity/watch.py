@@ -1,0 +1,176 @@
+"""Finds the few collections that have been written to among tens of thousands, after each step of a process.
+
+Most writes change a word at a known address: the version of a dict, a slot, or an item of a list. NumPy compares all
+these words some twenty times faster than Python can visit their objects. The other collections are compared by items.
+"""
+
+import ctypes
+import gc
+import sys
+from collections import OrderedDict, deque
+from collections.abc import Collection, Iterable
+from itertools import chain, compress
+from operator import is_
+from typing import Any
+
+import numpy as np
+from numpy.typing import NDArray
+
+from conclave.actors.formatting import has_type
+
+_HAS_VERSIONS = sys.version_info < (3, 13)
+"""Whether each change of a dict gives it a new version (PEP 509). Later Pythons can change attributes without that."""
+_WORD = ctypes.sizeof(ctypes.c_void_p)
+_HEADER = object.__basicsize__
+_SECOND_FIELD = _HEADER + _WORD
+"""The offset of ``ma_version_tag`` in a dict, of ``ob_item`` in a list, and of ``used`` in a set."""
+_Memory = ctypes.c_size_t * (sys.maxsize // _WORD)
+_CHUNK = 250
+
+_Span = tuple[int, int, int]
+"""The number of a collection, an address, and a number of words."""
+
+
+class Watch:
+    """Whoever adds a collection has to keep its items alive, so that no other object gets the address of one."""
+
+    def __init__(self) -> None:
+        self._collections: list[Any] = []
+        self._fields = _Words()
+        self._list_items = _Words()
+        self._chunks: list[_Chunk] = []
+        self._written: dict[int, Any] = {}
+
+    def add(self, collections: list[Any]) -> None:
+        """Watch collections that are new or ``written``, with their present contents."""
+        fields: list[_Span] = []
+        list_items: list[_Span] = []
+        others = []
+        for collection in collections:
+            words = _telling_words(collection)
+            if words is None:
+                others.append(collection)
+                continue
+
+            number = len(self._collections)
+            self._collections.append(collection)
+            fields.append((number, *words))
+            if has_type(collection, list):
+                items = ctypes.c_size_t.from_address(id(collection) + _SECOND_FIELD).value
+                list_items.append((number, items, list.__len__(collection)))
+
+        self._fields.add(fields)
+        self._list_items.add(list_items)
+        self._chunks += [_Chunk(others[k : k + _CHUNK]) for k in range(0, len(others), _CHUNK)]
+        for key in self._written.keys() & map(id, collections):
+            del self._written[key]
+
+    def written(self) -> list[Any]:
+        """Return all collections that differ from when they were last added, and perhaps others."""
+        # A list that has moved its items has freed their memory, so it is dropped before that is read.
+        # The order of the statements keeps the watch valid if a deadline interrupts them.
+        for words in (self._fields, self._list_items):
+            if numbers := words.changed():
+                self._note(self._collections[number] for number in numbers)
+                is_kept = np.ones(len(self._collections), np.bool_)
+                is_kept[numbers] = False
+                self._list_items.keep(is_kept)
+                self._fields.keep(is_kept)
+
+        for k, chunk in enumerate(self._chunks):
+            if not chunk.is_unchanged():
+                self._note(chunk.changed())
+                self._chunks[k] = _Chunk([one for one in chunk.collections if id(one) not in self._written])
+        return sorted(self._written.values(), key=id)
+
+    def _note(self, written: Iterable[Any]) -> None:
+        self._written |= {id(collection): collection for collection in written}
+
+
+def _telling_words(collection: Any) -> tuple[int, int] | None:
+    """Return the address and the number of the words in an object that tell of a write, if it has such words."""
+    cls = type(collection)
+    if issubclass(cls, (OrderedDict, deque, bytearray)):
+        return None
+    if issubclass(cls, (dict, type)):
+        return (id(_dict_of(collection)) + _SECOND_FIELD, 1) if _HAS_VERSIONS else None
+    if issubclass(cls, set):
+        return None if set.__len__(collection) else (id(collection) + _SECOND_FIELD, 1)
+    size = list.__basicsize__ if issubclass(cls, list) else cls.__basicsize__
+    return id(collection) + _HEADER, (size - _HEADER) // _WORD
+
+
+def _dict_of(collection: Any) -> Any:
+    """Return a dict itself, or the one behind the proxy that a class shows."""
+    return gc.get_referents(vars(collection))[0] if has_type(collection, type) else collection
+
+
+class _Words:
+    """Words of memory with their first values. Each belongs to a collection."""
+
+    def __init__(self) -> None:
+        self._table = np.zeros((3, 0), np.intp)
+        """Its rows are the numbers of the collections, the indices of the words, and their values."""
+
+    def add(self, spans: list[_Span]) -> None:
+        owners, addresses, counts = np.array(spans, np.intp).reshape(-1, 3).T
+        earlier = counts.cumsum() - counts
+        indices = (addresses // _WORD - earlier).repeat(counts) + np.arange(counts.sum())
+        added = np.stack([owners.repeat(counts), indices, _read(indices)])
+        in_memory_order = added.take(indices.argsort(), axis=1)
+        self._table = np.concatenate([self._table, in_memory_order], axis=1)
+
+    def changed(self) -> list[int]:
+        owners, indices, values = self._table
+        numbers: list[int] = owners[_read(indices) != values].tolist()
+        return numbers
+
+    def keep(self, is_owner_kept: NDArray[np.bool_]) -> None:
+        self._table = self._table.compress(is_owner_kept[self._table[0]], axis=1)
+
+
+def _read(indices: NDArray[np.intp]) -> NDArray[np.intp]:
+    # No variable may hold the array of all memory, since a debugger would crash on showing it. It cannot begin at 0.
+    return np.frombuffer(_Memory.from_address(_WORD), np.intp).take(indices - 1)
+
+
+class _Chunk:
+    """Some collections, which are compared with their first items all at once."""
+
+    def __init__(self, collections: list[Any]) -> None:
+        self.collections = collections
+        self._first = [*map(_items_of, collections)]
+        self._views = [*chain.from_iterable(map(_views_of, collections))]
+        self._lengths = [*map(len, self._views)]
+        self._filled = [*compress(self._views, self._lengths)]
+        self._pointers = _pointers(self._filled)
+
+    def is_unchanged(self) -> bool:
+        return [*map(len, self._views)] == self._lengths and _pointers(self._filled) == self._pointers
+
+    def changed(self) -> list[Any]:
+        pairs = zip(self.collections, self._first, strict=True)
+        return [collection for collection, first in pairs if not is_same(first, _items_of(collection))]
+
+
+def _views_of(collection: Any) -> list[Collection[Any]]:
+    if has_type(collection, OrderedDict):  # its order is not that of the dict beneath
+        return [OrderedDict.keys(collection), OrderedDict.values(collection)]
+    if has_type(collection, (dict, type)):
+        entries = _dict_of(collection)
+        return [dict.keys(entries), dict.values(entries)]
+    return [collection]
+
+
+def _items_of(collection: Any) -> list[Any]:
+    return [*chain.from_iterable(_views_of(collection))]
+
+
+def _pointers(views: list[Collection[Any]]) -> bytes:
+    """Comparing the pointers in two tuples as bytes is several times faster than ``is`` on each pair."""
+    items = tuple(chain.from_iterable(views))
+    return ctypes.string_at(id(items) + tuple.__basicsize__, _WORD * len(items))
+
+
+def is_same(items: Collection[Any], others: Collection[Any]) -> bool:
+    return len(items) == len(others) and all(map(is_, items, others))
