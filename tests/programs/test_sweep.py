@@ -320,3 +320,38 @@ def test_a_sweep_names_a_loop_that_stops_time(tmp_path, monkeypatch):
 def test_a_model_error_does_not_end_the_sweep(tmp_path):
     body = "def main(self):\n end = time.time() + 3\n time.sleep(1)\n assert time.time() < end"
     assert "a pause at" in check(program(tmp_path, body), n=1, pauses=1).verdict("uniqueness").reason
+
+
+@pytest.mark.parametrize("seed", SEEDS)
+def test_a_lease_expires_between_any_two_requests_of_its_last_tick(tmp_path, seed):
+    before = Random(seed).randrange(8, 14)
+    body = f"""
+    store = Party("redis", actor=RedisServer)
+
+    def main(self):
+        link = socket.create_connection(("localhost", 6379))
+        ask = lambda line: link.sendall(line + b"\\r\\n") or link.recv(64)
+        ask(b"SET key x EX {2 + seed}")
+        time.sleep({2 + seed})
+        {"ask(b'PING'); " * before}
+        assert ask(b"EXISTS key") == ask(b"EXISTS key")
+    """
+    result = swept(program(tmp_path, body), 2 * before + 8, n=1)
+    assert result.verdict("no model error").outcome is Outcome.MODEL_ERROR
+
+
+@pytest.mark.parametrize("seed", SEEDS)
+def test_a_delay_goes_on_while_another_node_has_timeouts(tmp_path, seed):
+    ticks = 20 + seed
+    body = f"""
+    store = Party("redis", actor=RedisServer)
+
+    def main(self):
+        while self.me:
+            time.sleep(1)
+        link = socket.create_connection(("localhost", 6379), timeout={ticks})
+        link.sendall(b"PING\\r\\n")
+        link.recv(64)
+    """
+    result = swept(program(tmp_path, body), 6, n=2, delays=ticks)
+    assert result.verdict("no model error").outcome is Outcome.MODEL_ERROR

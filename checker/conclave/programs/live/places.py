@@ -33,6 +33,7 @@ class Place(NamedTuple):
     key: Hashable
     moment: int
     choices: tuple[Choice, ...]
+    victim: int
     strikes_leader: bool
 
 
@@ -45,7 +46,7 @@ class Survey:
 
     def __init__(self, run: LiveRun) -> None:
         self._run = run
-        self._faults = [rule for rule in possible_faults(run.rules) if rule.name != "connections_time_out"]
+        self.faults = [rule for rule in possible_faults(run.rules) if rule.name != "connections_time_out"]
         self._is_program = run.rules.model._constants.is_program
         self._active = 0
         """The program that has last taken a step, or whose request a server has."""
@@ -60,7 +61,7 @@ class Survey:
         if run.choices and run.choices[-1].rule != run.rules.tick.name:
             self._look_into(run.choices[-1])
 
-        for rule in self._faults:
+        for rule in self.faults:
             for step in () if rule.name in WITHIN_STEPS else run.steps_of(rule):
                 victim = self._victim(rule, step)
                 if victim is None:
@@ -82,9 +83,9 @@ class Survey:
         event = run.queue.last_event
         faults: list[tuple[str, tuple[Choice, ...]]] = []
         if self._is_program[i]:
-            names = (rule.name for rule in self._faults if rule.name in WITHIN_STEPS)
+            names = (rule.name for rule in self.faults if rule.name in WITHIN_STEPS)
             faults += [(name, (Choice(name, (i,)), with_seed(taken, WITHIN_STEPS[name]))) for name in names]
-        if event.outcomes[0].options and not self._faults:
+        if event.outcomes[0].options and not self.faults:
             faults.append((CHOICE, (with_seed(taken, DEVIATION),)))
         for cut in range(len(event.cuts)):
             faults.append(("crash", (with_seed(taken._replace(rule=CUTS[taken.rule]), cut),)))
@@ -125,18 +126,24 @@ class Survey:
 
     def _add(self, fault: str, news: frozenset[Hashable], i: int, moment: int, choices: tuple[Choice, ...]) -> None:
         self._seen |= news
-        self.places.append(Place(fault, news, moment, choices, i in self._run.leaders()))
+        self.places.append(Place(fault, news, moment, choices, i, i in self._run.leaders()))
         self.last_news = self._run.now
 
     def _stacks_of(self, i: int) -> frozenset[Hashable]:
         local = self._run.queue.local(i)
         if i not in self._stacks or self._stacks[i][0] is not local:
-            process = live_behavior(self._run.rules.model).live(local)
-            assert isinstance(process, ProgramProcess)
-            with process.entered():
-                stacks = frozenset(
-                    tuple((frame.f_code.co_filename, frame.f_code.co_firstlineno, frame.f_lasti) for frame in stack)
-                    for stack in process.whole_stacks()
-                )
-            self._stacks[i] = local, stacks or frozenset([local.is_running])
+            self._stacks[i] = local, stacks_of(self._run, i)
         return self._stacks[i][1]
+
+
+def stacks_of(run: LiveRun, i: int) -> frozenset[Hashable]:
+    """Return the calls in which the threads and tasks of a program wait."""
+    local = run.queue.local(i)
+    process = live_behavior(run.rules.model).live(local)
+    assert isinstance(process, ProgramProcess)
+    with process.entered():
+        stacks = frozenset(
+            tuple((frame.f_code.co_filename, frame.f_code.co_firstlineno, frame.f_lasti) for frame in stack)
+            for stack in process.whole_stacks()
+        )
+    return stacks or frozenset([local.is_running])

@@ -64,6 +64,12 @@ class Rules:
         """Return whether a property depends only on who is alive, who leads, and in which term."""
         return prop.function is uniqueness or (prop.function is validity and not self.model._constants.has_rightful)
 
+    def link_of(self, step: Step) -> tuple[int, ...]:
+        """Return the receiver and the sender of the message that a step takes, if it takes one."""
+        if self.by_name[step.rule].network is None:
+            return ()
+        return step.arguments[_RECEIVER].value, step.arguments[_SOURCE].value
+
     def _new_step(self, rule: str, values: tuple[Plain, ...]) -> Step:
         pairs = zip(self.signatures[rule], values, strict=True)
         return Step(rule, tuple(Argument(name, typ, value) for (name, typ), value in pairs))
@@ -95,6 +101,7 @@ class LiveRun:
         self.violations: dict[str, int] = {}
         self.is_over = False
         self.leadership: Leadership = ()
+        self._leaders: list[int] = []
         self.first_leader: int | None = None
         """The number of steps after which some node first leads."""
         self.longest_gap: Gap | None = None
@@ -127,7 +134,7 @@ class LiveRun:
         return Gap(self.now - self._leaderless_since, len(self.steps), is_open=True)
 
     def leaders(self) -> list[int]:
-        return [i for i, view in enumerate(self.leadership) if view is not None and view[0] == i + 1]
+        return self._leaders
 
     def urgent_steps(self) -> Iterator[Step]:
         """Yield the starts, arrivals and timeouts that may be enabled. Time passes only if none is."""
@@ -273,7 +280,8 @@ class LiveRun:
                 self.violations.setdefault(prop.name, len(self.steps))
 
     def _note_leaders(self, follows_fault: bool) -> None:
-        if self.leaders():
+        self._leaders = [i for i, view in enumerate(self.leadership) if view is not None and view[0] == i + 1]
+        if self._leaders:
             if self.first_leader is None:
                 self.first_leader = len(self.steps)
             ticks = self.open_gap.ticks if self.open_gap else 0

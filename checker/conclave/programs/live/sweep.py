@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Callable, Hashable, Iterator
+from collections.abc import Callable, Hashable, Iterable, Iterator
 from functools import partial
 
 from conclave.actors.process import MAX_EFFECTS
@@ -11,7 +11,8 @@ from conclave.base.numerals import plural
 from conclave.language.rules import RuleKind
 from conclave.language.steps import Step
 from conclave.programs.live.places import CHOICE, WITHIN_STEPS, Place, Survey, with_seed
-from conclave.programs.live.run import LiveRun
+from conclave.programs.live.races import Race, Races
+from conclave.programs.live.run import Choice, LiveRun
 from conclave.programs.live.swarm import idle, is_recovery, seeded
 from conclave.programs.process import GARBAGE_SAMPLING
 from conclave.programs.world import World
@@ -54,6 +55,7 @@ class Sweep:
         self._max_length = max_length
         self._places: list[Place] = []
         self._durations: list[int] = []
+        self._races = Races()
         self._done: set[tuple[Hashable, int]] = set()
         self._struck: defaultdict[str, set[Hashable]] = defaultdict(set)
         self._lasting: set[Hashable] = set()
@@ -79,6 +81,7 @@ class Sweep:
                     break
 
     def _open_runs(self) -> Iterator[Drive]:
+        yield from self._runs_of_races()
         for place in self._places:
             yield from self._runs_at(place, _UNTIL_SUCCESSOR)
 
@@ -89,6 +92,12 @@ class Sweep:
                 is_worthwhile = duration or place.fault.startswith("crash")
                 if place.key in self._lasting and is_worthwhile and self._is_in_reach(place.fault, duration):
                     yield from self._runs_at(place, duration)
+
+    def _runs_of_races(self) -> Iterator[Drive]:
+        while self._races.untried:  # one race may lead to another
+            race = self._races.untried.popleft()
+            yield partial(self._expire_first, race=race)
+            yield partial(self._expire_last, race=race)
 
     def _is_in_reach(self, fault: str, duration: int) -> bool:
         return fault not in self._too_long or duration < self._too_long[fault]
@@ -107,6 +116,7 @@ class Sweep:
             later = place._replace(choices=(*arming, with_seed(step, WITHIN_STEPS[place.fault] + k)))
             yield partial(self._strike, place=later, duration=duration)
         self._done.add((place.key, duration))
+        yield from self._runs_of_races()
 
     def coverage(self) -> str:
         """Return text such as "a pause at each of 34 places, for just over 1, 4 and 16 s"."""
@@ -131,10 +141,13 @@ class Sweep:
         return self._world.longest_duration().length // self._world.tick + 1
 
     def _survey(self, run: LiveRun) -> None:
+        self._races.forget_untried()
         survey = Survey(run)
         survey.look()
         while len(run.steps) < _SURVEY_STEPS and self._plain_step(run) and not run.is_over:
             survey.look()
+            if not survey.faults:
+                self._races.look(run)
             if run.now - survey.last_news > 2 * self._longest() and run.first_leader is not None:
                 break
         self._places = sorted(survey.places, key=lambda place: not place.strikes_leader)
@@ -160,6 +173,9 @@ class Sweep:
         self._struck[place.fault].add(place.key)
 
         for _ in range(min(self._longest(), _AFTERMATH_STEPS) if place.fault in _REPEATED else 0):
+            if place.fault == "delay" and not run.is_spent(run.rules.by_name[place.fault]):
+                # A timeout that is due would end the delay.
+                self._overtake(run, lambda step: place.victim in run.rules.link_of(step))
             if not self._goes_on(run) or not run.follow(place.choices[0]):
                 break
         if ends := _ends_of_fault(run, place.fault):
@@ -172,6 +188,30 @@ class Sweep:
             self._await_leader(run)
         if _is_quiescent(run):
             run.end()
+
+    def _expire_first(self, run: LiveRun, race: Race) -> None:
+        """The request comes last, so that another client can take the lease in between."""
+        if self._follow(run, [*race.prefix, race.timeout]):
+            self._overtake(run, lambda step: run.rules.link_of(step) == (race.party, race.client))
+            self._wait(run, self._longest(), _AFTERMATH_STEPS)
+
+    def _expire_last(self, run: LiveRun, race: Race) -> None:
+        """Each further request of that tick is another race."""
+        if self._follow(run, race.prefix):
+            self._overtake(run, lambda step: run.choice_of(step) == race.timeout)
+            self._wait(run, self._longest(), _AFTERMATH_STEPS)
+
+    def _follow(self, run: LiveRun, choices: Iterable[Choice]) -> bool:
+        return all(self._goes_on(run) and run.follow(choice) for choice in choices)
+
+    def _overtake(self, run: LiveRun, is_slow: Callable[[Step], bool]) -> None:
+        """Take urgent steps until only slow ones are left."""
+        for _ in range(_AFTERMATH_STEPS):
+            if not self._goes_on(run):
+                return
+            self._races.look(run)
+            if not any(run.take(step) for step in run.urgent_steps() if not is_slow(step)):
+                return
 
     def _endure(self, run: LiveRun, place: Place, duration: int, leaders: set[int]) -> None:
         if duration == _UNTIL_SUCCESSOR:
@@ -206,6 +246,7 @@ class Sweep:
         while not is_done() and not run.violations:
             if len(run.steps) >= first + steps or not self._goes_on(run):
                 return False
+            self._races.look(run)
             if not _take_urgent(run, first) and (run.now >= end or not run.pass_time(end - run.now)):
                 break
         return True
