@@ -100,19 +100,24 @@ class Trial:
         self.outage = report.outage or self.outage
         if report.swept is not None:
             self.swept = report.swept
-            job.share = _DRAWING_SHARE
         if report.enabled is not None:
             self.enabled = report.enabled
         if report.no_effect:
             self.no_effect = report.no_effect
             self.end()
-        if report.row is None:
-            return
+        if report.row is not None:
+            self._take_row(job, report.row, report.is_last)
 
-        self.record = report.row.rendered.get(RECORD, self.record)
-        if not self.is_shown and _weight(report.row) >= _weight(self.row):
-            self.row = report.row if report.is_last else replace(report.row, reason="")
-            turns = self._turns_left(job, report.is_last)
+        if job.engine == SIMULATE and self.is_refuted and self.max_seconds <= self.seconds + FIRST_TURN_SECONDS:
+            job.share = math.inf  # a counterexample that is known must not wait for the turns of all other rows
+        elif report.swept is not None:
+            job.share = _DRAWING_SHARE
+
+    def _take_row(self, job: Job, row: FaultRow, is_last: bool) -> None:
+        self.record = row.rendered.get(RECORD, self.record)
+        if not self.is_shown and _weight(row) >= _weight(self.row):
+            self.row = row if is_last else replace(row, reason="")
+            turns = self._turns_left(job, is_last)
             self.max_seconds = min(self.max_seconds, self.seconds + turns * FIRST_TURN_SECONDS)
 
     def _turns_left(self, job: Job, has_ended: bool) -> float:
