@@ -17,7 +17,7 @@ from benchmarks import page
 from conclave.actors.sandbox import without_collector
 from conclave.checking.loading.find_model import find_model
 from conclave.language.parameter_text import instantiate, parse_parameters
-from conclave.programs.live.binding import LiveSystem
+from conclave.programs.live.binding import LiveSystem, live_behavior
 from conclave.programs.live.simulation import LONG_RUN, LiveSimulation
 from conclave.programs.machine.scheduler import Machine
 from conclave.programs.process import ServerProcess
@@ -56,6 +56,7 @@ def measure(configuration: str) -> list[str]:
     cls = find_model(name)
     model = instantiate(cls, parse_parameters(cls, parameters))
     assert isinstance(model, LiveSystem)
+    live_behavior(model).separate_libraries()
     simulation = LiveSimulation(model, Request(model).selection.states, 0, LONG_RUN)
     runs = (finding for finding in simulation.findings() if finding is None)
     list(islice(runs, _WARM_UP_RUNS))

@@ -29,6 +29,8 @@ DEVIATION = SEEDS - MAX_EFFECTS
 """With the seed ``DEVIATION + k``, choice number k of a step takes its last option, and all others take their first."""
 SPARING = DEVIATION - MAX_EFFECTS
 """With the seed ``SPARING + k``, the first k choices take their last option. It is the first that loses a segment."""
+SEPARATE_FROM = 2500
+"""In so many steps, taking turns on shared libraries costs about as much as importing them for each process."""
 _COLLECTION_THRESHOLD = 200_000
 """After so many new objects, the garbage of earlier runs is collected."""
 
@@ -68,7 +70,7 @@ class LiveBehavior(ProgramBehavior):
     """A step is a function of the history, the event and its seed, so the rules can look it up as in a search.
 
     modules: for each node and party, the libraries that it runs on. Processes that share them take turns through the
-        journal, which costs several times as much as a step.
+        journal, which costs up to as much as a step.
     """
 
     def __init__(self, config: ProgramConfig, may_crash: Sequence[bool], modules: list[Modules]) -> None:
@@ -77,6 +79,8 @@ class LiveBehavior(ProgramBehavior):
         self.moves = 0
         """The number of moves that processes have taken, including those that restore a state."""
         self.max_moves = math.inf
+        self.writers: set[int] = set()
+        """The processes that have taken a step within which they could have crashed."""
         self._is_users_server = [
             self._is_sandboxed(cls) and not cls.__module__.startswith("conclave.") for cls in config.classes
         ]
@@ -99,9 +103,9 @@ class LiveBehavior(ProgramBehavior):
 
     def separate_libraries(self) -> None:
         """Give each program its own libraries, here and in all behaviors that share the list. That costs an import."""
-        self.close()
         for me, cls in enumerate(self.config.classes):
             if me and issubclass(cls, Program) and self.own_modules[me] is self.modules:
+                self.close()
                 self.own_modules[me] = new_modules(self.config)
 
     def close(self) -> None:
@@ -218,6 +222,8 @@ class LiveBehavior(ProgramBehavior):
                 process.close()
             else:
                 self._living[local.me] = after, process
+        if self._cuts:
+            self.writers.add(local.me)
         return EventOutcomes((outcome,), tuple(self._cuts.values()), process.reads_detector, reads_environment=True)
 
     def _next_shown(self, local: LocalState) -> Any:

@@ -12,6 +12,7 @@ from conclave.actors.binding import rebind
 from conclave.actors.sandbox import Retuned, without_collector
 from conclave.base.deadline import Deadline, OutOfTime, deadline_scope, without_deadlines
 from conclave.language.properties import NO_MODEL_ERROR, Property
+from conclave.programs.live.behavior import SEPARATE_FROM
 from conclave.programs.live.binding import LiveSystem, live_behavior
 from conclave.programs.live.run import Choice, LiveRun, Rules
 from conclave.programs.world import World
@@ -23,8 +24,6 @@ from conclave.runs.scope_text import Extent, Method
 from conclave.runs.trace import DeferredChanges, Trace
 from conclave.runs.verdict import Verdict, VerdictBuilder
 
-_SEPARATE_FROM = 150
-"""To replay a run of so many steps, it pays to import the libraries for each process."""
 _REPLAYS = 3
 """A program that depends on addresses may need several attempts to repeat a run."""
 
@@ -81,7 +80,7 @@ class Replayer:
 
     def _attempts(self, found: Finding | Leaderless) -> Iterator[tuple[LiveRun, Trace]]:
         behavior = live_behavior(self.model).in_world(deepcopy(found.world), self.has_new_libraries)
-        if len(found.choices) >= _SEPARATE_FROM:
+        if len(found.choices) >= SEPARATE_FROM:
             behavior.separate_libraries()
 
         attempts = 0

@@ -20,7 +20,7 @@ from conclave.base.errors import ModelMistake
 from conclave.base.numerals import plural
 from conclave.language.properties import Property
 from conclave.programs.leaderless import LEADER_WITHIN
-from conclave.programs.live.behavior import LiveBehavior
+from conclave.programs.live.behavior import SEPARATE_FROM, LiveBehavior
 from conclave.programs.live.binding import LiveSystem, live_behavior
 from conclave.programs.live.replay import Finding, Leaderless
 from conclave.programs.live.run import Choice, LiveRun, Rules
@@ -42,7 +42,7 @@ _SHRINKING_STEPS = 500
 _STATES_PER_MODEL = 20_000
 """The tables of a model keep every state. After so many, the runs go on with a new model."""
 _FIRST_RUN = 60
-"""The steps of the first run, for which the programs share one import of their libraries."""
+"""The steps of the first run, which shows most of what the programs need."""
 _SMALL_SWEEP = 2000
 """Beside a sweep of up to so many steps, random runs get half as many: they combine faults, and vary the order of
 events. Beyond that, their steps grow with the square root, so that a large sweep ends soon."""
@@ -119,7 +119,6 @@ class LiveSimulation:
         """The sweep comes first. Then long runs and short ones get about the same number of steps."""
         length = min(LONG_RUN, self._max_length)
         yield lambda run: run_plainly(run, min(_FIRST_RUN, length))
-        live_behavior(self._rules.model).separate_libraries()
 
         long_runs = self._long_runs(length)
         short_runs = self._short_runs(LONG_RUN if possible_faults(self._rules) else 0)
@@ -199,6 +198,8 @@ class LiveSimulation:
         model = self._rules.model
         behavior = live_behavior(model)
         behavior.end_run()
+        if self.tally.steps >= SEPARATE_FROM:
+            behavior.separate_libraries()
         if len(behavior.states) > _STATES_PER_MODEL:
             self._rules = Rules(rebind(model, behavior.restarted()))
             gc.collect()

@@ -15,6 +15,7 @@ from conclave.language.model import Rule
 from conclave.language.rules import RuleKind
 from conclave.language.steps import Argument, Step
 from conclave.programs.live.behavior import SEEDS
+from conclave.programs.live.binding import live_behavior
 from conclave.programs.live.run import LiveRun, Rules
 from conclave.programs.process import GARBAGE_SAMPLING
 from conclave.runs.scope_text import has_budget
@@ -138,6 +139,7 @@ class Swarm:
         has_crashes = any(rule in self._crashes for rule in chosen)
         self._cuts = random.choice((0.0, 0.0, 0.3)) if has_crashes else 0.0
         """The probability of a crash within a step that changes files."""
+        self._writers = live_behavior(run.rules.model).writers
 
         self._recoveries: dict[str, int] = {}
         """For each rule that ends a fault, the tick from which it is taken."""
@@ -207,6 +209,8 @@ class Swarm:
         return False
 
     def _take_any(self, rule: Rule) -> bool:
+        if self._run.is_spent(rule):
+            return False
         steps = self._run.steps_of(rule)
         self._random.shuffle(steps)
         if self._random.random() < _AIMED and rule.subject is not None:
@@ -216,7 +220,7 @@ class Swarm:
             victims = victims or [*self._last_senders]  # the store that has just granted something
             victim = self._random.choice(victims) if victims else None
             steps.sort(key=lambda step: step.arguments[place].value != victim)
-        return not self._run.is_spent(rule) and any(map(self._run.take, steps))
+        return any(map(self._run.take, steps))
 
     def _plan_recoveries(self) -> None:
         for rule in filter(is_recovery, self._run.rules.optional):
@@ -273,8 +277,7 @@ class Swarm:
 
     def _ends(self, step: Step) -> tuple[int, ...]:
         """Return the process that takes a step, and the sender of its message, if any."""
-        count = 1 if self._run.rules.by_name[step.rule].network is None else 2
-        return tuple([argument.value for argument in step.arguments[:count]])
+        return self._run.rules.link_of(step) or (step.arguments[0].value,)
 
     def _lane(self, step: Step) -> tuple[int, ...]:
         return self._ends(step) if self._has_slow_links else (step.arguments[0].value,)
@@ -288,6 +291,8 @@ class Swarm:
         return seeded(step, seed)
 
     def _take_with_crash(self, step: Step) -> bool:
+        if step.arguments[0].value not in self._writers:  # the attempt costs as much as several steps
+            return False
         name = CUTS.get(step.rule, "")
         if name not in self._run.rules.by_name or self._random.random() >= self._cuts:
             return False

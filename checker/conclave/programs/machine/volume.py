@@ -127,6 +127,8 @@ class Volume:
 
     def frozen(self, is_running: bool = True) -> tuple[Any, ...]:
         """Return the state as plain data, whatever the order of its making. Without processes, no file is open."""
+        if not self.entries and not self.handles:
+            return (), (), (), ()
         paths = sorted(path for path, node in self.entries.items() if node is None or node.source is None or is_running)
         handles = sorted(self.handles) if is_running else []
         numbers: dict[Node | None, int] = {None: -1}
