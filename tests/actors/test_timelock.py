@@ -7,10 +7,14 @@ import pytest
 
 from conclave import check
 from conclave.actors.timelock import may_stop_time
+from conclave.base.deadline import Cause, OutOfTime
+from conclave.checking.loading.find_model import find_model
+from conclave.checking.run_engine import run_engine
+from conclave.runs.request import Request
 from tests.random_cases import middle
 
 RELAY = """
-from conclave import Actor
+from conclave import Actor, reachable
 REPLIES = {replies}
 class Node(Actor):
     claims = ("uniqueness",)
@@ -25,13 +29,16 @@ class Node(Actor):
             self.send(sender, self.choose(REPLIES[message]))
     def on_timeout(self, name):
         {timeout}
+    @reachable
+    def resigns(self):
+        return self.me == 0 and self.leader is None
 """
 
 
-def checked(directory, replies, reaction="pass", timeout="pass"):
+def checked(directory, replies, reaction="pass", timeout="pass", **asked):
     path = directory / "relay.py"
     path.write_text(RELAY.format(replies=replies, reaction=reaction, timeout=timeout))
-    return check(str(path), n=2, properties=["uniqueness"], engine="explorer")
+    return check(str(path), n=2, **{"properties": ["uniqueness"], "engine": "explorer"} | asked)
 
 
 @pytest.mark.parametrize("seed", [0, 1, *map(middle, range(2, 16))])
@@ -55,3 +62,46 @@ def test_a_timer_that_the_exchange_restarts_waits_for_nothing(tmp_path, name, ou
 def test_heartbeats_need_no_state_graph(tmp_path):
     result = checked(tmp_path, {0: [1], 1: []}, timeout="self.on_start()")
     assert not may_stop_time(result.model._tables.behavior)
+
+
+@pytest.mark.parametrize("action", ["set_timer('lease', 2)", middle("cancel_timer('lease')")])
+def test_a_timer_waits_if_the_exchange_can_go_on_without_restarting_it(tmp_path, action):
+    reaction = f"if self.me == 0 and message: self.{action} if message == 1 else self.set_timer('lease', 2)"
+    result = checked(tmp_path, dict.fromkeys(range(3), (0, 1, 2)), reaction)
+    assert "time cannot pass" in result.verdict("uniqueness").reason
+
+
+def test_a_second_exchange_does_not_starve_the_one_that_restarts_a_timer(tmp_path):
+    reaction = "self.send(1, 2) if message == 0 else self.me or self.set_timer('lease', 2)"
+    assert checked(tmp_path, {0: [1], 1: [1], 2: [2]}, reaction).verdict("uniqueness").outcome.value == "holds"
+
+
+def test_a_goal_behind_a_timelock_is_neither_unreachable_nor_improbable(tmp_path):
+    options = {"chances": True, "until": "resigns"}
+    result = checked(tmp_path, {0: [0]}, timeout="self.leader = None", properties=["resigns"], options=options)
+    assert (result.verdict("resigns").outcome.value, result.chances) == ("unknown", None)
+
+
+def raising(error):
+    def function(*_):
+        raise error
+
+    return function
+
+
+def test_a_partial_result_proves_nothing_before_the_test(tmp_path, monkeypatch):
+    monkeypatch.setattr("conclave.actors.checking._with_findings", raising(OutOfTime("out of time")))
+    assert checked(tmp_path, {0: [0]}, engine="por", seconds=600).verdict("uniqueness").cause is Cause.TIME
+
+
+def test_an_interrupt_of_the_second_search_keeps_the_runs_of_the_first(tmp_path, monkeypatch):
+    monkeypatch.setattr("conclave.actors.timelock._closed_urgent_cycles", raising(KeyboardInterrupt))
+    path = tmp_path / "relay.py"
+    path.write_text(RELAY.format(replies={0: [0]}, reaction="self.leader = self.me", timeout="pass"))
+    try:
+        result = run_engine(Request(find_model(str(path))(n=2)))
+    except KeyboardInterrupt:
+        pytest.fail("the result is lost")
+    assert result.interrupted
+    assert "uniqueness" in result.violated
+    assert result.verdict("no model error").cause is Cause.INTERRUPT

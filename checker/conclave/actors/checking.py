@@ -22,7 +22,7 @@ from conclave.actors.model import ActorSystem
 from conclave.actors.predicates import always_none_error
 from conclave.actors.replay import confirm
 from conclave.actors.tables import TABLES
-from conclave.actors.timelock import withhold_if_time_stops
+from conclave.actors.timelock import withhold_if_time_stops, withholding_untested_results
 from conclave.actors.unreached import unreached_lines
 from conclave.base.deadline import Cause, GaveUp, cancel_alarm, interruptible
 from conclave.base.errors import UsageError
@@ -70,6 +70,7 @@ class ActorCheck:
         else:
             search = partial(self._search, engine=engine)
         reject_unsupported(request, engine)
+        request = withholding_untested_results(request)
 
         model = request.model
         assert isinstance(model, ActorSystem)
@@ -87,7 +88,8 @@ class ActorCheck:
                 confirm(verdict.trace)
 
         result = _with_findings(model, result, engine)
-        result = withhold_if_time_stops(request, result)
+        with _deferring_interrupts(replace(request, on_progress=None)) as quiet:
+            result = withhold_if_time_stops(quiet, result)
         return with_last_tick_named(_reword_reasons(self._audit(request, result)))
 
     def _check_eventual_agreement(self, request: Request, result: Run) -> Run:
@@ -109,15 +111,7 @@ class ActorCheck:
                 confirm(verdict.trace)
             request.on_verdict(verdict)
 
-        def on_progress(progress: Progress) -> None:
-            if deferred:
-                deferred.clear()
-                raise KeyboardInterrupt
-            if request.on_progress is not None:
-                request.on_progress(progress)
-
-        wrapped = replace(request, on_progress=on_progress, on_verdict=request.on_verdict and on_verdict)
-        with _deferring_interrupts() as deferred:
+        with _deferring_interrupts(replace(request, on_verdict=request.on_verdict and on_verdict)) as wrapped:
             return self._call(wrapped, engine)
 
     def _audit(self, request: Request, result: Run) -> Run:
@@ -186,8 +180,11 @@ def reject_unsupported(request: Request, engine: str) -> None:
 
 
 @contextmanager
-def _deferring_interrupts() -> Iterator[list[float]]:
-    """Defer Ctrl-C during callbacks from machine code, which an exception cannot unwind. Yield the signal times."""
+def _deferring_interrupts(request: Request) -> Iterator[Request]:
+    """Defer Ctrl-C during callbacks from machine code, which an exception cannot unwind.
+
+    Yield a request that raises it at the next progress report.
+    """
     deferred: list[float] = []
     old_handler = signal.getsignal(signal.SIGINT)
 
@@ -207,12 +204,20 @@ def _deferring_interrupts() -> Iterator[list[float]]:
         else:
             signal.default_int_handler(number, frame)
 
+    def on_progress(progress: Progress) -> None:
+        if deferred:
+            deferred.clear()
+            raise KeyboardInterrupt
+        if request.on_progress is not None:
+            request.on_progress(progress)
+
+    wrapped = replace(request, on_progress=on_progress)
     if threading.current_thread() is not threading.main_thread():
-        yield deferred
+        yield wrapped
         return
     signal.signal(signal.SIGINT, interrupt)
     try:
-        yield deferred
+        yield wrapped
     finally:
         signal.signal(signal.SIGINT, old_handler)
 

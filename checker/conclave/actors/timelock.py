@@ -6,8 +6,10 @@ The local steps alone rule one out for most systems, so that graph is rarely bui
 
 from __future__ import annotations
 
+from collections import defaultdict
 from collections.abc import Hashable, Iterator, Sequence
 from dataclasses import replace
+from itertools import pairwise
 from typing import TYPE_CHECKING, NamedTuple
 
 from conclave.actors.local import Behavior, LocalState, MoveOutcome
@@ -18,39 +20,71 @@ from conclave.base.deadline import Cause, GaveUp, cancel_alarm, check_deadlines,
 from conclave.language.model import State
 from conclave.language.rules import RuleKind, Timing
 from conclave.runs.interpreter import Interpreter
+from conclave.runs.memory_limit import memory_remedy
 from conclave.runs.request import Request
 from conclave.runs.verdict import Outcome, Run, Stop, Verdict
 
 if TYPE_CHECKING:
     from conclave.search.exploration import Exploration
 
+_Timer = tuple[int, Hashable]
+"""A process, and the name of one of its timers."""
+
 _UNTESTED = "while testing whether time can always pass"
+_OUT_OF_TIME = Stop(Cause.TIME, f"out of time, {_UNTESTED}; give more with --seconds")
 
 
 def withhold_if_time_stops(request: Request, result: Run) -> Run:
     model = result.model
     assert isinstance(model, ActorSystem)
-    if not any(map(_is_proved, result.verdicts)) or not may_stop_time(model._tables.behavior):
+    if not any(map(_needs_all_states, result.verdicts)):
         return result
 
     try:
-        stop = _find_timelock(replace(request, model=model, on_progress=None))
+        if not may_stop_time(model._tables.behavior):
+            return result
+        stop = _find_timelock(replace(request, model=model))
     except MemoryError:
-        stop = Stop(Cause.MEMORY, f"out of memory, {_UNTESTED}")
-    except GaveUp as problem:
+        stop = Stop(Cause.MEMORY, f"out of memory, {_UNTESTED}; {memory_remedy()}")
+    except (GaveUp, KeyboardInterrupt) as problem:
         cancel_alarm()
-        stop = Stop(problem.cause, f"{problem}, {_UNTESTED}")
-    if stop is None:
-        return result
+        if request.deadline.remaining == 0:  # the alarm of the time limit looks like an interrupt
+            stop = _OUT_OF_TIME
+        elif isinstance(problem, GaveUp):
+            stop = Stop(problem.cause, f"{problem}, {_UNTESTED}")
+        else:
+            stop = Stop(Cause.INTERRUPT, f"interrupted, {_UNTESTED}")
+    return result if stop is None else _withhold(result, stop)
+
+
+def withholding_untested_results(request: Request) -> Request:
+    """A partial result stands if the time ends, although it has not been tested for a timelock."""
+    report = request.on_partial_result
+    if report is None:
+        return request
+
+    def on_partial_result(result: Run) -> None:
+        assert isinstance(result.model, ActorSystem)
+        is_in_doubt = any(map(_needs_all_states, result.verdicts)) and may_stop_time(result.model._tables.behavior)
+        report(_withhold(result, _OUT_OF_TIME) if is_in_doubt else result)
+
+    return replace(request, on_partial_result=on_partial_result)
+
+
+def _withhold(result: Run, stop: Stop) -> Run:
+    """Keep only what a run shows. Probabilities and costs depend on the states behind a timelock, too."""
 
     def withheld(verdict: Verdict) -> Verdict:
         return replace(verdict, outcome=Outcome.UNKNOWN, cause=stop.cause, reason=stop.reason, vacuous=None)
 
-    return replace(result, verdicts=tuple(withheld(one) if _is_proved(one) else one for one in result.verdicts))
+    verdicts = tuple(withheld(one) if _needs_all_states(one) else one for one in result.verdicts)
+    interrupted = result.interrupted or stop.cause is Cause.INTERRUPT
+    return replace(result, verdicts=verdicts, chances=None, costs=(), interrupted=interrupted)
 
 
-def _is_proved(verdict: Verdict) -> bool:
-    return verdict.outcome is Outcome.HOLDS and not verdict.has_witness
+def _needs_all_states(verdict: Verdict) -> bool:
+    """Return whether a verdict says that no run violates a property, or that none reaches a goal."""
+    return verdict.outcome in (Outcome.HOLDS, Outcome.VIOLATED) and verdict.trace is None
 
 
 # The local steps
@@ -141,31 +175,75 @@ def _closed_urgent_cycles(exploration: Exploration) -> Iterator[list[State]]:
         yield [exploration.state(int(number)) for number in numbers]
 
 
+class _Edge(NamedTuple):
+    """An urgent step. ``event`` is the step without its choices, and ``restarted`` has the timers that it sets."""
+
+    target: int
+    event: Hashable
+    restarted: set[_Timer]
+
+
 def _processes_that_stop_time(model: ActorSystem, component: Sequence[State]) -> list[str]:
     """Return the names of those that take the steps of a closed cycle; none if nothing waits for time all along."""
+    behavior = model._tables.behavior
     interpreter = Interpreter(model)
     ticks = [rule for rule in model.rules if rule.timing is Timing.TICK and rule.kind is not RuleKind.FAULT]
     urgent = {rule.name: rule for rule in model.rules if rule.timing is Timing.PROMPT}
+    numbers = {state: number for number, state in enumerate(component)}
+    edges: list[list[_Edge]] = [[] for _ in component]
+    waiting: defaultdict[_Timer | None, list[int]] = defaultdict(list)
     busy = set()
-    restarted: set[tuple[int, Hashable]] = set()
 
-    for state in component:
-        if all(interpreter.obstacle(state, tick) for tick in interpreter.steps(state, ticks)):
-            return []
+    for state, number in numbers.items():
+        check_deadlines()
+        if not all(interpreter.obstacle(state, tick) for tick in interpreter.steps(state, ticks)):
+            # With stopwatches, a timer that is set again may keep its deadline, so no step counts as a restart.
+            for timer in [None] if behavior.has_stopwatches else _running_timers(model, state):
+                waiting[timer].append(number)
+
         for step in list(interpreter.steps(state, [*urgent.values()])):
-            if interpreter.perform(state, step) and (move := outcome_of(model, urgent[step.rule], step, state)):
+            taken = interpreter.perform(state, step)
+            if taken is None or taken.state is None:
+                continue
+            restarted: set[_Timer] = set()
+            if move := outcome_of(model, urgent[step.rule], step, state):
                 local, outcome = move
                 busy.add(local.me)
-                restarted.update((local.me, name) for name, _ in outcome.ticks)
+                restarted = {(local.me, name) for name, _ in outcome.ticks}
+            event = step.rule, *(one.value for one in step.arguments if one.name not in ("way", "draw"))
+            edges[number].append(_Edge(numbers[taken.state], event, restarted))
 
-    # A timer that the cycle keeps restarting, as that for the loss of a token, would not expire in real time either.
-    behavior = model._tables.behavior
-    if not behavior.has_stopwatches and _running_timers(model, component[0]) <= restarted:
+    if not any(_can_wait_forever(timer, states, edges) for timer, states in waiting.items()):
         return []
     return [behavior.config.names[i] for i in sorted(busy)]
 
 
-def _running_timers(model: ActorSystem, state: State) -> set[tuple[int, Hashable]]:
+def _can_wait_forever(timer: _Timer | None, states: Sequence[int], edges: Sequence[Sequence[_Edge]]) -> bool:
+    """Return whether a cycle within ``states`` leaves a timer alone, and is weakly fair to events, but not to choices.
+
+    A timer that each such cycle restarts, as that for the loss of a token, would not expire in real time either.
+    """
+    import numpy as np
+
+    from conclave.liveness.graph.scc import find_sccs
+
+    kept = [[edge for edge in outgoing if timer not in edge.restarted] for outgoing in edges]
+    offsets = np.cumsum([0, *map(len, kept)], dtype=np.int64)
+    targets = np.array([edge.target for outgoing in kept for edge in outgoing], np.uint32)
+    roots = np.array(states, np.int64)
+    region = np.full(len(edges), -1, np.int32)
+    region[roots] = 0
+    sccs = find_sccs(offsets, targets, region, roots)
+
+    for start, end in pairwise(sccs.bounds):
+        members = set(sccs.order[start:end].tolist())
+        taken = {edge.event for state in members for edge in kept[state] if edge.target in members}
+        if taken and taken >= set.intersection(*({edge.event for edge in edges[state]} for state in members)):
+            return True
+    return False
+
+
+def _running_timers(model: ActorSystem, state: State) -> set[_Timer]:
     model.load(state)
     names = model._tables.numbering.timers
     return {(i, names[timer]) for i in model.Member for timer in model.Alarm if model._left(i, timer) > 0}
