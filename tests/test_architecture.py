@@ -103,17 +103,11 @@ def test_the_front_end_and_the_compiler_have_no_circles_of_imports() -> None:
     TopologicalSorter(needs).prepare()
 
 
-def test_actors_and_programs_have_no_circles_of_imports_but_between_an_object_and_its_owner() -> None:
-    owners = {
-        ("actors.actor", "actors.runtime"),
-        ("actors.walks", "actors.local"),
-        ("programs.loading.importer", "programs.loading.modules"),
-    }
+def test_actors_and_programs_have_no_circles_of_imports_even_for_types() -> None:
     needs = {}
     for path in (*PACKAGE.glob("actors/*.py"), *PACKAGE.glob("programs/**/*.py")):
         module = ".".join(path.relative_to(PACKAGE).with_suffix("").parts)
-        names = {one for _, name in imports_of(path) for one in (name, name.rpartition(".")[0])}
-        needs[module] = {name for name in names if (module, name) not in owners}
+        needs[module] = {one for _, name in imports_of(path) for one in (name, name.rpartition(".")[0])}
     TopologicalSorter(needs).prepare()
 
 

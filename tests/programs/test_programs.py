@@ -13,6 +13,7 @@ import pytest
 from conclave import check
 from conclave.actors.process import ActorEvent, EventKind
 from conclave.actors.sandbox import Retuned, without_collector
+from conclave.actors.walks import random_walk
 from conclave.base.errors import ModelMistake
 from conclave.checking.loading.find_model import find_model
 from conclave.runs.subject import subject_of
@@ -104,7 +105,7 @@ def test_the_standard_library_behaves_as_on_the_real_machine(tmp_path):
 
 def finish(behavior, outcome):
     assert outcome.after is not None, outcome.output
-    walk = behavior.random_walk(behavior.unstarted, Random(0))
+    walk = random_walk(behavior, behavior.unstarted, Random(0))
     walk._apply(outcome.after, outcome)
     list(walk.steps())
 

@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Hashable, Iterable, Iterator, Sequence
-from typing import TYPE_CHECKING, Any, ClassVar, TypeVar
+from collections.abc import Hashable, Iterable, Iterator, Mapping, Sequence
+from typing import TYPE_CHECKING, Any, ClassVar, Protocol, TypeVar
 
 from conclave.actors.predicates import truth_of
 from conclave.language.election import AllBut
@@ -11,11 +11,42 @@ from conclave.language.params import Parameter
 from conclave.language.party import Parties
 
 if TYPE_CHECKING:
-    from conclave.actors.runtime import Runtime
     from conclave.runs.subject import Subject
 
 T = TypeVar("T")
 HANDLERS = ("on_start", "on_restart", "on_message", "on_timeout", "on_request", "run")
+
+
+class _Config(Protocol):
+    """What an actor reads of its ``ActorConfig``."""
+
+    @property
+    def n(self) -> int: ...
+    @property
+    def values(self) -> Mapping[str, Any]: ...
+    @property
+    def parties(self) -> Mapping[str, Parties]: ...
+    def member(self, number: Any) -> int: ...
+
+
+class _Runtime(Protocol):
+    """What an actor needs of the ``Runtime`` that drives it."""
+
+    me: int
+    disk: dict[Any, Any]
+    actor: Actor | None
+
+    @property
+    def config(self) -> _Config: ...
+    def suspects(self, j: int) -> bool: ...
+    def now(self) -> int: ...
+    def send(self, target: int, message: Any) -> None: ...
+    def set_timer(self, name: Hashable, ticks: int | None) -> None: ...
+    def cancel_timer(self, name: Hashable) -> None: ...
+    def choose(self, options: Sequence[Any], at_random: bool) -> int: ...
+    async def sleep(self, ticks: int | None) -> None: ...
+    async def receive(self, timeout: int | None) -> tuple[int, Any]: ...
+    async def request(self, target: int, request: Any, timeout: int | None) -> Any: ...
 
 
 class Actor:
@@ -26,7 +57,7 @@ class Actor:
     """
 
     __slots__ = ("__dict__", "__weakref__", "_runtime")
-    _runtime: Runtime
+    _runtime: _Runtime
 
     leader: Any = None
     """The node that this one follows: ``me`` if it leads, None for nobody."""
@@ -190,7 +221,7 @@ class Actors:
     Parties are attributes, as in ``actors.store``. ``disks[i]`` is available even while ``i`` is down.
     """
 
-    def __init__(self, runtimes: Sequence[Runtime]) -> None:
+    def __init__(self, runtimes: Sequence[_Runtime]) -> None:
         self._runtimes = runtimes
         self._config = runtimes[0].config
 

@@ -16,6 +16,7 @@ from conclave.actors.process import ActorMove, CheckedProcess, EventKind, Intern
 from conclave.actors.sandbox import capture_output
 from conclave.actors.snapshot import Snapshot
 from conclave.actors.tables import Tables
+from conclave.actors.walks import random_walk
 from conclave.base.deadline import check_deadlines
 from conclave.base.errors import ModelFault, ModelMistake
 from conclave.language.diagnostics.source_positions import class_position, position_of
@@ -107,7 +108,7 @@ class HiddenStateAudit:
         end = self._behavior.work + self._allowance
         for _ in range(_JOINT_RUNS):
             check_deadlines()
-            self.follow(list(self._behavior.random_walk(self._tables.numbering.initial, self._random).steps()))
+            self.follow(list(random_walk(self._behavior, self._tables.numbering.initial, self._random).steps()))
             if self._behavior.work > end:
                 return
 

@@ -13,6 +13,7 @@ from conclave.actors.formatting import format_value, has_type, user_attributes
 from conclave.actors.local import Behavior, LocalState
 from conclave.actors.process import CheckedProcess
 from conclave.actors.sandbox import Retuned, capture_output
+from conclave.actors.walks import random_walk
 from conclave.language.tables import ROW_LOCK
 
 _PROBE_WORK = 300_000
@@ -29,7 +30,7 @@ def probe_growth(searched: Behavior, is_endless: bool = False) -> str:
         return ""  # this is far cheaper than the runs
 
     behavior = searched.anew()  # long histories would count against the search's limits
-    steps = (step for seed in range(12) for step in behavior.random_walk(behavior.unstarted, Random(seed)).steps(3000))
+    steps = (step for seed in range(12) for step in random_walk(behavior, behavior.unstarted, Random(seed)).steps(3000))
     try:
         for _ in steps:
             if behavior.work > _PROBE_WORK:

@@ -15,7 +15,6 @@ from contextlib import AbstractContextManager, closing, nullcontext
 from copy import deepcopy
 from dataclasses import dataclass, field
 from itertools import dropwhile
-from random import Random
 from typing import Any, ClassVar, NamedTuple
 
 from conclave.actors.actor import Actor, election_view, overrides, state_of
@@ -38,7 +37,6 @@ from conclave.actors.runtime import WaitKind
 from conclave.actors.sandbox import CallMonitor, call_sandboxed, capture_output, user_position
 from conclave.actors.shared_data import SharedData
 from conclave.actors.snapshot import Snapshot, attributes_of
-from conclave.actors.walks import ActorWalk
 from conclave.actors.wire import Portability
 from conclave.base.errors import ModelFault, ModelMistake, Position
 from conclave.language.diagnostics.source_positions import class_position, is_checker_file, position_of
@@ -190,9 +188,6 @@ class Behavior:
     def networks(self) -> list[str]:
         """Return the names of the model's networks that are in use."""
         return ["net"]
-
-    def random_walk(self, initial: Sequence[LocalState], random: Random) -> ActorWalk:
-        return ActorWalk(self, initial, random)
 
     def clock_readings(self, max_ticks: int, has_clock: bool) -> int:
         """Return how many values the timer can have from which an actor's time is read."""

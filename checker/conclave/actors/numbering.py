@@ -12,6 +12,7 @@ from typing import NamedTuple
 from conclave.actors.actor import overrides
 from conclave.actors.local import MAX_OUTCOMES, Behavior, EventOutcomes, LocalState, MoveOutcome
 from conclave.actors.process import ActorEvent, EventKind, InternedMessage
+from conclave.actors.walks import random_walk
 from conclave.base.deadline import Deadline, check_deadlines
 from conclave.base.errors import ModelMistake
 
@@ -151,7 +152,7 @@ class Numbering:
         work = 0
 
         for _ in range(_WARM_UP_RUNS):
-            walk = self.behavior.random_walk(self.initial, random)
+            walk = random_walk(self.behavior, self.initial, random)
             if self.behavior.work < _FAULTY_WORK:
                 walk.allow_all_faults()
             before = (len(self.numbers), self._needs, longest)

@@ -7,18 +7,22 @@ from __future__ import annotations
 
 from collections import defaultdict
 from collections.abc import Hashable, Iterator, Sequence
+from functools import singledispatch
 from random import Random
-from typing import TYPE_CHECKING
 
 from conclave.actors.actor import overrides
+from conclave.actors.local import Behavior, LocalState, MoveOutcome
 from conclave.actors.process import ActorEvent, Clock, EventKind, InternedMessage
 from conclave.language.network import ANY
 
-if TYPE_CHECKING:
-    from conclave.actors.local import Behavior, LocalState, MoveOutcome
-
 _FAULT_PROBABILITY = 0.04
 """Per step and kind of fault, while its budget lasts."""
+
+
+@singledispatch
+def random_walk(behavior: Behavior, initial: Sequence[LocalState], random: Random) -> ActorWalk:
+    """Return a run by the rules of a behavior. A subclass with other rules registers its own walk."""
+    return ActorWalk(behavior, initial, random)
 
 
 class ActorWalk:

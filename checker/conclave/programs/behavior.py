@@ -17,7 +17,6 @@ from contextlib import AbstractContextManager
 from copy import deepcopy
 from dataclasses import replace
 from functools import partial
-from random import Random
 from types import ModuleType
 from typing import Any
 
@@ -27,6 +26,7 @@ from conclave.actors.frames import UnreadableState
 from conclave.actors.local import Behavior, EventOutcomes, HiddenState, LocalState, MoveOutcome
 from conclave.actors.process import ActorEvent, ActorMove, CheckedProcess, EventKind, InternedMessage
 from conclave.actors.sandbox import capture_output, without_collector
+from conclave.actors.walks import random_walk
 from conclave.base.errors import ModelMistake
 from conclave.language.diagnostics.mistakes import raise_all
 from conclave.language.diagnostics.source_positions import class_position, position_of
@@ -112,9 +112,6 @@ class ProgramBehavior(Behavior):
 
     def networks(self) -> list[str]:
         return [network for network, protocol in _PROTOCOLS.items() if protocol in self.world.features]
-
-    def random_walk(self, initial: Sequence[LocalState], random: Random) -> ProgramWalk:
-        return ProgramWalk(self, initial, random)
 
     def clock_readings(self, max_ticks: int, has_clock: bool) -> int:
         return max_ticks + 1
@@ -336,6 +333,9 @@ class ProgramBehavior(Behavior):
             remedy += f'; if it affects nothing, write harmless = ("{variable.rpartition(".")[2]}",)'
         place = place or class_position(self.config.classes[process.me])
         return HiddenState(f"{variable} holds {error.description}", remedy, place)
+
+
+random_walk.register(ProgramBehavior, ProgramWalk)
 
 
 def new_modules(config: ProgramConfig) -> Modules:

@@ -14,24 +14,40 @@ from collections.abc import Callable
 from contextlib import suppress
 from pathlib import Path
 from types import CodeType, ModuleType, SimpleNamespace
-from typing import TYPE_CHECKING, Any
+from typing import Any, Protocol
 
 from conclave.actors.import_draws import is_stdlib
+from conclave.programs.identity.journal import Journal
 from conclave.programs.loading import kernel
+from conclave.programs.loading.compiled import CompiledPackages
 from conclave.programs.loading.stand_ins import unbound
 from conclave.programs.machine.scheduler import is_alive, using
-
-if TYPE_CHECKING:
-    from conclave.programs.loading.modules import Modules
 
 _IMPORTS_C = re.compile(rb"^(from|import) cython\.cimports", re.MULTILINE)
 """An indented import is under a condition, and has a fallback."""
 
 
+class _Modules(Protocol):
+    """What the import machinery needs of ``Modules``."""
+
+    sys: Any
+    builtins: dict[str, Any]
+    loaded: dict[str, Any]
+    journal: Journal
+    compiled: CompiledPackages
+
+    def new_module(self, name: str, file: str = "", package: str | None = None) -> ModuleType: ...
+    def create(self, spec: Any) -> ModuleType: ...
+    def execute(self, module: ModuleType) -> None: ...
+    def code_of(self, file: str) -> CodeType: ...
+    def is_checkers(self, name: str) -> bool: ...
+    def note_use(self, module: Any, member: str) -> None: ...
+
+
 class Importer:
     """``bootstrap`` and ``external`` are ``importlib._bootstrap`` and ``importlib._bootstrap_external``."""
 
-    def __init__(self, modules: Modules, home: str) -> None:
+    def __init__(self, modules: _Modules, home: str) -> None:
         self._modules = modules
         self._finders: dict[str, Any] = {}
         self._installed: dict[str, Any] = {}
