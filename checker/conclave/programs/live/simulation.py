@@ -129,8 +129,8 @@ class LiveSimulation:
         yield from long_runs
 
         while True:
-            yield from self._short_runs(length)
             length = min(2 * length, MAX_LENGTH, self._max_length)
+            yield from self._short_runs(length)
             yield lambda run: Swarm(run, self._random, span=length // 3 + 1).run(length)  # noqa: B023
 
     def _swept_runs(self) -> Iterator[Drive]:
