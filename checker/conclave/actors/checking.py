@@ -37,6 +37,7 @@ from conclave.runs.progress import Progress
 from conclave.runs.request import Request
 from conclave.runs.scope_text import NO_FAULTS, describe_faults
 from conclave.runs.subject import EngineCall, Subject
+from conclave.runs.trace import Trace
 from conclave.runs.verdict import Outcome, Run, Verdict
 
 _MODEL_ONLY_FEATURES = {
@@ -60,6 +61,7 @@ class ActorCheck:
     ) -> None:
         self._has_live_runs = has_live_runs
         self._call = call
+        self._confirmed: list[Trace] = []
         self._describe_assumptions = describe_assumptions
 
     def check(self, request: Request, engine: str) -> Run:
@@ -84,8 +86,7 @@ class ActorCheck:
 
         result = self._check_eventual_agreement(request, result)
         for verdict in result.verdicts:
-            if verdict.trace is not None:
-                confirm(verdict.trace)
+            self._confirm(verdict.trace)
 
         result = _with_findings(model, result, engine)
         with _deferring_interrupts(replace(request, on_progress=None)) as quiet:
@@ -107,12 +108,17 @@ class ActorCheck:
     def _search(self, request: Request, engine: str) -> Run:
         def on_verdict(verdict: Verdict) -> None:
             assert request.on_verdict is not None
-            if verdict.trace is not None:
-                confirm(verdict.trace)
+            self._confirm(verdict.trace)
             request.on_verdict(verdict)
 
         with _deferring_interrupts(replace(request, on_verdict=request.on_verdict and on_verdict)) as wrapped:
             return self._call(wrapped, engine)
+
+    def _confirm(self, trace: Trace | None) -> None:
+        """A run that was reported during the search is often the final one, too."""
+        if trace is not None and not any(_is_same_run(trace, known) for known in self._confirmed):
+            confirm(trace)
+            self._confirmed.append(trace)
 
     def _audit(self, request: Request, result: Run) -> Run:
         """Compare live actors with the tables. If time runs out, downgrade "holds" to "unknown"."""
@@ -131,6 +137,11 @@ class ActorCheck:
             return replace(result, verdicts=tuple(verdicts))
         stats = result.figures and replace(result.figures, total=request.deadline.elapsed)
         return replace(result, figures=stats).assuming(self._describe_assumptions(result.model))
+
+
+def _is_same_run(first: Trace, second: Trace) -> bool:
+    has_same_steps = [(one.before, one.step) for one in first] == [(one.before, one.step) for one in second]
+    return has_same_steps and first.model is second.model and first.loop_start == second.loop_start
 
 
 def tabulate_all_steps(subject: Subject, properties: Sequence[str], call: EngineCall) -> Model:

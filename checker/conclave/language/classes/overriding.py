@@ -143,20 +143,21 @@ def _overridden_methods(cls: type) -> Iterator[_OverriddenMethod]:
 def _suppressed_methods(cls: type) -> Iterator[Replacement]:
     """Yield the environment's steps, and their helpers with side effects, that the model never calls."""
     for name, owners, environment in _overridden_methods(cls):
-        original = vars(environment)[name]
-        does_work = bool(original.__code__.co_names) and returns_nothing(original) and _is_called(cls, name)
-        if not (_is_step(environment, name) or does_work):
-            continue
-
         overrides = [vars(owner)[name] for owner in owners]
         opaque = [owner for owner, value in zip(owners, overrides, strict=True) if not calls_base(value, name)]
         if not opaque:
             continue
 
+        original = vars(environment)[name]
+        does_work = bool(original.__code__.co_names) and returns_nothing(original) and _is_called(cls, name)
+        if not (_is_step(environment, name) or does_work):
+            continue
+
         # The model may call the original from another method, or keep it under another name.
         methods = functions_of(base for base in cls.__mro__[:-1] if not is_environment_class(base))
         is_still_called = any(
-            method is getattr(environment, name) or (method not in overrides and calls_base(method, name))
+            method is getattr(environment, name)
+            or (method not in overrides and name in names_in(method.__code__) and calls_base(method, name))
             for method in methods
         )
         if not is_still_called:
