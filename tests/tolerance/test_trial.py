@@ -1,0 +1,23 @@
+"""The shares of a row's jobs follow what is known of the row."""
+
+from dataclasses import replace
+
+import pytest
+
+from conclave.runs.engine_names import SIMULATE
+from conclave.runs.verdict import Outcome
+from conclave.tolerance.faults import NO_FAULT
+from conclave.tolerance.job import Report
+from conclave.tolerance.rows import FaultRow, Violation
+from conclave.tolerance.trial import SWEEP_SHARE, Job, Trial
+
+
+@pytest.mark.parametrize(("outcome", "comes_first"), [(Outcome.VIOLATED, True), (Outcome.MODEL_ERROR, False)])
+def test_live_runs_come_first_only_for_the_last_turn_of_their_row(outcome, comes_first):
+    unknown = FaultRow("pause", {}, {}, Outcome.UNKNOWN, "", undecided=("recovery",))
+    runs = Job("runs", SWEEP_SHARE, seconds=3.0, engine=SIMULATE)
+    trial = Trial(NO_FAULT, [runs, Job("search")], unknown)
+
+    refuted = replace(unknown, outcome=outcome, violations=(Violation("uniqueness", outcome, 9, "9 steps", "", ""),))
+    trial.take(runs, Report(row=refuted, swept="a pause at 1 place"))
+    assert (runs.rank < Job("runs of another row", SWEEP_SHARE).rank) == comes_first
