@@ -1,12 +1,17 @@
 """The journal finds what has changed in the libraries, and reads only that."""
 
+import builtins
 import copy
+import hashlib
+from array import array
 from collections import OrderedDict, defaultdict, deque
 from random import Random
 from types import CellType
 
+import numpy as np
 import pytest
 
+from conclave.actors.rewriting import HIDDEN
 from conclave.programs.identity import watch
 from conclave.programs.identity.journal import Journal
 
@@ -99,3 +104,61 @@ def test_a_copy_of_an_instance_does_not_change_its_class():
     journal.accept([Retry])
     copy.copy(Retry())  # Python caches __slotnames__ in the class
     assert journal.changes() == []
+
+
+LIBRARY = """
+from collections import OrderedDict, defaultdict, deque
+from types import ModuleType
+class Closed: x = 0
+class Open: x = 1
+class Left: __slots__ = ("x",)
+class Right: __slots__ = ("x",)
+class Lazy(ModuleType): x = 1
+class Marked(list): __slots__ = ("x",)
+class Secretive:
+    def __iter__(self): return iter(())
+    def __len__(self): return 0
+class Counting(OrderedDict):
+    def __setitem__(self, key, value): super().__setitem__(key, value + 1)
+def put(one, x): one.x = x
+"""
+WRITES = {
+    "attribute of a function": ("def one(): pass", "one.x = 1", "hasattr(one, 'x')"),
+    "defaults": ("def one(x=0): return x", "one.__defaults__ = (1,)", "one()"),
+    "keyword defaults": ("def one(*, x=0): return x", "one.__kwdefaults__ = {'x': 1}", "one()"),
+    "code": ("def one(): return 0", "one.__code__ = (lambda: 1).__code__", "one()"),
+    "class": ("one = Closed()", "one.__class__ = Open", "one.x"),
+    "class with slots": ("one = Left(); one.x = 1", "one.__class__ = Right", "one.x and type(one) is Right"),
+    "class of a module": ("one = ModuleType('one')", "one.__class__ = Lazy", "hasattr(one, 'x')"),
+    "all attributes": ("one = Closed()", "one.__dict__ = {'x': 1}", "one.x"),
+    "slot of a list": ("one = Marked(); one.x = 0", "one.x = 1", "one.x"),
+    "arguments of an exception": ("one = ValueError()", "one.args = (1,)", "len(one.args)"),
+    "default factory": ("one = defaultdict()", "one.default_factory = int", "one.default_factory is int"),
+    "list with __iter__": ("one = type('A', (Secretive, list), {})([0])", "one[0] = 1", "one[0]"),
+    "deque with __iter__": ("one = type('A', (Secretive, deque), {})([0])", "one[0] = 1", "one[0]"),
+    "set with __iter__": ("one = type('A', (Secretive, set), {})([0])", "one.add(1)", "1 in one"),
+    "__setitem__": ("one = Counting(x=-1)", "one['x'] = 0", "one['x']"),
+    "viewed bytes": ("one = memoryview(bytearray(1))", "one[0] = 1", "one[0]"),
+    "specialized bytecode": ("one = Closed()\nfor _ in range(3000): put(one, 0)", "put(one, 1)", "one.x"),
+}
+
+
+@pytest.mark.parametrize(("source", "statement", "expression"), WRITES.values(), ids=WRITES)
+def test_an_unusual_write_is_undone_and_redone(source, statement, expression):
+    names = {"__builtins__": vars(builtins) | {f"{HIDDEN}is_alive": None}}
+    exec(LIBRARY + source, names)
+    journal = Journal()
+    journal.leave_alone([names["__builtins__"]])
+    journal.accept([names])
+
+    exec(statement, names)
+    changes = journal.changes()
+    journal.undo(changes)
+    assert eval(expression, names) == 0 and journal.changes() == []
+    journal.redo(changes)
+    assert eval(expression, names) == 1
+
+
+@pytest.mark.parametrize("value", [hashlib.sha256(), array("i", [0]), np.zeros(1)])
+def test_a_library_with_state_in_c_is_not_shared(value):
+    assert not Journal().accept([value], is_strict=True)

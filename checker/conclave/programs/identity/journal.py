@@ -6,22 +6,31 @@ the objects in them. It finds what a process has changed, takes that back when a
 
 import _random
 import gc
-from collections import OrderedDict, deque
+from array import array
+from collections import OrderedDict, defaultdict, deque
 from collections.abc import Iterable, Iterator
 from contextlib import suppress
 from functools import cache
 from itertools import chain, compress, repeat
 from operator import is_, is_not
-from types import CellType, GeneratorType
+from types import CellType, FunctionType, GeneratorType, GetSetDescriptorType, ModuleType
 from typing import Any, NamedTuple
+
+import numpy as np
 
 from conclave.actors.formatting import has_type
 from conclave.actors.frames import UnreadableState
 from conclave.actors.snapshot import layout
-from conclave.programs.identity.fingerprint import PLAIN, is_host_class, is_resource, reader_of
-from conclave.programs.identity.watch import Watch, is_same
+from conclave.programs.identity.fingerprint import PLAIN, is_guest, is_host_class, is_resource, reader_of
+from conclave.programs.identity.watch import Fields, Watch, is_same
 
 _SEQUENCES = (list, deque, bytearray)
+_UNWRITABLE = (Iterator, _random.Random, array, np.ndarray)
+"""The journal cannot put the state of these objects back, nor that of a hash."""
+_CLASS = vars(object)["__class__"]
+_CODE, _DEFAULTS, _KEYWORD_DEFAULTS = (
+    vars(FunctionType)[name] for name in ("__code__", "__defaults__", "__kwdefaults__")
+)
 
 
 class Change(NamedTuple):
@@ -34,6 +43,19 @@ class Change(NamedTuple):
 
 def _container_of(cls: type) -> Any:
     return next((kind for kind in (OrderedDict, dict, set, *_SEQUENCES) if issubclass(cls, kind)), None)
+
+
+def _fields_of(cls: type) -> list[Any]:
+    """Return the descriptors of what a program can assign in an instance, other than the entries of its dict."""
+    fields = [*layout.__wrapped__(cls)[2]]
+    if issubclass(cls, defaultdict):
+        fields.append(vars(defaultdict)["default_factory"])
+    if issubclass(cls, BaseException):
+        fields.append(vars(BaseException)["args"])
+    if issubclass(cls, type) or (is_host_class(cls) and cls is not ModuleType):
+        return fields
+    dicts = [one for base in cls.__mro__ if type(one := vars(base).get("__dict__")) is GetSetDescriptorType]
+    return [_CLASS, *dicts[:1], *fields]
 
 
 def _is_at_rest(value: Any) -> bool:
@@ -50,6 +72,7 @@ class Journal:
         self._layout: Any = cache(layout.__wrapped__)
         self._reader_of: Any = cache(reader_of)
         self._container_of: Any = cache(_container_of)
+        self._fields_of: Any = cache(_fields_of)
         self._first: dict[int, dict[Any, Any]] = {}
         self._watch = Watch()
 
@@ -69,22 +92,28 @@ class Journal:
                     queue += self._reader_of(type(value))(value)[1]
 
         kinds = {self._layout(cls)[0] for cls in {type(value) for value in found.values() if not _is_at_rest(value)}}
-        # The position of an iterator or of a random generator cannot be written back.
-        if is_strict and any(issubclass(kind, Iterator | _random.Random) for kind in kinds):
+        if is_strict and any(issubclass(kind, _UNWRITABLE) or hasattr(kind, "hexdigest") for kind in kinds):
             return False
 
         self.shared |= found
         new = [value for value in found.values() if self._is_collection(value)]
+        # The state of a function leaves its attributes out while it has none.
+        new += [
+            vars(one) for one in new if type(one) is FunctionType and not vars(one) and id(vars(one)) not in self.shared
+        ]
+        new += [Fields(value) for value in found.values() if self._fields_of(type(value))]
         self._first |= {id(collection): self._read(collection) for collection in (*old, *new)}
         self._watch.add([*old, *new])
         return True
 
     def _is_collection(self, value: Any) -> bool:
+        if type(value) is FunctionType:
+            return is_guest(value.__globals__)
         if issubclass(type(value), type):
             return not is_host_class(value)
         if type(value) is dict and "__firstlineno__" in value:  # belongs to a class, which may be garbage
             return False
-        return issubclass(type(value), (dict, set, CellType, *_SEQUENCES)) or bool(self._layout(type(value))[2])
+        return issubclass(type(value), (dict, set, CellType, *_SEQUENCES))
 
     def changes(self) -> list[Change]:
         return [change for change in map(self._change, self._watch.written()) if change.removed or change.entries]
@@ -118,6 +147,12 @@ class Journal:
     def _read(self, collection: Any) -> dict[Any, Any]:
         if type(collection) is dict:
             return collection.copy()
+        if type(collection) is FunctionType:
+            return {
+                _CODE: collection.__code__,
+                _DEFAULTS: collection.__defaults__,
+                _KEYWORD_DEFAULTS: collection.__kwdefaults__,
+            }
         if has_type(collection, type):
             members: dict[str, Any] = vars(collection).copy()
             members.pop("__slotnames__", None)  # Python caches it when an instance is copied
@@ -125,35 +160,49 @@ class Journal:
         if has_type(collection, dict):
             return dict(self._container_of(type(collection)).items(collection))
         if has_type(collection, set):
-            return dict.fromkeys(collection)
+            return dict.fromkeys(set.__iter__(collection))
         if has_type(collection, _SEQUENCES):
-            return {0: tuple(collection)}
+            return {0: tuple(self._container_of(type(collection)).__iter__(collection))}
         if type(collection) is CellType:
             return dict(enumerate(gc.get_referents(collection)))
 
         slots = {}
-        for slot in self._layout(type(collection))[2]:
+        for slot in self._fields_of(type(collection.owner)):
             with suppress(AttributeError):
-                slots[slot] = slot.__get__(collection)
+                slots[slot] = slot.__get__(collection.owner)
         return slots
 
     def _write(self, collection: Any, contents: dict[Any, Any]) -> None:
         kind = self._container_of(type(collection))
         if kind is not None:
-            # The methods of the base class are called, since a subclass may override them.
-            kind.clear(collection)
-            if kind in _SEQUENCES:
-                kind.extend(collection, contents[0])
-            else:
-                kind.update(collection, contents)
+            _refill(kind, collection, contents)
             return
 
+        owner = collection.owner if type(collection) is Fields else collection
+        if contents.get(_CLASS, type(owner)) is not type(owner):  # first, since the other fields belong to the class
+            _CLASS.__set__(owner, contents[_CLASS])
         present = self._read(collection)
         for key in present | contents:
             if key not in contents:
-                _set(collection, key, ())
+                _set(owner, key, ())
             elif key not in present or present[key] is not contents[key]:
-                _set(collection, key, (contents[key],))
+                _set(owner, key, (contents[key],))
+
+
+def _refill(kind: Any, collection: Any, contents: dict[Any, Any]) -> None:
+    """Call only the methods of the base class ``kind``, since a subclass may override them."""
+    if kind is bytearray:  # it cannot be cleared while it has a view
+        kind.__setitem__(collection, slice(None), contents[0])
+        return
+
+    kind.clear(collection)
+    if kind in _SEQUENCES:
+        kind.extend(collection, contents[0])
+    elif kind is OrderedDict:  # its update() calls the subclass
+        for key, value in contents.items():
+            kind.__setitem__(collection, key, value)
+    else:
+        kind.update(collection, contents)
 
 
 def _set(owner: Any, key: Any, value: tuple[Any, ...]) -> None:

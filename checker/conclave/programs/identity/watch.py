@@ -8,9 +8,10 @@ import ctypes
 import gc
 import sys
 from collections import OrderedDict, deque
-from collections.abc import Collection, Iterable
+from collections.abc import Collection, Iterable, Iterator
 from itertools import chain, compress
 from operator import is_
+from types import FunctionType
 from typing import Any
 
 import numpy as np
@@ -24,15 +25,25 @@ _WORD = ctypes.sizeof(ctypes.c_void_p)
 _HEADER = object.__basicsize__
 _SECOND_FIELD = _HEADER + _WORD
 """The offset of ``ma_version_tag`` in a dict, of ``ob_item`` in a list, and of ``used`` in a set."""
-_Memory = ctypes.c_size_t * (sys.maxsize // _WORD)
+_CODE = _HEADER + 4 * _WORD
+"""The offset of ``func_code`` in a function. Its two kinds of defaults follow."""
+_address_of_dict = ctypes.PYFUNCTYPE(ctypes.c_size_t, ctypes.c_size_t)(("_PyObject_GetDictPtr", ctypes.pythonapi))
+_Memory: Any = ctypes.c_size_t * (sys.maxsize // _WORD)
 _CHUNK = 250
 
 _Span = tuple[int, int, int]
 """The number of a collection, an address, and a number of words."""
 
 
+class Fields:
+    """The class, the ``__dict__`` and the slots of an instance, as a collection apart from any items that it has."""
+
+    def __init__(self, owner: Any) -> None:
+        self.owner = owner
+
+
 class Watch:
-    """Whoever adds a collection has to keep its items alive, so that no other object gets the address of one."""
+    """The caller has to keep the items of each collection alive, so that no other object gets the address of one."""
 
     def __init__(self) -> None:
         self._collections: list[Any] = []
@@ -55,7 +66,10 @@ class Watch:
             number = len(self._collections)
             self._collections.append(collection)
             fields.append((number, *words))
-            if has_type(collection, list):
+            if type(collection) is Fields:
+                if address := _address_of_dict(id(collection.owner)):
+                    fields.append((number, address, 1))
+            elif has_type(collection, list):
                 items = ctypes.c_size_t.from_address(id(collection) + _SECOND_FIELD).value
                 list_items.append((number, items, list.__len__(collection)))
 
@@ -90,10 +104,17 @@ class Watch:
 def _telling_words(collection: Any) -> tuple[int, int] | None:
     """Return the address and the number of the words in an object that tell of a write, if it has such words."""
     cls = type(collection)
+    if cls is FunctionType:
+        return id(collection) + _CODE, 3
+    if cls is Fields:  # the class is the last word of the header
+        return id(collection.owner) + _HEADER - _WORD, 1 + (type(collection.owner).__basicsize__ - _HEADER) // _WORD
     if issubclass(cls, (OrderedDict, deque, bytearray)):
         return None
     if issubclass(cls, (dict, type)):
-        return (id(_dict_of(collection)) + _SECOND_FIELD, 1) if _HAS_VERSIONS else None
+        entries = _dict_of(collection)
+        if not dict.__len__(entries):
+            return id(entries) + _HEADER, 1  # its length
+        return (id(entries) + _SECOND_FIELD, 1) if _HAS_VERSIONS else None
     if issubclass(cls, set):
         return None if set.__len__(collection) else (id(collection) + _SECOND_FIELD, 1)
     size = list.__basicsize__ if issubclass(cls, list) else cls.__basicsize__
@@ -159,7 +180,25 @@ def _views_of(collection: Any) -> list[Collection[Any]]:
     if has_type(collection, (dict, type)):
         entries = _dict_of(collection)
         return [dict.keys(entries), dict.values(entries)]
-    return [collection]
+    return [collection if type(collection) in (set, deque, bytearray) else _BaseView(collection)]
+
+
+class _BaseView(Collection[Any]):
+    """The items of a collection whose class may override how they are read."""
+
+    def __init__(self, collection: Any) -> None:
+        self._collection = collection
+        self._base: Any = next(base for base in (set, deque, bytearray) if has_type(collection, base))
+
+    def __len__(self) -> int:
+        return int(self._base.__len__(self._collection))
+
+    def __iter__(self) -> Iterator[Any]:
+        items: Iterator[Any] = self._base.__iter__(self._collection)
+        return items
+
+    def __contains__(self, item: object) -> bool:
+        return item in iter(self)
 
 
 def _items_of(collection: Any) -> list[Any]:
