@@ -355,3 +355,18 @@ def test_a_delay_goes_on_while_another_node_has_timeouts(tmp_path, seed):
     """
     result = swept(program(tmp_path, body), 6, n=2, delays=ticks)
     assert result.verdict("no model error").outcome is Outcome.MODEL_ERROR
+
+
+@pytest.mark.middle
+def test_a_leader_that_comes_after_many_steps_is_struck(tmp_path):
+    body = """
+    def main(self):
+        for _ in range(350):
+            time.sleep(1)
+        self.leader = self.me
+        time.sleep(1)
+        time.sleep(1)
+        threading.Event().wait()
+    """
+    places = "a crash at each of 5 places"  # before the start, and at each wait
+    assert places in swept(program(tmp_path, body), 25, n=1, crashes=1).verdict("uniqueness").reason

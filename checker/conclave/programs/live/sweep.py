@@ -144,7 +144,7 @@ class Sweep:
         self._races.forget_untried()
         survey = Survey(run)
         survey.look()
-        while len(run.steps) < _SURVEY_STEPS and self._plain_step(run) and not run.is_over:
+        while len(run.steps) < self._end_of_survey(run) and self._plain_step(run) and not run.is_over:
             survey.look()
             if not survey.faults:
                 self._races.look(run)
@@ -159,6 +159,12 @@ class Sweep:
             run.end()
             if run.first_leader is not None:  # programs that do a job and end owe no further leader
                 self.given_up = None
+
+    def _end_of_survey(self, run: LiveRun) -> int:
+        """The places of a leader matter most, and nodes that poll or tie take many steps to elect one."""
+        if run.first_leader is not None:
+            return max(_SURVEY_STEPS, run.first_leader + _AFTERMATH_STEPS)
+        return _WAITING_STEPS if run.now and self._expects_leader else _SURVEY_STEPS
 
     def _strike(self, run: LiveRun, place: Place, duration: int) -> None:
         while len(run.steps) < place.moment and self._plain_step(run):
