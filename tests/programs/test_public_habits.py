@@ -3,6 +3,7 @@
 import gc
 import random
 import sys
+import time
 from itertools import product
 from textwrap import dedent, indent
 
@@ -170,3 +171,33 @@ def test_flask_serves_without_its_reloader(tmp_path):
         raise ValueError(socket.socket().connect_ex(("127.0.0.1", 5000)))  # the server never ends
     """
     assert outcomes(tmp_path, [body]) == [{"ValueError: 0"}]
+
+
+def test_tzset_changes_the_local_time_of_its_process_only(tmp_path):
+    body = """
+        from datetime import datetime
+        os.environ["TZ"] = {!r}
+        time.tzset()
+        time.sleep(1)
+        july = datetime.fromtimestamp(16_000_000)
+        assert july.timestamp() == time.mktime(july.timetuple()) == 16_000_000
+        return time.ctime(0)[11:13], time.gmtime(0).tm_hour, july.astimezone().tzname(), time.timezone
+    """
+    bodies = [*map(body.format, ("JST-9", "EST5EDT,M3.2.0,M11.1.0")), "return time.localtime(0).tm_hour, time.timezone"]
+    before = time.localtime(0)
+    assert outcomes(tmp_path, bodies) == [{"('09', 0, 'JST', -32400)"}, {"('19', 0, 'EDT', 18000)"}, {"(0, 0)"}]
+    assert time.localtime(0) == before
+
+
+def test_a_loop_of_refused_connections_does_not_repeat_hundreds_of_them_in_a_millisecond(tmp_path):
+    body = """
+        time.sleep(0.001)
+        timer = threading.Timer(0.004, int)
+        timer.start()
+        attempts = 0
+        while timer.is_alive():
+            with socket.socket() as link:
+                attempts += bool(link.connect_ex(("localhost", 9000)))
+        return attempts // 100
+    """
+    assert outcomes(tmp_path, [body]) == [{"3"}]

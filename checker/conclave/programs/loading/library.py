@@ -23,7 +23,7 @@ from conclave.programs.loading.packages import PACKAGES
 from conclave.programs.loading.pydantic import PYDANTIC
 from conclave.programs.machine import entropy, finalizers, gaps, pids, signals, traits, users
 from conclave.programs.machine.addresses import address_of
-from conclave.programs.machine.clock import TIME
+from conclave.programs.machine.clock import TIME, set_zone
 from conclave.programs.machine.console import CONSOLE, TERMINAL, read_line
 from conclave.programs.machine.event_loop import adjust_timers
 from conclave.programs.machine.file_control import FCNTL, lock_section
@@ -183,9 +183,8 @@ def _not_at_exit(function: Any) -> None:
 
 
 def _set_zone() -> None:
-    """Local time stays UTC. Django calls this for its TIME_ZONE, so a refusal would go too far."""
-    if (process := current().process) is not None:
-        process.world.assumptions.add("local time is UTC, also after time.tzset()")
+    modules = of_process().process.modules
+    vars(modules.import_module("time")).update(set_zone(modules.import_module("os").environ.get("TZ", "UTC")))
 
 
 def _let_others_run(hook: Any) -> None:

@@ -12,14 +12,18 @@ from __future__ import annotations
 
 import math
 import operator
+import os
 import sys
 import time
+from calendar import timegm
 from collections.abc import Callable
-from typing import Any, NoReturn
+from typing import Any, NoReturn, TypeVar
 
 from conclave.programs.machine import traits
 from conclave.programs.machine.scheduler import Machine, caller, current, is_own_code, of_process
 from conclave.programs.machine.spinning import note_reading, yield_processor
+
+T = TypeVar("T")
 
 WALL = 1_700_000_000
 UPTIME = 1_000_000
@@ -34,6 +38,8 @@ _MOMENT = 100
 """Nanoseconds by which the last reading of a clock is later than another one of the same tick."""
 _FAR = 3000
 """Seconds. A time that is further from what it is compared with belongs to another clock, or stands for "never"."""
+_ZONE = "time zone"
+"""A trait of a process that has called ``tzset``."""
 
 _COMPARISONS = ("lt", "le", "gt", "ge", "eq", "ne")
 _OTHER_USES = (
@@ -393,6 +399,44 @@ def _calendar(seconds: Any = None) -> time.struct_time:
     return time.gmtime(float(seconds))
 
 
+def set_zone(zone: str) -> dict[str, Any]:
+    """Give the process a value of ``TZ``, and return the variables of ``time`` that follow from it."""
+    of_process().traits[_ZONE] = zone
+    return _in_zone(lambda: {name: getattr(time, name) for name in ("altzone", "daylight", "timezone", "tzname")})
+
+
+def _in_zone(convert: Callable[[], T]) -> T:
+    """Only the C library knows all forms of ``TZ``, and it has one zone for the checker and all processes."""
+    os.putenv("TZ", current().traits[_ZONE])
+    try:
+        time.tzset()
+        return convert()
+    finally:
+        if "TZ" in os.environ:
+            os.putenv("TZ", os.environ["TZ"])
+        else:
+            os.unsetenv("TZ")
+        time.tzset()
+
+
+def _has_zone() -> bool:
+    return Machine.current is not None and _ZONE in Machine.current.traits
+
+
+def _local_calendar(seconds: Any = None) -> time.struct_time:
+    moment = _calendar(seconds)
+    return _in_zone(lambda: time.localtime(timegm(moment))) if _has_zone() else moment
+
+
+def _timestamp(moment: Any) -> float:
+    return _in_zone(lambda: time.mktime(moment)) if _has_zone() else float(timegm(moment))
+
+
+def _format(layout: str, moment: Any = None) -> str:
+    moment = moment or _local_calendar()
+    return _in_zone(lambda: time.strftime(layout, moment)) if _has_zone() else time.strftime(layout, moment)
+
+
 def _sleep(seconds: Any) -> None:
     if seconds < -1e-5:
         raise ValueError("sleep length must be non-negative")
@@ -406,7 +450,8 @@ def _sleep(seconds: Any) -> None:
 TIME: dict[str, Any] = {
     **dict.fromkeys(("monotonic", "perf_counter"), lambda: _read(UPTIME)),
     **dict.fromkeys(("monotonic_ns", "perf_counter_ns"), lambda: _read_nanoseconds(UPTIME)),
-    **dict.fromkeys(("gmtime", "localtime"), _calendar),
+    "gmtime": _calendar,
+    "localtime": _local_calendar,
     **{name: getattr(time, name) for name in ("get_clock_info", "struct_time")},
     "timezone": 0,
     "altzone": 0,
@@ -417,8 +462,8 @@ TIME: dict[str, Any] = {
     "clock_gettime": lambda clock: _read(_epoch_of(clock)),
     "clock_gettime_ns": lambda clock: _read_nanoseconds(_epoch_of(clock)),
     "sleep": _sleep,
-    "asctime": lambda moment=None: time.asctime(moment or _calendar()),
-    "ctime": lambda seconds=None: time.asctime(_calendar(seconds)),
-    "strftime": lambda layout, moment=None: time.strftime(layout, moment or _calendar()),
-    "mktime": lambda moment: float(__import__("calendar").timegm(moment)),
+    "asctime": lambda moment=None: time.asctime(moment or _local_calendar()),
+    "ctime": lambda seconds=None: time.asctime(_local_calendar(seconds)),
+    "strftime": _format,
+    "mktime": _timestamp,
 }
