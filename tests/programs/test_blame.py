@@ -12,9 +12,13 @@ from types import ModuleType, SimpleNamespace
 
 import pytest
 
+from conclave import check
+from conclave.actors.growth import describe_growth
 from conclave.actors.import_draws import is_stdlib
 from conclave.actors.sandbox import StepAborted
 from conclave.base.errors import ModelMistake, Position
+from conclave.checking.loading.find_model import find_model
+from conclave.command.main import main
 from conclave.programs.formatting import format_bytes
 from conclave.programs.loading import kernel, library, versions
 from conclave.programs.machine import scheduler
@@ -23,6 +27,8 @@ from conclave.programs.timeline.folding import fold
 from conclave.runs.timeline import Entry
 from tests.programs.one_process import Cases, functions
 from tests.programs.test_imports import Jobs
+from tests.programs.test_live_runs import program
+from tests.programs.test_sweep import lock
 
 
 def cases_of(directory, bodies):
@@ -219,3 +225,66 @@ def test_different_requests_of_one_call_are_not_folded():
 def test_an_error_names_the_members_of_a_group(tmp_path):
     [text] = cases_of(tmp_path, ["raise ExceptionGroup('tasks', [ValueError('the reason')])"]).outcomes(1)
     assert text.endswith("ValueError: the reason")
+
+
+def test_a_signal_from_a_thread_without_own_code_is_refused_at_its_handler(tmp_path):
+    body = """
+        import signal
+        signal.signal(signal.SIGTERM, lambda *_: None)
+        threading.Timer(1, os.kill, [os.getpid(), signal.SIGTERM]).start()
+    """
+    with pytest.raises(ModelMistake, match="interrupts its main thread") as refusal:
+        cases_of(tmp_path, [body]).outcomes(1)
+    assert refusal.value.position == Position(str(tmp_path / "cases.py"), 5, 1)
+
+
+@pytest.mark.middle
+def test_an_exception_of_the_checked_file_has_its_plain_name(tmp_path):
+    path = program(tmp_path, "class Lost(Exception): pass\ndef main(self): raise self.Lost('lease')")
+    assert check(path, n=1, engine="simulate").verdict("no model error").trace.fault.problem == "Node.Lost: lease"
+
+
+def test_the_advised_tick_keeps_short_timeouts_apart(tmp_path):
+    cases = cases_of(tmp_path, ["for seconds in (0.5, 0.15, 0.299, 0.001): time.sleep(seconds)"])
+    cases.outcomes(1)
+    assert describe_tiny_tick(cases.world).endswith("0.299 s (cases.py:3); round the waits up with tick_ms=50")
+
+
+@pytest.mark.middle
+def test_a_short_timer_of_asyncio_is_not_blamed_on_a_store(tmp_path):
+    body = """
+        import asyncio
+        async def main():
+            await asyncio.sleep(10)
+            await asyncio.sleep(0.01)
+        asyncio.run(main())
+    """
+    cases = cases_of(tmp_path, [body])
+    cases.outcomes(1)
+    assert "0.01 s (cases.py:7)" in describe_tiny_tick(cases.world)
+
+
+@pytest.mark.middle
+def test_the_fault_of_a_long_counterexample_is_named(tmp_path):
+    path = program(tmp_path, lock("EX 10", 0.1))
+    why = check(path, n=2, pauses=1, engine="simulate", properties="uniqueness").verdict("uniqueness").why
+    assert "is paused" in why
+
+
+@pytest.mark.middle
+def test_growth_in_a_library_is_not_blamed_on_a_part_that_stays_the_same(tmp_path):
+    body = """
+    def main(self):
+        import itertools
+        any(map(time.sleep, itertools.repeat(1, 5)))
+    """
+    behavior = find_model(str(program(tmp_path, body)))(n=1)._tables.behavior
+    reason = describe_growth(behavior, max(behavior.states.values(), key=lambda local: local.depth))
+    assert "library" in reason and "takes the most" not in reason
+
+
+@pytest.mark.middle
+def test_a_leader_that_comes_after_the_last_tick_is_not_called_unreachable(tmp_path, capsys):
+    path = program(tmp_path, "def main(self):\n int(time.time()); time.sleep(1); time.sleep(9); self.leader = 0")
+    main(["run", str(path), "n=1", "last_tick=3", "--engine", "explorer"])
+    assert "no node leads before the last tick" in capsys.readouterr().out

@@ -56,8 +56,9 @@ def describe_growth(behavior: Behavior, local: LocalState, is_certain: bool = Tr
     series, steps = _series_in_history(behavior, local)
 
     records = {key: sorted(set(accumulate(numbers, max))) for key, numbers in series.items()}
-    varied = _most_varied(behavior, local.me) if is_certain else "its state"
-    problem = f"an actor gets into ever new states, in which {varied} takes the most values"
+    varied = _most_varied(behavior, local.me) if is_certain else ""
+    detail = f"in which {varied} takes the most values" if varied else "perhaps because a library counts something"
+    problem = f"an actor gets into ever new states, {detail}"
     bound = "..."
 
     threshold = _MIN_RECORDS
@@ -99,11 +100,11 @@ def _series_in_history(behavior: Behavior, local: LocalState) -> tuple[dict[tupl
 
 
 def _most_varied(behavior: Behavior, me: int) -> str:
-    """Return the name of the part that takes the most values in the latest states of an actor."""
+    """Return the variable that takes the most values in the latest states of an actor, or "" if none varies."""
     states = [state for state in behavior.states.values() if state.is_running and state.me == me]
     values = {pair for state in states[-_SAMPLE:] for pair in behavior.parts(state).items()}
-    counts = Counter(name for name, _ in sorted(values))
-    return counts.most_common(1)[0][0] if counts else "its state"
+    counts = Counter(name for name, _ in sorted(values) if not name.endswith(" waits at"))  # lines are finitely many
+    return next((name for name, count in counts.most_common(1) if count > 1), "")
 
 
 def _numbers_of_actor(behavior: Behavior, process: CheckedProcess) -> Iterator[tuple[str, str, int]]:

@@ -7,6 +7,7 @@ determinism. This module knows nothing about other actors, links or engines.
 from __future__ import annotations
 
 import ast
+import re
 import sys
 import traceback
 import weakref
@@ -558,6 +559,7 @@ def _whole_message(error: BaseException) -> str:
     # A syntax error begins with its place, which is indented.
     message = "".join(dropwhile(lambda line: line[0] == " ", traceback.format_exception_only(error)))
     text = " ".join(filter(None, map(str.strip, message.splitlines())))
+    text = re.sub(r"^[\w.]*model_[0-9a-f]{16}\.", "", text)  # the name under which the checked file is imported
     if isinstance(error, BaseExceptionGroup):
         return f"{text}: {'; '.join(map(_whole_message, error.exceptions))}"
     return text

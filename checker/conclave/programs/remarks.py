@@ -22,6 +22,8 @@ _TINY_TICK = "A tick is only"
 _ROUND_TICKS = (1000, 500, 100, 50, 10)
 _MANY_TICKS = 50
 """A tick is tiny if the longest duration has so many."""
+_FEWEST_TICKS = 10
+"""With fewer in the longest duration, heartbeats and timeouts would be rounded to the same length."""
 _LEAST_GAIN = 5
 _KNOWS_EXITS = 4
 """The first version of the machine that knows of locks, exits and pids."""
@@ -84,12 +86,13 @@ def corrections_since(machine_version: int, model: ProgramSystem) -> dict[str, s
 def describe_tiny_tick(world: World) -> str:
     """Name the duration that makes the tick tiny, and a coarser tick; nothing if the tick is not to blame."""
     longest = max(world.longest_duration().length, world.memory)
-    coarse = next((tick for tick in _ROUND_TICKS if _LEAST_GAIN * world.tick <= tick <= longest), 0)
-    odd = [length for length in world.places if coarse and length % coarse]
+    ticks = [tick for tick in _ROUND_TICKS if _LEAST_GAIN * world.tick <= tick <= longest]
+    coarse = next((tick for tick in ticks if _FEWEST_TICKS * tick <= longest), min(ticks, default=0))
+    odd = [length for length in world.places if coarse and length % coarse and not length % world.tick]
     if longest < _MANY_TICKS * world.tick or not odd:
         return ""
 
-    culprit = min(odd, key=lambda length: (math.gcd(length, coarse), abs(length)))
+    culprit = min(odd, key=lambda length: math.gcd(length, coarse))  # the first, since later ones may follow from it
     stack = world.places[culprit]
     own = [place for place in stack if is_users(place.file)]
     lines = [f"{os.path.basename(place.file)}:{place.line}" for place in dict.fromkeys([*stack[:1], *own[:1]])]

@@ -117,7 +117,7 @@ class World:
             if self._is_relied_on:
                 self._retune()
 
-    def _note_place(self, milliseconds: int) -> None:
+    def note_place(self, milliseconds: int) -> None:
         if milliseconds not in self.places:
             stack = (entry for entry in walk_stack(sys._getframe()) if f"{HIDDEN}rewritten" in entry[0].f_globals)
             self.places[milliseconds] = [place for entry in stack if (place := user_position([entry]))]
@@ -142,7 +142,7 @@ class World:
         horizon = self.horizon
         self._divisor = math.gcd(divisor, milliseconds)
         self.durations.add(milliseconds)
-        self._note_place(milliseconds)
+        self.note_place(milliseconds)
         self._longest = max(self._longest, milliseconds)
         if divisor != self._divisor or (self.is_absolute and horizon != self.horizon):
             self._retune()
@@ -152,7 +152,7 @@ class World:
         """Let the tick divide a duration that a program only compares, unless the tick is given."""
         divisor = math.gcd(self._divisor, milliseconds)
         if divisor != self._divisor and not self._given_tick:
-            self._note_place(milliseconds)
+            self.note_place(milliseconds)
             self._divisor = divisor
             self._retune()
 

@@ -10,6 +10,7 @@ from traceback import walk_tb
 from types import FrameType, TracebackType
 from typing import Any, NamedTuple
 
+from conclave.actors.last_tick import ends_at_last_tick
 from conclave.base.errors import Disabled, ModelFault
 from conclave.frontend.source import assignment_at, covers_line
 from conclave.language.data.data_types import UnionType
@@ -60,7 +61,10 @@ def mark_if_trivial(exploration: Exploration, result: Run) -> Run:
     advice = subject_of(model).leaderless_advice()
     if advice is None or not _nobody_leads(exploration):
         return result
-    if search.states > 1:
+    if search.states > 1 and any(map(ends_at_last_tick, result.verdicts)):
+        remedy = f"if an election takes longer, give a larger last_tick; otherwise, {advice.remedy}"
+        warn(model, ModelWarning(EMPTY_MODEL, "no node leads before the last tick", remedy, advice.position))
+    elif search.states > 1:
         warn(model, ModelWarning(EMPTY_MODEL, _NOBODY_LEADS, advice.remedy, advice.position))
 
     reason = "; ".join(filter(None, (_NOBODY_LEADS, subject_of(model).leaderless_cause())))

@@ -6,6 +6,7 @@ order; among the others it is a choice. Another choice is whether they fire in t
 
 from __future__ import annotations
 
+import math
 from bisect import bisect_right, insort
 from types import SimpleNamespace
 from typing import Any
@@ -28,6 +29,15 @@ def adjust_timers(base_events: Any) -> None:
         # ``follows``: whether it was set just after its predecessor in the list, and for the same time.
         __slots__ = ("follows",)
 
+    set_timer = base_events.BaseEventLoop.call_later
+
+    def call_later(loop: Any, delay: Any, *arguments: Any, **keywords: Any) -> Any:
+        """When the loop waits for a timer, the line that has set it is no longer on the stack."""
+        if type(delay) in (int, float) and 0 < delay < math.inf:
+            current().world.note_place(round(delay * 1000))
+        return set_timer(loop, delay, *arguments, **keywords)
+
+    base_events.BaseEventLoop.call_later = call_later
     events.TimerHandle = TimerHandle
     base_events.heapq = SimpleNamespace(heappush=_add, heappop=_take)
     # asyncio only marks a cancelled timer, which would stay in the state until its time.

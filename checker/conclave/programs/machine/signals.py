@@ -4,7 +4,8 @@ import signal
 import sys
 from typing import Any
 
-from conclave.programs.machine.scheduler import MAIN_THREAD, current, of_process, refuse
+from conclave.base.errors import ModelMistake, Position
+from conclave.programs.machine.scheduler import MAIN_THREAD, caller, current, of_process
 
 _FATAL = {signal.Signals[f"SIG{name}"] for name in ("ABRT", "ALRM", "HUP", "KILL", "QUIT", "TERM", "USR1", "USR2")}
 """Without a handler, these end a process of Python."""
@@ -23,6 +24,11 @@ def set_handler(number: int, handler: Any, /) -> Any:
     return before
 
 
+def _position_of(handler: Any) -> Position | None:
+    code = getattr(handler, "__code__", None)
+    return None if code is None else Position(code.co_filename, code.co_firstlineno, 1)
+
+
 def raise_signal(number: int, /) -> None:
     handler = get_handler(number)
     if number == signal.SIGKILL or (handler == signal.SIG_DFL and number in _FATAL):
@@ -33,5 +39,7 @@ def raise_signal(number: int, /) -> None:
     is_in_main = getattr(of_process().running, "ident", None) == MAIN_THREAD
     if not callable(handler) or not is_in_main or getattr(handler, "__name__", "") == _OF_EVENT_LOOP:
         problem = f"the program interrupts its main thread with signal {int(number)}, which is not virtual"
-        refuse(problem, "call the handler directly, set a threading.Event, or use os._exit")
+        remedy = "call the handler directly, set a threading.Event, or use os._exit"
+        # A thread such as ``Timer(1, os.kill, ...)`` runs no line of the program.
+        of_process().halt(ModelMistake(problem, remedy, caller() or _position_of(handler)))
     handler(int(number), sys._getframe(1))

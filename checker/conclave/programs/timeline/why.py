@@ -48,9 +48,11 @@ def explain_invariant(trace: Trace, prop: Property) -> str:
     outlasting: set[int] = set()
     causes: dict[int | None, list[str]] = {node: [] for node in (*leaders, None)}
     faults = [moment for moment in moments if moment.step.is_fault_of_environment]
+    untested = {fault.number: fault for fault in faults[-_MAX_FAULTS:]}
     for fault in faults[-_MAX_FAULTS:] if len(trace) <= _MAX_STEPS else ():
         with subject_of(model).speculation():
             end = _Rerun(trace, prop).without(fault)
+            del untested[fault.number]
             if end is not None:
                 explained = [node for node in leaders if standings.of(end, node) != final[node]]
                 # If a fault keeps an earlier leader from stepping down, it is that leader which it explains.
@@ -69,6 +71,8 @@ def explain_invariant(trace: Trace, prop: Property) -> str:
         clauses.append(f"{clause}{link} {' and '.join(causes[node])}" if causes[node] else clause)
     if causes[None]:
         clauses.append(f"the property is violated because {' and '.join(causes[None])}")
+    if untested:  # nothing shows that these are causes
+        clauses.append(f"in this run, {' and '.join(_describe(trace, fault, moments) for fault in untested.values())}")
     if leaders and not faults:
         clauses.append("no fault is needed")
 
