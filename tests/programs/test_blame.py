@@ -288,3 +288,23 @@ def test_a_leader_that_comes_after_the_last_tick_is_not_called_unreachable(tmp_p
     path = program(tmp_path, "def main(self):\n int(time.time()); time.sleep(1); time.sleep(9); self.leader = 0")
     main(["run", str(path), "n=1", "last_tick=3", "--engine", "explorer"])
     assert "no node leads before the last tick" in capsys.readouterr().out
+
+
+@pytest.mark.middle
+def test_a_discarded_process_starts_no_chain_of_finalizers(tmp_path, monkeypatch):
+    """The pool of SQLAlchemy resets a lost connection through a new proxy, which has the same finalizer."""
+    body = """
+        import weakref
+        class Proxy: pass
+        def reset(left):
+            proxy = Proxy()
+            finalizer = weakref.finalize(proxy, reset if left else int, left - 1)
+            threading.Event().wait()
+            finalizer.detach()
+        reset(50)
+    """
+    aborted = []
+    monkeypatch.setattr(sys, "unraisablehook", lambda details: aborted.append(details.exc_type))
+    path = program(tmp_path, "def main(self):" + body)
+    check(path, n=1, engine="simulate", options={"runs": 2})
+    assert len(aborted) < 50

@@ -10,7 +10,7 @@ from collections.abc import Iterator
 from typing import Any
 
 from conclave.actors.rewriting import HIDDEN
-from conclave.programs.machine.scheduler import Machine, current, is_users
+from conclave.programs.machine.scheduler import Machine, current, is_alive, is_users
 
 DISABLED = "the garbage collector is disabled"
 """A trait of a process."""
@@ -57,8 +57,10 @@ def track_instances(cls: Any) -> Any:
 
 def adjust_weakref(module: Any) -> None:
     def __init__(self: Any, value: Any, /, *arguments: Any, **keywords: Any) -> None:
-        exact(self, value, *arguments, **keywords)
-        track(value)
+        # A finalizer of a discarded process is aborted before it detaches one that it has made, and so on forever.
+        if is_alive():
+            exact(self, value, *arguments, **keywords)
+            track(value)
 
     exact = module.finalize.__init__
     module.finalize.__init__ = __init__
