@@ -12,6 +12,7 @@ import pytest
 from conclave import check
 from conclave.base.errors import ModelMistake
 from conclave.programs.machine.scheduler import _report_unraisable
+from conclave.runs.verdict import Outcome
 from tests.programs.one_process import Cases, functions
 
 IMPORTS = "import io, os, random, socket, sys, threading, time\n"
@@ -201,3 +202,16 @@ def test_a_loop_of_refused_connections_does_not_repeat_hundreds_of_them_in_a_mil
         return attempts // 100
     """
     assert outcomes(tmp_path, [body]) == [{"3"}]
+
+
+@pytest.mark.middle
+def test_a_script_that_ends_before_its_threads_has_no_hidden_state(tmp_path):
+    script = """
+        import threading, time
+        for seconds in range(4):
+            threading.Thread(target=time.sleep, args=[9]).start()
+            time.sleep(1)
+    """
+    (tmp_path / "node.py").write_text(dedent(script))
+    result = check(write_class(tmp_path, "script = 'node.py'\nclaims = ()"), n=1, engine="explorer")
+    assert result.verdict("no model error").outcome is Outcome.HOLDS

@@ -32,7 +32,7 @@ from conclave.programs.machine.observed import OBSERVERS
 from conclave.programs.machine.polling import SELECT, adjust_selectors
 from conclave.programs.machine.scheduler import current, note_swallowed, of_process, quiet, refuse, shown
 from conclave.programs.machine.sockets import SOCKET
-from conclave.programs.machine.threads import THREAD, set_generator_hooks
+from conclave.programs.machine.threads import THREAD, Sentinels, set_generator_hooks
 from conclave.programs.machine.tls import SSL
 
 _SHARED = """
@@ -333,6 +333,8 @@ def _adjust_threading(threading: Any) -> None:
     threading._trace_hook = _let_others_run
     threading.excepthook = lambda arguments: _uncaught(arguments.exc_value)
     threading.Thread.__hash__ = lambda self: 0
+    if hasattr(threading, "_shutdown_locks"):
+        threading._shutdown_locks = Sentinels(threading._shutdown_locks)
 
 
 def _adjust_logging(logging: Any) -> None:
