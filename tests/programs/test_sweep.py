@@ -370,3 +370,10 @@ def test_a_leader_that_comes_after_many_steps_is_struck(tmp_path):
     """
     places = "a crash at each of 5 places"  # before the start, and at each wait
     assert places in swept(program(tmp_path, body), 25, n=1, crashes=1).verdict("uniqueness").reason
+
+
+@pytest.mark.middle
+def test_a_search_that_ends_too_early_waits_for_the_sweep(tmp_path):
+    waits = "\n ".join(["[time.sleep(1) for _ in range(9)]"] * 30)
+    path = program(tmp_path, f"def main(self):\n int(time.time()); self.leader = 0; time.sleep(200)\n {waits}")
+    assert "a crash at each of" in check(path, n=2, crashes=1, last_tick=2).verdict("uniqueness").reason

@@ -82,6 +82,7 @@ def simulate(request: Request, model: LiveSystem) -> Run:
     except (GaveUp, KeyboardInterrupt):
         interrupted = deadline.remaining != 0
 
+    cancel_alarm()  # a replay for the report must not cost all results
     tally = simulation.tally
     note = f"{plural(tally.runs, 'random run')}, {plural(tally.steps, 'step')}, {request.deadline.elapsed:.2f} s in all"
     states = (NO_MODEL_ERROR, *request.selection.states)
@@ -246,8 +247,15 @@ class RunThenProve:
         return self._wait(is_done)
 
     def _await_sweep(self, result: Run) -> bool:
-        """A quick proof that a leader comes waits a little for the runs that tell how soon."""
+        """A quick proof that a leader comes waits a little for the runs that tell how soon.
+
+        If the search ends too early to decide, the sweep is all that the user gets.
+        """
         runs = self._runs
+        is_open = any(v.cause is Cause.HORIZON and v.property in self._verdicts.properties for v in result.verdicts)
+        if is_open and not self._has_searched:
+            limit = self._request.deadline.seconds or RUN_SECONDS
+            return self._wait(lambda: runs.tally.is_swept or runs.tally.processor_seconds > limit)
         if self._has_searched or not any(
             v.property in _OF_OUTAGES and v.outcome is Outcome.HOLDS for v in result.verdicts
         ):
