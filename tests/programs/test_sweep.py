@@ -377,3 +377,26 @@ def test_a_search_that_ends_too_early_waits_for_the_sweep(tmp_path):
     waits = "\n ".join(["[time.sleep(1) for _ in range(9)]"] * 30)
     path = program(tmp_path, f"def main(self):\n int(time.time()); self.leader = 0; time.sleep(200)\n {waits}")
     assert "a crash at each of" in check(path, n=2, crashes=1, last_tick=2).verdict("uniqueness").reason
+
+
+@pytest.mark.middle
+@pytest.mark.parametrize("seed", SEEDS)
+def test_a_lost_request_is_repeated_just_after_the_longest_duration(tmp_path, capsys, seed):
+    body = f"""
+    store = Party("redis", actor=RedisServer)
+
+    def main(self):
+        with socket.create_connection(("localhost", 6379)) as slow:
+            slow.sendall(b"DEL key\\r\\n")
+        time.sleep({Random(seed).randrange(120, 200)})
+        try:
+            link = socket.create_connection(("localhost", 6379))
+            link.sendall(b"SET key x\\r\\n") or link.recv(64)
+            time.sleep(3)
+            assert (link.sendall(b"EXISTS key\\r\\n") or link.recv(64)) != b":0\\r\\n"
+        except OSError:
+            pass
+    """
+    main(["run", str(program(tmp_path, body)), "n=1", "losses=1", "--engine", "simulate", "--runs", "60"])
+    timeline = capsys.readouterr().out
+    assert "TCP repeats the lost segment" in timeline and "expires" not in timeline

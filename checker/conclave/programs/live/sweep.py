@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import math
 from collections import defaultdict
 from collections.abc import Callable, Hashable, Iterable, Iterator
 from functools import partial
@@ -10,10 +11,12 @@ from conclave.actors.process import MAX_EFFECTS
 from conclave.base.numerals import plural
 from conclave.language.rules import RuleKind
 from conclave.language.steps import Step
+from conclave.programs.live.behavior import SPARING
 from conclave.programs.live.places import CHOICE, WITHIN_STEPS, Place, Survey, with_seed
 from conclave.programs.live.races import Race, Races
 from conclave.programs.live.run import Choice, LiveRun
 from conclave.programs.live.swarm import idle, is_recovery, seeded
+from conclave.programs.machine.network import RETRANSMISSION_INTERVAL
 from conclave.programs.process import GARBAGE_SAMPLING
 from conclave.programs.world import World
 from conclave.runs.scope_text import has_budget
@@ -33,6 +36,8 @@ _LEASE_STEPS = 15_000
 _AFTERMATH_STEPS = 150
 _PATIENCE = 10
 """A run has stalled if it has no leader for this many times the longest duration."""
+_RETRANSMITTING = SPARING + 2
+"""With this seed, a timeout wakes the newest thread that is due. If that has a lost segment, it repeats the segment."""
 _REPEATED = ("delay", "gain_tick", "miss_tick")
 """These faults take one tick, and their budget is their duration."""
 _TITLES = {
@@ -64,6 +69,8 @@ class Sweep:
         """For each fault, the shortest duration that has taken too many steps."""
         self._choices = 0
         """The number of choices in the step that was last struck."""
+        self._timeout_seeds: dict[int, int] = {}
+        """The processes whose timeouts must not choose at random, each with the seed to take."""
         self._expects_leader = True
         self._has_given_up = False
         self._is_time_stopped = False
@@ -184,8 +191,9 @@ class Sweep:
                 self._overtake(run, lambda step: place.victim in run.rules.link_of(step))
             if not self._goes_on(run) or not run.follow(place.choices[0]):
                 break
-        if ends := _ends_of_fault(run, place.fault):
-            self._lasting.add(place.key)
+        if place.fault == "lose_segment":
+            self._endure_loss(run, place, duration, leaders)
+        elif ends := _ends_of_fault(run, place.fault):
             self._endure(run, place, duration, leaders)
             any(self._goes_on(run) and run.take(step) for step in ends)
 
@@ -219,7 +227,18 @@ class Sweep:
             if not any(run.take(step) for step in run.urgent_steps() if not is_slow(step)):
                 return
 
+    def _endure_loss(self, run: LiveRun, place: Place, duration: int, leaders: set[int]) -> None:
+        """No rule ends this fault. The victim's kernel chooses at its timeouts, and the first option is to hang."""
+        try:
+            self._timeout_seeds = {place.victim: 0}
+            self._endure(run, place, duration, leaders)
+            self._timeout_seeds = {place.victim: _RETRANSMITTING}
+            self._wait(run, math.ceil(RETRANSMISSION_INTERVAL / self._world.tick), _AFTERMATH_STEPS)
+        finally:
+            self._timeout_seeds = {}
+
     def _endure(self, run: LiveRun, place: Place, duration: int, leaders: set[int]) -> None:
+        self._lasting.add(place.key)
         if duration == _UNTIL_SUCCESSOR:
             if place.strikes_leader or not leaders:
                 # A successor that polls takes many steps. One place is enough to show that a lease can run out.
@@ -253,21 +272,24 @@ class Sweep:
             if len(run.steps) >= first + steps or not self._goes_on(run):
                 return False
             self._races.look(run)
-            if not _take_urgent(run, first) and (run.now >= end or not run.pass_time(end - run.now)):
+            if not self._take_urgent(run, first) and (run.now >= end or not run.pass_time(end - run.now)):
                 break
         return True
 
     def _plain_step(self, run: LiveRun) -> bool:
-        return self._goes_on(run) and (_take_urgent(run, 0) or idle(run))
+        return self._goes_on(run) and (self._take_urgent(run, 0) or idle(run))
 
     def _goes_on(self, run: LiveRun) -> bool:
         return len(run.steps) < self._max_length and not run.is_over and not run.violations
 
-
-def _take_urgent(run: LiveRun, first: int) -> bool:
-    length = len(run.steps)
-    is_plain = length < first + _PLAIN_STEPS
-    return any(run.take(step if is_plain else seeded(step, length * GARBAGE_SAMPLING)) for step in run.urgent_steps())
+    def _take_urgent(self, run: LiveRun, first: int) -> bool:
+        length = len(run.steps)
+        usual = 0 if length < first + _PLAIN_STEPS else length * GARBAGE_SAMPLING
+        for step in run.urgent_steps():
+            seed = self._timeout_seeds.get(step.arguments[0].value, usual) if step.rule == "on_timeout" else usual
+            if run.take(seeded(step, seed) if seed else step):
+                return True
+        return False
 
 
 def _is_quiescent(run: LiveRun) -> bool:

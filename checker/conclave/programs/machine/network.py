@@ -37,7 +37,7 @@ from conclave.programs.servers.server import Server
 
 _MAX_DATAGRAM = 65_507
 _SYN_INTERVAL = 1000
-_RETRANSMISSION_INTERVAL = 200
+RETRANSMISSION_INTERVAL = 200
 """In milliseconds, the least that Linux waits before it repeats a request to connect, or a segment."""
 
 
@@ -414,7 +414,7 @@ class Network:
     def _retransmit(self, key: tuple[Link, bool]) -> None:
         """A thread of the kernel. A lost segment arrives at any later time, or its connection is reset."""
         while True:
-            self._pause(_RETRANSMISSION_INTERVAL)
+            self._pause(RETRANSMISSION_INTERVAL)
             if key not in self._held:
                 return
             options = [

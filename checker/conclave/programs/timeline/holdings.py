@@ -9,6 +9,8 @@ from conclave.programs.servers.postgres.server import PostgresServer
 from conclave.programs.servers.redis_server import RedisServer
 from conclave.programs.servers.zookeeper_server import ZooKeeperServer, process_of_session
 
+EXPIRES = "expires"
+
 
 class Holding(NamedTuple):
     """``name`` and ``ending`` form a sentence, such as "the key leader expires"."""
@@ -25,11 +27,11 @@ def is_store(cls: type) -> bool:
 def holdings_of(server: Any, names: Sequence[str]) -> list[Holding]:
     if isinstance(server, RedisServer):
         keys = (key[1] if isinstance(key, tuple) else key for key in server.keys)  # a pair begins with the database
-        return [Holding(f"the key {key.decode(errors='replace')}", "expires") for key in keys]
+        return [Holding(f"the key {key.decode(errors='replace')}", EXPIRES) for key in keys]
 
     if isinstance(server, ZooKeeperServer):
         owners = (names[process_of_session(session)] for session in server._timeouts)
-        sessions = [Holding(f"the session of {owner}", "expires") for owner in owners]
+        sessions = [Holding(f"the session of {owner}", EXPIRES) for owner in owners]
         return [*sessions, *(Holding(path, "is deleted") for path in server.nodes)]
 
     locks: dict[str, list[int]] = {}

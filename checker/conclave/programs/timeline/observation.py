@@ -29,7 +29,7 @@ from conclave.programs.machine.packets import Segment
 from conclave.programs.machine.scheduler import Draw, Machine, Phrase, Unshown, is_users, position_in
 from conclave.programs.machine.traits import uptime_offset
 from conclave.programs.process import ProgramProcess
-from conclave.programs.timeline.holdings import Holding, holdings_of, is_store
+from conclave.programs.timeline.holdings import EXPIRES, Holding, holdings_of, is_store
 from conclave.programs.timeline.moments import Moment
 from conclave.programs.timeline.payloads import with_own_times
 
@@ -177,6 +177,9 @@ class _Observer:
         if process.actor is not None and _may_lose(moment):
             kept = holdings_of(process.actor, process.config.names)
             note.losses = [holding for holding in self._holdings if holding not in kept]
+            packet = moment.received.packet if moment.received else None
+            if isinstance(packet, Segment) and packet.data:  # it is this last request that deletes them
+                note.losses = [holding for holding in note.losses if holding.ending != EXPIRES]
 
     def _read(self, process: CheckedProcess, now: int) -> dict[str, str]:
         """Return the variables. Their times count from the beginning, so that none changes as time passes."""
