@@ -237,7 +237,7 @@ def test_a_recorded_false_alarm_passes_only_from_an_earlier_machine(tmp_path, ca
         """
         suite.write_text(textwrap.dedent(text))
         assert conclave(["check", str(suite)]) == (machine == 4)
-        assert ("recorded a false alarm" in capsys.readouterr().out) == (machine == 3)
+        assert bool(re.search("warning: .*recorded a false alarm", capsys.readouterr().out)) == (machine == 3)
 
 
 @pytest.mark.parametrize(

@@ -6,7 +6,7 @@ from dataclasses import dataclass, replace
 from functools import partial
 
 from conclave.base.cores import usable_cores
-from conclave.base.errors import ConclaveError, ModelMistake, Position, UsageError
+from conclave.base.errors import ConclaveError, ModelMistake, UsageError
 from conclave.base.sent_files import restore_paths
 from conclave.base.waiting import await_result
 from conclave.base.worker import WorkerKilled
@@ -127,12 +127,8 @@ def _excuse_if_true_within_bounds(checked: SuiteResult, result: Run, options: Su
     command = shlex.join(["conclave", "run", configuration.model, *parameters])
     problem = f"the recorded results are true only within the bounds ({'; '.join(map(str, checked.differences))})"
     remedy = f"see {command}; then use --record, or write bounded = true to ask about the bounded model alone"
-    warning = ModelWarning("beyond the horizon", problem, remedy, _position(configuration))
+    warning = ModelWarning("beyond the horizon", problem, remedy, configuration.position)
     return replace(checked, run=replace(result, warnings=(*result.warnings, warning)), differences=())
-
-
-def _position(configuration: Configuration) -> Position:
-    return Position(str(configuration.suite.resolve()), configuration.line, 1)
 
 
 def _run(request: Request, configuration: Configuration, is_recording: bool) -> tuple[Run, list[str]]:
@@ -150,7 +146,7 @@ def _run(request: Request, configuration: Configuration, is_recording: bool) -> 
 
 
 def _ignored(refusal: NoEffect, configuration: Configuration) -> ModelWarning:
-    return ModelWarning("no effect", str(refusal), "the configuration is checked without it", _position(configuration))
+    return ModelWarning("no effect", str(refusal), "the configuration is checked without it", configuration.position)
 
 
 def require_properties(configurations: Sequence[Configuration], names: Sequence[str]) -> None:

@@ -15,7 +15,7 @@ from conclave.runs.subject import subject_class
 from conclave.runs.verdict import Bound, Outcome, Run, Verdict
 from conclave.suites.dead_rules import dead_rules, expects_live_rules
 from conclave.suites.evidence import gained_limits, is_unrefuted, skipped_properties
-from conclave.suites.false_alarms import describe_false_alarms, recorded_false_alarms
+from conclave.suites.false_alarms import false_alarm_warning, recorded_false_alarms
 from conclave.suites.suite import NO_VIOLATION_FOUND, SIZES, UNTIL, Configuration, suite_files
 
 _LAST_MACHINE_WITHOUT_VACUITY = 3
@@ -132,7 +132,8 @@ def compare(configuration: Configuration, result: Run, selected: Sequence[str] =
 
     alarms = recorded_false_alarms(configuration, result) if differences else {}
     if alarms and all(difference.is_size or difference.subject in alarms for difference in differences):
-        return SuiteResult(configuration, result, (), note=describe_false_alarms(alarms))
+        warnings = *result.warnings, false_alarm_warning(configuration, alarms)
+        return SuiteResult(configuration, replace(result, warnings=warnings), ())
 
     are_sizes = bool(differences) and all(difference.is_size for difference in differences)
     if are_sizes and _is_of_earlier_machine(configuration, result):

@@ -1,5 +1,6 @@
 """The expectations of a suite that an earlier version has recorded because of a mistake of its own."""
 
+from conclave.language.diagnostics.warnings import ModelWarning
 from conclave.language.properties import NO_MODEL_ERROR
 from conclave.runs.subject import subject_of
 from conclave.runs.verdict import Outcome, Run
@@ -23,6 +24,7 @@ def recorded_false_alarms(configuration: Configuration, result: Run) -> dict[str
     return alarms
 
 
-def describe_false_alarms(alarms: dict[str, str]) -> str:
+def false_alarm_warning(configuration: Configuration, alarms: dict[str, str]) -> ModelWarning:
     reasons = "; ".join(dict.fromkeys(alarms.values()))
-    return f"an earlier version recorded a false alarm for {', '.join(alarms)} ({reasons}); --record renews the suite"
+    problem = f"an earlier version recorded a false alarm for {', '.join(alarms)} ({reasons})"
+    return ModelWarning("false alarm", problem, "--record renews the suite", configuration.position)

@@ -38,7 +38,7 @@ from functools import lru_cache, partial
 from pathlib import Path
 from typing import Any
 
-from conclave.base.errors import UsageError
+from conclave.base.errors import Position, UsageError
 from conclave.base.is_file import is_file
 from conclave.runs.election_properties import normalize_property_name
 from conclave.runs.engine_names import EXPLORER
@@ -107,6 +107,10 @@ class Configuration:
 
     def line_of(self, key: str) -> int:
         return _line_of(self.suite, self.index, key)
+
+    @property
+    def position(self) -> Position:
+        return Position(str(self.suite.resolve()), self.line, 1)
 
     def place_of(self, key: str) -> str:
         return _place_of(self.suite, self.index, key)
