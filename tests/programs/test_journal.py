@@ -3,7 +3,6 @@
 import builtins
 import copy
 import hashlib
-from array import array
 from collections import OrderedDict, defaultdict, deque
 from random import Random
 from types import CellType
@@ -107,6 +106,7 @@ def test_a_copy_of_an_instance_does_not_change_its_class():
 
 
 LIBRARY = """
+from array import array
 from collections import OrderedDict, defaultdict, deque
 from types import ModuleType
 class Closed: x = 0
@@ -120,6 +120,7 @@ class Secretive:
     def __len__(self): return 0
 class Counting(OrderedDict):
     def __setitem__(self, key, value): super().__setitem__(key, value + 1)
+class Opaque(type): __dict__ = property(lambda cls: {})
 def put(one, x): one.x = x
 """
 WRITES = {
@@ -138,6 +139,10 @@ WRITES = {
     "deque with __iter__": ("one = type('A', (Secretive, deque), {})([0])", "one[0] = 1", "one[0]"),
     "set with __iter__": ("one = type('A', (Secretive, set), {})([0])", "one.add(1)", "1 in one"),
     "__setitem__": ("one = Counting(x=-1)", "one['x'] = 0", "one['x']"),
+    "array": ("one = array('i', [0, 1000])", "one.insert(0, 1)", "one[0]"),
+    "equal key": ("one = {1: 0}", "one[True] = one.pop(1)", "[*one][0] is True"),
+    "equal member": ("one = {1}", "one.clear(); one.add(True)", "[*one][0] is True"),
+    "metaclass with __dict__": ("class one(metaclass=Opaque): x = 0", "one.x = 1", "one.x"),
     "viewed bytes": ("one = memoryview(bytearray(1))", "one[0] = 1", "one[0]"),
     "specialized bytecode": ("one = Closed()\nfor _ in range(3000): put(one, 0)", "put(one, 1)", "one.x"),
 }
@@ -159,6 +164,6 @@ def test_an_unusual_write_is_undone_and_redone(source, statement, expression):
     assert eval(expression, names) == 1
 
 
-@pytest.mark.parametrize("value", [hashlib.sha256(), array("i", [0]), np.zeros(1)])
+@pytest.mark.parametrize("value", [hashlib.sha256(), np.zeros(1)])
 def test_a_library_with_state_in_c_is_not_shared(value):
     assert not Journal().accept([value], is_strict=True)

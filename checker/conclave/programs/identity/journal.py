@@ -22,10 +22,10 @@ from conclave.actors.formatting import has_type
 from conclave.actors.frames import UnreadableState
 from conclave.actors.snapshot import layout
 from conclave.programs.identity.fingerprint import PLAIN, is_guest, is_host_class, is_resource, reader_of
-from conclave.programs.identity.watch import Fields, Watch, is_same
+from conclave.programs.identity.watch import Fields, Watch, dict_of, is_same, stored_items
 
-_SEQUENCES = (list, deque, bytearray)
-_UNWRITABLE = (Iterator, _random.Random, array, np.ndarray)
+_SEQUENCES = (list, deque, bytearray, array)
+_UNWRITABLE = (Iterator, _random.Random, np.ndarray)
 """The journal cannot put the state of these objects back, nor that of a hash."""
 _CLASS = vars(object)["__class__"]
 _CODE, _DEFAULTS, _KEYWORD_DEFAULTS = (
@@ -83,13 +83,7 @@ class Journal:
     def accept(self, roots: list[Any], is_strict: bool = False) -> bool:
         """Take the present contents as the first. If ``is_strict``, decline if some object could not be put back."""
         old = self._watch.written()
-        queue = [*roots, *(item for one in old for item in self._read(one).items())]
-        found = {}
-        for value in queue:  # the list grows during the loop
-            if type(value) not in PLAIN and id(value) not in self.shared and id(value) not in found:
-                found[id(value)] = value
-                with suppress(UnreadableState):
-                    queue += self._reader_of(type(value))(value)[1]
+        found = self._new_objects([*roots, *(item for one in old for item in self._read(one).items())])
 
         kinds = {self._layout(cls)[0] for cls in {type(value) for value in found.values() if not _is_at_rest(value)}}
         if is_strict and any(issubclass(kind, _UNWRITABLE) or hasattr(kind, "hexdigest") for kind in kinds):
@@ -105,6 +99,17 @@ class Journal:
         self._first |= {id(collection): self._read(collection) for collection in (*old, *new)}
         self._watch.add([*old, *new])
         return True
+
+    def _new_objects(self, queue: list[Any]) -> dict[int, Any]:
+        found = {}
+        for value in queue:  # the list grows during the loop
+            if type(value) not in PLAIN and (key := id(value)) not in found and key not in self.shared:
+                found[key] = value
+                try:
+                    queue += self._reader_of(type(value))(value)[1]
+                except UnreadableState:
+                    continue
+        return found
 
     def _is_collection(self, value: Any) -> bool:
         if type(value) is FunctionType:
@@ -128,7 +133,9 @@ class Journal:
             return Change(collection, [], [*compress(present.items(), is_new)])
 
         kept = [key for key in first if key in present]
-        if has_type(collection, dict) and kept != list(present)[: len(kept)]:  # the order has changed
+        is_reordered = has_type(collection, dict) and kept != list(present)[: len(kept)]
+        types = {key: type(key) for key in present}
+        if is_reordered or any(types[key] is not type(key) for key in kept):  # as if True has replaced 1
             return Change(collection, list(first), list(present.items()))
         entries = [(key, value) for key, value in present.items() if key not in first or first[key] is not value]
         return Change(collection, [key for key in first if key not in present], entries)
@@ -154,7 +161,7 @@ class Journal:
                 _KEYWORD_DEFAULTS: collection.__kwdefaults__,
             }
         if has_type(collection, type):
-            members: dict[str, Any] = vars(collection).copy()
+            members: dict[str, Any] = dict_of(collection).copy()
             members.pop("__slotnames__", None)  # Python caches it when an instance is copied
             return members
         if has_type(collection, dict):
@@ -162,7 +169,7 @@ class Journal:
         if has_type(collection, set):
             return dict.fromkeys(set.__iter__(collection))
         if has_type(collection, _SEQUENCES):
-            return {0: tuple(self._container_of(type(collection)).__iter__(collection))}
+            return {0: tuple(stored_items(self._container_of(type(collection)), collection))}
         if type(collection) is CellType:
             return dict(enumerate(gc.get_referents(collection)))
 
@@ -191,8 +198,9 @@ class Journal:
 
 def _refill(kind: Any, collection: Any, contents: dict[Any, Any]) -> None:
     """Call only the methods of the base class ``kind``, since a subclass may override them."""
-    if kind is bytearray:  # it cannot be cleared while it has a view
-        kind.__setitem__(collection, slice(None), contents[0])
+    if kind in (bytearray, array):  # these cannot be cleared while they have a view
+        data = bytes(contents[0])
+        kind.__setitem__(collection, slice(None), array(collection.typecode, data) if kind is array else data)
         return
 
     kind.clear(collection)

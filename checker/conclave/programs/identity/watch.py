@@ -7,6 +7,7 @@ these words some twenty times faster than Python can visit their objects. The ot
 import ctypes
 import gc
 import sys
+from array import array
 from collections import OrderedDict, deque
 from collections.abc import Collection, Iterable, Iterator
 from itertools import chain, compress
@@ -29,6 +30,7 @@ _CODE = _HEADER + 4 * _WORD
 """The offset of ``func_code`` in a function. Its two kinds of defaults follow."""
 _address_of_dict = ctypes.PYFUNCTYPE(ctypes.c_size_t, ctypes.c_size_t)(("_PyObject_GetDictPtr", ctypes.pythonapi))
 _Memory: Any = ctypes.c_size_t * (sys.maxsize // _WORD)
+_MEMBERS = vars(type)["__dict__"]
 _CHUNK = 250
 
 _Span = tuple[int, int, int]
@@ -104,26 +106,31 @@ class Watch:
 def _telling_words(collection: Any) -> tuple[int, int] | None:
     """Return the address and the number of the words in an object that tell of a write, if it has such words."""
     cls = type(collection)
+    if cls is dict:
+        return _telling_word_of_dict(collection)
     if cls is FunctionType:
         return id(collection) + _CODE, 3
     if cls is Fields:  # the class is the last word of the header
         return id(collection.owner) + _HEADER - _WORD, 1 + (type(collection.owner).__basicsize__ - _HEADER) // _WORD
-    if issubclass(cls, (OrderedDict, deque, bytearray)):
+    if issubclass(cls, (OrderedDict, deque, bytearray, array)):
         return None
     if issubclass(cls, (dict, type)):
-        entries = _dict_of(collection)
-        if not dict.__len__(entries):
-            return id(entries) + _HEADER, 1  # its length
-        return (id(entries) + _SECOND_FIELD, 1) if _HAS_VERSIONS else None
+        return _telling_word_of_dict(dict_of(collection))
     if issubclass(cls, set):
         return None if set.__len__(collection) else (id(collection) + _SECOND_FIELD, 1)
     size = list.__basicsize__ if issubclass(cls, list) else cls.__basicsize__
     return id(collection) + _HEADER, (size - _HEADER) // _WORD
 
 
-def _dict_of(collection: Any) -> Any:
+def _telling_word_of_dict(entries: dict[Any, Any]) -> tuple[int, int] | None:
+    if not dict.__len__(entries):
+        return id(entries) + _HEADER, 1  # its length
+    return (id(entries) + _SECOND_FIELD, 1) if _HAS_VERSIONS else None
+
+
+def dict_of(collection: Any) -> Any:
     """Return a dict itself, or the one behind the proxy that a class shows."""
-    return gc.get_referents(vars(collection))[0] if has_type(collection, type) else collection
+    return gc.get_referents(_MEMBERS.__get__(collection))[0] if has_type(collection, type) else collection
 
 
 class _Words:
@@ -134,7 +141,7 @@ class _Words:
         """Its rows are the numbers of the collections, the indices of the words, and their values."""
 
     def add(self, spans: list[_Span]) -> None:
-        owners, addresses, counts = np.array(spans, np.intp).reshape(-1, 3).T
+        owners, addresses, counts = np.fromiter(chain.from_iterable(spans), np.intp).reshape(-1, 3).T
         earlier = counts.cumsum() - counts
         indices = (addresses // _WORD - earlier).repeat(counts) + np.arange(counts.sum())
         added = np.stack([owners.repeat(counts), indices, _read(indices)])
@@ -178,7 +185,7 @@ def _views_of(collection: Any) -> list[Collection[Any]]:
     if has_type(collection, OrderedDict):  # its order is not that of the dict beneath
         return [OrderedDict.keys(collection), OrderedDict.values(collection)]
     if has_type(collection, (dict, type)):
-        entries = _dict_of(collection)
+        entries = dict_of(collection)
         return [dict.keys(entries), dict.values(entries)]
     return [collection if type(collection) in (set, deque, bytearray) else _BaseView(collection)]
 
@@ -188,17 +195,21 @@ class _BaseView(Collection[Any]):
 
     def __init__(self, collection: Any) -> None:
         self._collection = collection
-        self._base: Any = next(base for base in (set, deque, bytearray) if has_type(collection, base))
+        self._base: Any = next(base for base in (set, deque, bytearray, array) if has_type(collection, base))
 
     def __len__(self) -> int:
         return int(self._base.__len__(self._collection))
 
     def __iter__(self) -> Iterator[Any]:
-        items: Iterator[Any] = self._base.__iter__(self._collection)
-        return items
+        return stored_items(self._base, self._collection)
 
     def __contains__(self, item: object) -> bool:
         return item in iter(self)
+
+
+def stored_items(base: Any, collection: Any) -> Iterator[Any]:
+    """An array makes a new object of each number that is read, so its bytes stand for its items."""
+    return iter(array.tobytes(collection) if base is array else base.__iter__(collection))
 
 
 def _items_of(collection: Any) -> list[Any]:
