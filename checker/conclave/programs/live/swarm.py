@@ -100,7 +100,12 @@ def seeded(step: Step, seed: int) -> Step:
 
 
 def take_any_urgent(run: LiveRun) -> bool:
-    return any(map(run.take, run.urgent_steps()))
+    """Of the timeouts of a new tick, that of the last process comes first: shared libraries are still in its state."""
+    steps = list(run.urgent_steps())
+    if len(run.choices) > 1 and run.choices[-1].rule == run.rules.tick.name:
+        last_process = run.choices[-2].values[:1]
+        steps.sort(key=lambda step: step.arguments[0].value not in last_process)
+    return any(map(run.take, steps))
 
 
 def idle(run: LiveRun) -> bool:
