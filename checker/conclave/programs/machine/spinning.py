@@ -55,6 +55,12 @@ def note_reading(machine: Machine) -> None:
         machine.suspend(bool, _tick(machine))
 
 
+def note_connecting() -> None:
+    """No event tells a process that a peer has begun to listen, so a loop has to poll that, as it polls a clock."""
+    if (thread := current().running) is not None:
+        thread.spin.readings += 1
+
+
 def note_failure() -> None:
     """Called when a connection is refused, or a socket that does not wait has nothing to read."""
     machine = current()
