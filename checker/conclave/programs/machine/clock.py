@@ -20,7 +20,7 @@ from collections.abc import Callable
 from typing import Any, NoReturn, TypeVar
 
 from conclave.programs.machine import traits
-from conclave.programs.machine.scheduler import Machine, caller, current, is_own_code, of_process
+from conclave.programs.machine.scheduler import OVERSHOOT, Machine, caller, current, is_own_code, of_process
 from conclave.programs.machine.spinning import note_reading, yield_processor
 
 T = TypeVar("T")
@@ -30,8 +30,6 @@ UPTIME = 1_000_000
 """What ``time()`` and ``monotonic()`` show at the beginning, in seconds."""
 NANOSECONDS = 1_000_000
 """In a millisecond."""
-_OVERSHOOT = 500
-"""Nanoseconds by which a real sleep is longer at least, so that ``now > deadline`` holds after it."""
 _STAGGER = 1000
 """Nanoseconds by which the wall clock of each process is ahead of the previous one's. ``datetime`` can tell that."""
 _MOMENT = 100
@@ -116,7 +114,7 @@ def _refine(seconds: float) -> None:
         return
     is_invariant = machine.running is None and not machine.process.shows_leader
     if abs(seconds) < _FAR and not is_invariant and is_own_code(sys._getframe()):
-        machine.world.refine(round(seconds * 1000))
+        machine.world.refine(machine.milliseconds(float(seconds)))
 
 
 def _comparison(compare: Callable[[Any, Any], bool]) -> Any:
@@ -183,7 +181,7 @@ class Instant(_Reading):
         if is_blurred and is_theirs_blurred:
             machine.world.remember(None, caller())
 
-        overshoot = -_OVERSHOOT if machine.is_early else _OVERSHOOT
+        overshoot = -OVERSHOOT if machine.is_early else OVERSHOOT
         difference = mine - theirs + overshoot * ((self.read == machine.now) - (other.read == machine.now))
         if is_blurred or is_theirs_blurred:
             return Age(difference / 1e9, -1 if is_blurred else 1)
@@ -359,7 +357,7 @@ def _elapsed(machine: Machine, epoch: int, is_own: bool) -> int:
     world = machine.world
     process = machine.process
     overshoots = -2 if machine.is_early else min(machine.now // world.tick, world.max_overshoots)
-    elapsed = machine.now * NANOSECONDS + int(overshoots) * _OVERSHOOT
+    elapsed = machine.now * NANOSECONDS + int(overshoots) * OVERSHOOT
 
     if epoch == UPTIME:
         if is_own and not machine.is_quiet:
@@ -383,7 +381,7 @@ def _read_nanoseconds(epoch: int) -> int:
 
     # Each reading is later than the last, as far as there is room before the next tick.
     tick, earlier = machine.traits.get("readings", (None, 0))
-    count = min(earlier + 1, _OVERSHOOT - 1) if tick == machine.now else 0
+    count = min(earlier + 1, OVERSHOOT - 1) if tick == machine.now else 0
     if machine.running is not None and not machine.is_quiet:
         machine.traits["readings"] = machine.now, count
     return reading + count

@@ -38,6 +38,12 @@ _BUSY_FINALIZERS = "finalizers that wait or read a clock"
 """A feature of the world."""
 _FIRST_DESCRIPTOR = 3
 """The lower ones are the standard streams."""
+OVERSHOOT = 500
+"""Nanoseconds by which a real sleep is longer at least, so that ``now > deadline`` holds after it."""
+_SLACK = 0.05
+"""Milliseconds. They cover ``NOISE``, and the microseconds by which the clocks of processes differ."""
+_LITERAL_ERROR = 1e-10
+"""Milliseconds by which a number such as 0.099 may be off. A difference of readings has far fewer exact digits."""
 NOISE = 1e-5
 """Seconds that count as none, since clocks show a little more than their tick."""
 _REJECTED_TIME = re.compile(r"\b(Instant|Age|Seconds)\b|unmarshallable")
@@ -229,6 +235,17 @@ class Machine:
             return bool(seconds <= 0)
         return bool(seconds < NOISE)
 
+    def milliseconds(self, seconds: float) -> int:
+        """Round a duration. One computed from clocks includes their lateness, which must not refine the tick."""
+        exact = seconds * 1000
+        if abs(exact - round(exact)) < _LITERAL_ERROR:
+            return round(exact)
+
+        tick = self.world.tick
+        whole_ticks = round(exact / tick) * tick
+        lateness = min(self.now // tick, self.world.max_overshoots) * OVERSHOOT / 1e6
+        return whole_ticks if abs(exact - whole_ticks) < lateness + _SLACK else round(exact)
+
     def suspend(self, is_ready: Callable[[], object] | None, timeout: Any = None) -> None:
         thread = self.running
         if thread is None:
@@ -237,7 +254,7 @@ class Machine:
         thread.is_ready = is_ready
         self.is_quiet = False
         if timeout is not None and timeout != math.inf:
-            thread.deadline = self.now + self.world.duration(max(round(float(timeout) * 1000), not self.is_early))
+            thread.deadline = self.now + self.world.duration(max(self.milliseconds(float(timeout)), not self.is_early))
         self._scheduler.switch()
         thread.is_ready = thread.deadline = None
         if is_ready is not None:
