@@ -23,7 +23,7 @@ from conclave.language.diagnostics.source_positions import LIBRARY_DIRS, is_chec
 from conclave.programs.drivers import hooks as drivers
 from conclave.programs.loading import kernel
 from conclave.programs.loading.code import is_installed
-from conclave.programs.machine.scheduler import Machine, caller, frames_of, using
+from conclave.programs.machine.scheduler import Machine, caller, current, frames_of, using
 
 _REMEDY = "use a library in Python, or replace the call in main"
 _EVENT_LOOPS = ("uvloop.",)
@@ -61,6 +61,10 @@ class CompiledPackages:
             is_optional = _is_optional(frames_of(sys._getframe()), asks_user=name.startswith(_EVENT_LOOPS))
             if is_optional or kernel.guard() is None:
                 self._withhold(name)
+            if name.startswith("gevent."):  # it would patch the checker, and libev aborts if a system call fails
+                problem = "the program imports gevent, whose event loop is compiled"
+                remedy = 'use threads or asyncio; if gevent is imported but never used, write harmless = ("gevent",)'
+                current().halt(ModelMistake(problem, remedy, caller()))
 
             # Compiled code imports the rest of its package from the checker's modules, so a package stays whole.
             # The user's own code is what is checked, and stays on the virtual machine.

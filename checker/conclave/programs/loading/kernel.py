@@ -67,8 +67,9 @@ _DEEDS = {
 _SYSTEM_PATHS = """
 /lib/ /lib64/ /usr/lib/ /usr/lib64/ /usr/local/lib/ /usr/share/zoneinfo /etc/ld.so. /etc/localtime /dev/urandom
 /proc/sys/vm/ /proc/self/maps /proc/cpuinfo /sys/devices/system/cpu /sys/kernel/mm/
+/proc/self/cgroup /proc/self/mountinfo /sys/fs/cgroup
 """
-"""What the C library and the loader of shared objects read by themselves."""
+"""What the C library and the loader of shared objects read by themselves, and Rust to count the processors."""
 
 _CALLS = 512
 _CALLBACK = mmap.PAGESIZE
