@@ -2,6 +2,7 @@
 
 import gc
 import random
+import subprocess
 import sys
 import time
 from itertools import product
@@ -11,7 +12,9 @@ import pytest
 
 from conclave import check
 from conclave.base.errors import ModelMistake
+from conclave.programs.live.behavior import LiveWorld
 from conclave.programs.machine.scheduler import _report_unraisable
+from conclave.programs.world import World
 from conclave.runs.verdict import Outcome
 from tests.programs.one_process import Cases, functions
 
@@ -215,3 +218,63 @@ def test_a_script_that_ends_before_its_threads_has_no_hidden_state(tmp_path):
     (tmp_path / "node.py").write_text(dedent(script))
     result = check(write_class(tmp_path, "script = 'node.py'\nclaims = ()"), n=1, engine="explorer")
     assert result.verdict("no model error").outcome is Outcome.HOLDS
+
+
+@pytest.mark.middle
+@pytest.mark.parametrize("engine", ["explorer", "simulate"])
+def test_a_busy_loop_of_refused_connections_reaches_a_peer_that_listens_later(tmp_path, engine):
+    body = """
+        claims = ("uniqueness",)
+        def main(self):
+            import socket, time
+            if self.me:
+                time.sleep(1)
+                self.server = socket.create_server(("", 9000))
+            while not self.me:
+                with socket.socket() as link:
+                    if not link.connect_ex(("node1", 9000)):
+                        break
+            self.leader = self.me
+    """
+    assert "uniqueness" in check(write_class(tmp_path, body), n=2, properties="uniqueness", engine=engine).violated
+
+
+@pytest.mark.parametrize(
+    ("statement", "tick"),
+    [
+        ("time.sleep(began + 31 - time.monotonic())", 10),
+        ("time.monotonic() > began + 31", 10),
+        ("time.sleep(0.099)", 1),
+    ],
+)
+def test_the_lateness_of_a_clock_in_a_long_run_is_no_duration(tmp_path, monkeypatch, statement, tick):
+    monkeypatch.setattr(World, "max_overshoots", LiveWorld.max_overshoots)
+    body = f"began = time.monotonic()\nint(began)\ntime.sleep(0.01)\ntime.sleep(29.99)\n{statement}"
+    cases = Cases(tmp_path, IMPORTS + functions([body]))
+    assert cases.outcomes(1, last_tick=40_000) == {"None"}
+    assert cases.world.tick == tick
+
+
+@pytest.mark.middle
+def test_a_field_of_pydantic_may_have_a_pattern(tmp_path):
+    """Its regular expressions ask for the number of processors once in a process, so the test needs a new one."""
+    pytest.importorskip("pydantic")
+    body = """
+        claims = ()
+        def main(self):
+            import pydantic
+            class Address(pydantic.BaseModel):
+                host: str = pydantic.Field(pattern="^[a-z]+$")
+            Address(host="node")
+    """
+    command = [sys.executable, "-m", "conclave", "run", write_class(tmp_path, body), "n=1"]
+    result = subprocess.run(command, capture_output=True, text=True, timeout=60, check=False)
+    assert result.returncode == 0, result.stderr
+
+
+def test_gevent_is_refused_before_it_can_patch_the_checker(tmp_path):
+    (tmp_path / "gevent").mkdir()
+    (tmp_path / "gevent" / "__init__.py").write_text("from . import _hub_local")
+    (tmp_path / "gevent" / "_hub_local.so").touch()
+    with pytest.raises(ModelMistake, match="gevent, whose event loop is compiled"):
+        outcomes(tmp_path, ["import gevent"])
