@@ -5,6 +5,7 @@ import random
 import subprocess
 import sys
 import time
+from collections import Counter
 from itertools import product
 from textwrap import dedent, indent
 
@@ -13,6 +14,7 @@ import pytest
 from conclave import check
 from conclave.base.errors import ModelMistake
 from conclave.programs.live.behavior import LiveWorld
+from conclave.programs.machine import spinning
 from conclave.programs.machine.scheduler import _report_unraisable
 from conclave.programs.world import World
 from conclave.runs.verdict import Outcome
@@ -278,3 +280,18 @@ def test_gevent_is_refused_before_it_can_patch_the_checker(tmp_path):
     (tmp_path / "gevent" / "_hub_local.so").touch()
     with pytest.raises(ModelMistake, match="gevent, whose event loop is compiled"):
         outcomes(tmp_path, ["import gevent"])
+
+
+def test_a_busy_loop_that_only_time_disturbs_takes_one_look_in_a_tick(tmp_path, monkeypatch):
+    looks = Counter()
+    look = spinning._state
+    monkeypatch.setattr(spinning, "_state", lambda machine: looks.update([(machine, machine.now)]) or look(machine))
+    body = """
+        began = int(time.time())
+        time.sleep(1)
+        while int(time.time()) < began + 8:
+            pass
+        return int(time.time()) - began
+    """
+    assert outcomes(tmp_path, [body]) == [{"8"}]
+    assert {count for (_, now), count in looks.items() if now == 7000} == {1}

@@ -374,6 +374,8 @@ class ProgramProcess(VirtualProcess):
         self.has_started = True
 
     def _handle(self, kind: EventKind, sender: int, packet: Any) -> None:
+        if kind is not EventKind.TIMEOUT:
+            self.machine.disturb()
         if kind is EventKind.START:
             choose_traits(self.machine, is_restart=self.has_started)
             self.has_started = True

@@ -60,6 +60,8 @@ class Spin:
 
     states: those in which the thread was seen, each with the count of its readings of a clock by then.
     is_news: whether it has done anything that another spinning thread has not seen.
+    last_state: the one in which it has fallen asleep, as long as only time has passed since.
+    choices: how many the step had made when the thread woke.
     """
 
     rounds: int = 0
@@ -70,6 +72,8 @@ class Spin:
     has_read_clock: bool = False
     is_asleep: bool = False
     is_news: bool = True
+    last_state: Hashable = None
+    choices: int = 0
 
 
 class Thread:
@@ -140,6 +144,7 @@ class Machine:
         self._preemption_points = 0
         """At how many more places of this step a thread may be preempted."""
         self._scheduler: Any = None
+        self._last_runner: Thread | None = None
         self._os_thread = get_ident()
 
     def spawn(self, function: Callable[[], object], is_daemon: bool = True, is_of_program: bool = True) -> Thread:
@@ -191,6 +196,9 @@ class Machine:
                 continue
 
             thread = self.running = ready[self.process.schedule(len(ready)) if len(ready) > 1 else 0]
+            if thread is not self._last_runner:
+                self.disturb()
+                self._last_runner = thread
             # When the thread ends, control goes to its parent.
             thread.greenlet.parent = self._scheduler
             sys.set_asyncgen_hooks(*thread.generator_hooks)
@@ -200,12 +208,18 @@ class Machine:
                 self._stir(thread)
             if thread.greenlet.dead:
                 self.threads.remove(thread)
+                self._last_runner = None
             if thread.is_preempted:  # the step ends, so that any event can come before the thread goes on
                 self._drop_tracebacks()
                 return
 
         problem = "threads keep waking each other, so that a step does not end"
         raise ModelMistake(problem, "let time pass: time.sleep(0.1)", position_in(frames_of(thread.greenlet.gr_frame)))
+
+    def disturb(self) -> None:
+        """Called before a message or another thread can change the state in which a busy loop has fallen asleep."""
+        if self._last_runner is not None:
+            self._last_runner.spin.last_state = None
 
     def _stir(self, cause: Thread | None = None) -> None:
         """Let the threads in busy loops look again, since an event or another thread may have changed something."""

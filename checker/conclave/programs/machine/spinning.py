@@ -85,10 +85,16 @@ def _has_come_back(machine: Machine, thread: Thread) -> bool:
     # Only from another greenlet can the frames of this one be read.
     state = greenlet(_state).switch(machine)
 
+    # A first round that has changed nothing, and made no choice, would only be repeated: that saves a second look.
+    if state == spin.last_state and spin.choices == len(machine.process.chosen):
+        spin.states[state] = 0
+    spin.last_state = None
+
     if state is not None and state in spin.states:
         spin.has_read_clock = spin.readings > spin.states[state]
         spin.is_news = state not in machine.spun
         machine.spun.add(state)
+        spin.last_state = state if machine.world.is_absolute else None  # otherwise, time changes the state
         return True
 
     spin.states[state] = spin.readings
@@ -115,6 +121,9 @@ def _wait_for_change(machine: Machine) -> None:
     thread = machine.running
     assert thread is not None
 
-    thread.spin.is_asleep = True
-    machine.suspend(_is_stirred, _tick(machine) if thread.spin.has_read_clock else None)
+    before = thread.spin
+    before.is_asleep = True
+    machine.suspend(_is_stirred, _tick(machine) if before.has_read_clock else None)
     thread.spin.rounds = _FIRST_LOOK  # most likely, it goes on spinning
+    thread.spin.last_state = before.last_state
+    thread.spin.choices = len(machine.process.chosen)
