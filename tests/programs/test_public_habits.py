@@ -295,3 +295,20 @@ def test_a_busy_loop_that_only_time_disturbs_takes_one_look_in_a_tick(tmp_path, 
     """
     assert outcomes(tmp_path, [body]) == [{"8"}]
     assert {count for (_, now), count in looks.items() if now == 7000} == {1}
+
+
+@pytest.mark.middle
+def test_the_address_of_a_pydantic_model_is_no_hidden_state(tmp_path):
+    pytest.importorskip("pydantic")
+    body = """
+        claims = ()
+        def main(self):
+            import pydantic, time
+            first, second = (pydantic.create_model("Vote", term=(kind, ...)) for kind in (int, str))
+            self.both = pydantic.create_model("Both", a=(first, ...), b=(second, ...), c=(first, ...))
+            for _ in range(3):
+                time.sleep(1)
+                assert self.both(a={"term": "1"}, b={"term": "x"}, c={"term": "2"}).c.term == 2
+    """
+    result = check(write_class(tmp_path, body), n=1, engine="explorer")
+    assert result.verdict("no model error").outcome is Outcome.HOLDS

@@ -38,7 +38,23 @@ def _adjust_schemas(module: Any) -> None:
         handlers[getattr(module.datetime, name)] = generate
 
 
+def _adjust_references(module: Any) -> None:
+    """A schema names its class by ``id``, which differs each time that a process defines the class."""
+
+    def identify(value: Any) -> int | str:
+        if not isinstance(value, type):
+            return id(value)
+        namesakes = module._namesakes.setdefault(f"{value.__module__}.{value.__qualname__}", [])
+        if value not in namesakes:
+            namesakes.append(value)
+        return f"{value.__module__}-{namesakes.index(value)}"
+
+    module._namesakes = {}  # in the module, it is part of the state of each process
+    module.id = identify
+
+
 PYDANTIC: dict[str, Callable[[Any], None]] = {
+    "pydantic._internal._type_refs": _adjust_references,
     "pydantic._internal._generate_schema": _adjust_schemas,
     # Plugins only observe. Looking for them would read the metadata of every installed package.
     "pydantic.plugin._loader": lambda module: setattr(module, "get_plugins", tuple),
