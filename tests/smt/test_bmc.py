@@ -135,7 +135,7 @@ def test_a_bound_alone_proves_nothing(monkeypatch: pytest.MonkeyPatch) -> None:
 
 
 @pytest.mark.parametrize(
-    ("limits", "reason"), [(Limits(seconds=0.5), "out of time"), (Limits(memory=1), "out of memory")]
+    ("limits", "reason"), [(Limits(seconds=0.01), "out of time"), (Limits(memory=1), "out of memory")]
 )
 def test_limits_are_heeded(limits: Limits, reason: str, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(bmc, "can_enumerate", lambda goal: False)

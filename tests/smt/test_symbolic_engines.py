@@ -33,7 +33,7 @@ def test_every_engine_proves_and_refutes(name: str) -> None:
 
 @pytest.mark.parametrize("name", METHODS)
 @pytest.mark.parametrize(
-    ("effort", "reason"), [(Effort(seconds=0.1), "out of time"), (Effort(memory=1), "out of memory")]
+    ("effort", "reason"), [(Effort(seconds=0.001), "out of time"), (Effort(memory=1), "out of memory")]
 )
 @pytest.mark.sample(2)
 def test_limits(name: str, effort: Effort, reason: str) -> None:

@@ -38,7 +38,7 @@ def test_a_failed_proof_is_unknown_if_no_small_instance_refutes_it() -> None:
 
 
 def test_time_runs_out() -> None:
-    run = run_engine(Request(Bully(crashes=1), "bully", ["uniqueness"], deadline=Deadline(0.3)), "every-n")
+    run = run_engine(Request(Bully(crashes=1), "bully", ["uniqueness"], deadline=Deadline(0.01)), "every-n")
     assert run.verdict("uniqueness").outcome is Outcome.UNKNOWN
     assert "out of time" in run.verdict("uniqueness").reason
 

@@ -26,7 +26,8 @@ def test_a_counterexample_can_be_left_at_any_step(chromium: Browser, tmp_path: P
     wait.until(lambda driver: chromium.js("return document.documentElement.dataset.shown") == "3/3")
     chromium.driver.switch_to.default_content()
     chromium.click(".explorer > button")
-    assert chromium.js("return document.querySelector('.explorer')") is None
+    # The browser queues the dialog's close event, so the click returns first.
+    wait.until(lambda driver: chromium.js("return document.querySelector('.explorer')") is None)
     assert chromium.text(".where") == "Step 2 of 4"
     assert chromium.errors() == []
 
