@@ -10,13 +10,16 @@ import pytest
 from conclave import ANY, check, check_faults
 from conclave.actors.binding import rebind
 from conclave.actors.sandbox import Retuned, without_collector
+from conclave.base.deadline import Deadline
 from conclave.checking.loading.find_model import find_model
+from conclave.checking.run_engine import run_engine
 from conclave.command.main import main
-from conclave.programs import behavior
+from conclave.programs import behavior, checking
 from conclave.programs.checking import RunThenProve
 from conclave.programs.live.run import LiveRun, Rules
 from conclave.programs.live.simulation import LiveSimulation
 from conclave.programs.live.swarm import Swarm, run_plainly
+from conclave.runs.request import Request
 from conclave.runs.subject import subject_of
 from conclave.runs.verdict import Outcome
 from tests.programs.test_live_runs import heartbeats, program
@@ -220,6 +223,18 @@ def test_a_run_without_a_successor_goes_with_the_unknown(tmp_path):
     assert verdict.outcome is Outcome.UNKNOWN and "still has no leader" in verdict.reason
     assert not verdict.is_final
     assert "crash" in [step.step.rule for step in verdict.trace]
+
+
+@pytest.mark.middle
+def test_a_run_without_a_successor_waits_to_be_asked_for_if_the_time_is_up(tmp_path, monkeypatch):
+    monkeypatch.setattr(checking, "_HINT_SECONDS", 0)
+    monkeypatch.setattr(checking, "cancel_alarm", lambda: setattr(deadline, "seconds", 0))  # just after the runs
+    deadline = Deadline()
+    model = find_model(str(program(tmp_path, lock("", 1))))(n=2, crashes=1)
+    result = run_engine(Request(model, deadline=deadline, options={"runs": 6}), "simulate")
+    verdict = result.verdict("recovery")
+    assert verdict.trace is None and "still has no leader" in verdict.reason
+    assert "crash" in [step.step.rule for step in result.outage.trace()]
 
 
 def test_all_shows_the_run_without_a_leader(tmp_path, capsys):

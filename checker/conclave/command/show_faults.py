@@ -80,8 +80,12 @@ class FaultDisplay:
 
         unknown = next((row for row in table.rows if row.outcome is Outcome.UNKNOWN), None)
         if unknown is not None:
-            cause = "interrupted" if table.interrupted else "give more with --seconds"
-            lines.append(wrap_text(f"{cause}, or check one row:", f"{colorize('unknown', Outcome.UNKNOWN)}: "))
+            advice = "check one row:"
+            if table.interrupted:
+                advice = f"interrupted; {advice}"
+            elif self._deadline.remaining == 0:
+                advice = f"give more with --seconds, or {advice}"
+            lines.append(wrap_text(advice, f"{colorize('unknown', Outcome.UNKNOWN)}: "))
             lines.append(f"{' ' * _INDENT}{printable(unknown.command)}")
 
         for reason, faults in table.not_tried_by_reason.items():

@@ -34,6 +34,7 @@ from conclave.runs.progress import Progress
 from conclave.runs.request import Request
 from conclave.runs.scope_text import Extent, Method
 from conclave.runs.simulation_options import RUNS, SEED, STEPS
+from conclave.runs.trace import Trace
 from conclave.runs.verdict import (
     ALL_DECIDED,
     STOPPED_AT_ERROR,
@@ -54,6 +55,10 @@ _FINISHING_TURNS = 5
 _MAX_SEARCHABLE_LENGTH = 250
 """A counterexample that is still longer after shrinking is beyond such a short search."""
 _SWEEP_SECONDS = 3.0
+_REPLAY_SECONDS = 10.0
+"""A run that is found in time may be replayed for this long after the deadline."""
+_HINT_SECONDS = 2.0
+"""The same for a run that decides nothing, unless the user asks for it."""
 _OF_OUTAGES = ("termination", "recovery")
 
 Search = Callable[[Request], Run]
@@ -326,10 +331,10 @@ class RunThenProve:
                 return unknown
 
         tally = self._runs.tally
+        has_passed_runs = unknown.property in self._verdicts.properties.keys() - self._runs.found
         if unknown.cause is Cause.MODEL_ERROR:
-            is_swept = tally.swept and unknown.property in self._verdicts.properties.keys() - self._runs.found
-            return with_preamble(unknown, f"no violation in {tally}") if is_swept else unknown
-        if unknown.property in self._verdicts.properties and tally.runs and not found and not _has_model_error(result):
+            return with_preamble(unknown, f"no violation in {tally}") if has_passed_runs and tally.swept else unknown
+        if has_passed_runs and tally.runs and (tally.swept or not found) and not _has_model_error(result):
             unknown = with_preamble(unknown, f"no violation in {tally} (tried for {max(self._runs.seconds, 1):.0f} s)")
         reason = unknown.reason
         if isinstance(self._runs.problem, GaveUp):
@@ -370,16 +375,15 @@ class _Verdicts:
             return
         self._tried.add(finding.name)
 
-        verdict = self._replayer().confirm(finding, self.properties[finding.name], self._seed)
+        verdict = self._replayer(_REPLAY_SECONDS).confirm(finding, self.properties[finding.name], self._seed)
         if verdict is not None:
             self.found[verdict.property] = verdict
             if self._request.on_verdict is not None:
                 self._request.on_verdict(verdict)
 
-    def _replayer(self) -> Replayer:
-        """A run that is found in time is replayed even after the deadline."""
+    def _replayer(self, extra_seconds: float) -> Replayer:
         remaining = self._request.deadline.remaining
-        limit = Deadline(None if remaining is None else remaining + RUN_SECONDS / 2)
+        limit = Deadline(None if remaining is None else remaining + extra_seconds)
         return Replayer(self._model, limit, has_new_libraries=self.is_beside_search)
 
     def with_outage(self, result: Run, leaderless: Leaderless | None, tally: Tally) -> Run:
@@ -391,17 +395,22 @@ class _Verdicts:
         if LEADER_WITHIN in result.violated and outage.milliseconds <= limit and not outage.is_stalled:
             return result  # the counterexample shows a longer time
 
-        replay = cache(lambda: self._replayer().trace(leaderless))
-        result = replace(result, outage=replace(outage, replay=replay))
         names = _OF_OUTAGES[1:] if leaderless.has_had_leader else _OF_OUTAGES
+        undecided = {v.property for v in result.verdicts if v.property in names and not v.is_final}
+        needs_hint = outage.is_stalled and bool(undecided) and not result.interrupted
+        hint = self._replayer(_HINT_SECONDS).trace(leaderless) if needs_hint else None
+
+        @cache
+        def replay() -> Trace | None:
+            return Replayer(self._model, Deadline(), self.is_beside_search).trace(leaderless) if hint is None else hint
 
         def shown(verdict: Verdict) -> Verdict:
-            if not outage.is_stalled or verdict.property not in names or verdict.is_final or replay() is None:
+            if not needs_hint or verdict.property not in undecided:
                 return verdict
             verdict = with_preamble(verdict, f"{outage.symptom}; leader_within in the class makes that a violation")
-            return replace(verdict, trace=replay(), is_shortest=False, is_hint=True)
+            return verdict if hint is None else replace(verdict, trace=hint, is_shortest=False, is_hint=True)
 
-        return result if result.interrupted else replace(result, verdicts=tuple(map(shown, result.verdicts)))
+        return replace(result, outage=replace(outage, replay=replay), verdicts=tuple(map(shown, result.verdicts)))
 
 
 def _with_remarks(result: Run, tally: Tally) -> Run:

@@ -70,7 +70,7 @@ class LiveBehavior(ProgramBehavior):
     """A step is a function of the history, the event and its seed, so the rules can look it up as in a search.
 
     modules: for each node and party, the libraries that it runs on. Processes that share them take turns through the
-        journal, which costs up to as much as a step.
+        journal, at a cost that grows with the libraries.
     """
 
     def __init__(self, config: ProgramConfig, may_crash: Sequence[bool], modules: list[Modules]) -> None:

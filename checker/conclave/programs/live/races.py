@@ -42,8 +42,7 @@ class Races:
             return
 
         timeouts = {values[0]: Choice(rule, values) for rule, values in pending if rule == "on_timeout"}
-        links = [values[:2] for rule, values in pending if run.rules.by_name[rule].network is not None]
-        for party, client in links:
+        for party, client in filter(None, map(run.rules.link_of, run.urgent_steps())):
             if party in timeouts and party >= model.n and model._constants.is_program[client]:
                 place = party, stacks_of(run, client), client in run.leaders(), run.queue.system._does_fault_last()
                 if place not in self._seen:

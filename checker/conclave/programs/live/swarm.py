@@ -63,7 +63,7 @@ def is_recovery(rule: Rule) -> bool:
 
 
 def run_plainly(run: LiveRun, length: int) -> None:
-    """Take no fault, the first option of each choice, and events in the order of the rules."""
+    """Take no fault, and the first option of each choice."""
     while len(run.steps) < length and not run.is_over and not run.violations:
         if not take_any_urgent(run) and not idle(run):
             run.end()
@@ -102,8 +102,9 @@ def seeded(step: Step, seed: int) -> Step:
 def take_any_urgent(run: LiveRun) -> bool:
     """Of the timeouts of a new tick, that of the last process comes first: shared libraries are still in its state."""
     steps = list(run.urgent_steps())
-    if len(run.choices) > 1 and run.choices[-1].rule == run.rules.tick.name:
-        last_process = run.choices[-2].values[:1]
+    tick = run.rules.tick.name
+    if len(steps) > 1 and run.choices and run.choices[-1].rule == tick:
+        last_process = next((choice.values[:1] for choice in reversed(run.choices) if choice.rule != tick), ())
         steps.sort(key=lambda step: step.arguments[0].value not in last_process)
     return any(map(run.take, steps))
 
