@@ -415,3 +415,26 @@ def test_a_lost_request_is_repeated_just_after_the_longest_duration(tmp_path, ca
     main(["run", str(program(tmp_path, body)), "n=1", "losses=1", "--engine", "simulate", "--runs", "60"])
     timeline = capsys.readouterr().out
     assert "TCP repeats the lost segment" in timeline and "expires" not in timeline
+
+
+@pytest.mark.parametrize("seed", SEEDS)
+def test_a_sweep_reaches_the_leader_although_equal_timeouts_tie_forever(tmp_path, seed):
+    timeout = Random(seed).choice(["random.uniform(1, 3)", "random.randint(10, 30) / 10", "1 + random.random()"])
+    body = f"""
+    def main(self):
+        import random, select
+        link = socket.socket(type=socket.SOCK_DGRAM)
+        link.bind(("localhost", 7000 + self.me))
+        if not select.select([link], [], [], {timeout})[0]:
+            time.sleep(0.5)
+            link.sendto(b"me", ("localhost", 7001 - self.me))
+            if not select.select([link], [], [], 1)[0]:
+                self.leader = self.me
+        while True:
+            time.sleep(1)
+    """
+    model = find_model(str(program(tmp_path, body)))(n=2, crashes=1)
+    simulation = LiveSimulation(model, (), seed, 3000)
+    with without_collector():
+        next(_ for _ in simulation.findings() if simulation._sweep._places)
+    assert any(place.strikes_leader for place in simulation._sweep._places)

@@ -11,11 +11,12 @@ from conclave.actors.process import MAX_EFFECTS
 from conclave.base.numerals import plural
 from conclave.language.rules import RuleKind
 from conclave.language.steps import Step
-from conclave.programs.live.behavior import SPARING
+from conclave.programs.live.behavior import DEVIATION, SPARING
 from conclave.programs.live.places import CHOICE, WITHIN_STEPS, Place, Survey, with_seed
 from conclave.programs.live.races import Race, Races
 from conclave.programs.live.run import Choice, LiveRun
 from conclave.programs.live.swarm import idle, is_recovery, seeded
+from conclave.programs.machine.entropy import ENDS_OF_RANGES
 from conclave.programs.machine.network import RETRANSMISSION_INTERVAL
 from conclave.programs.process import GARBAGE_SAMPLING
 from conclave.programs.world import World
@@ -38,6 +39,8 @@ _PATIENCE = 10
 """A run has stalled if it has no leader for this many times the longest duration."""
 _RETRANSMITTING = SPARING + 2
 """With this seed, a timeout wakes the newest thread that is due. If that has a lost segment, it repeats the segment."""
+_LAST_OPTIONS = DEVIATION - 1
+"""With this seed, a random timeout is the longest of its range."""
 _REPEATED = ("delay", "gain_tick", "miss_tick")
 """These faults take one tick, and their budget is their duration."""
 _TITLES = {
@@ -71,6 +74,8 @@ class Sweep:
         """The number of choices in the step that was last struck."""
         self._timeout_seeds: dict[int, int] = {}
         """The processes whose timeouts must not choose at random, each with the seed to take."""
+        self._is_staggered = False
+        """Whether runs begin with the shortest random timeouts at node 0, and the longest at the other nodes."""
         self._expects_leader = True
         self._has_given_up = False
         self._is_time_stopped = False
@@ -80,7 +85,10 @@ class Sweep:
     def runs(self) -> Iterator[Drive]:
         version = None
         while version != self._world.version:
+            was_staggered = self._is_staggered
             yield self._survey
+            if self._is_staggered != was_staggered:
+                yield self._survey
             version = self._world.version
             for drive in self._open_runs():
                 yield drive
@@ -152,6 +160,9 @@ class Sweep:
         survey = Survey(run)
         survey.look()
         while len(run.steps) < self._end_of_survey(run) and self._plain_step(run) and not run.is_over:
+            if self._may_be_tied(run):
+                self._is_staggered = True
+                return
             survey.look()
             if not survey.faults:
                 self._races.look(run)
@@ -166,6 +177,11 @@ class Sweep:
             run.end()
             if run.first_leader is not None:  # programs that do a job and end owe no further leader
                 self.given_up = None
+
+    def _may_be_tied(self, run: LiveRun) -> bool:
+        """With first options, all nodes draw the same timeout. Some elections never get over that."""
+        is_leaderless = run.first_leader is None and len(run.steps) == _SURVEY_STEPS and not run.violations
+        return is_leaderless and not self._is_staggered and ENDS_OF_RANGES in self._world.assumptions
 
     def _end_of_survey(self, run: LiveRun) -> int:
         """The places of a leader matter most, and nodes that poll or tie take many steps to elect one."""
@@ -286,7 +302,11 @@ class Sweep:
         length = len(run.steps)
         usual = 0 if length < first + _PLAIN_STEPS else length * GARBAGE_SAMPLING
         for step in run.urgent_steps():
-            seed = self._timeout_seeds.get(step.arguments[0].value, usual) if step.rule == "on_timeout" else usual
+            i = step.arguments[0].value
+            is_late = self._is_staggered and not first and not usual and 0 < i < run.rules.model.n
+            seed = _LAST_OPTIONS if is_late else usual
+            if step.rule == "on_timeout":
+                seed = self._timeout_seeds.get(i, seed)
             if run.take(seeded(step, seed) if seed else step):
                 return True
         return False

@@ -18,7 +18,7 @@ _WIDEST_RANGE = 5000
 """Up to this many, ``randint`` is taken for a timeout, of which both ends are tried; beyond, for an id."""
 _MOST_TIES = 1 << 32
 """If the draws of a line in one step have more outcomes than this, they are taken never to tie."""
-_ENDS = "a random number from a range is its least or its greatest (self.choose tries each)"
+ENDS_OF_RANGES = "a random number from a range is its least or its greatest (self.choose tries each)"
 _SAMPLE = f"of more than {FEW} random options, one is tried that differs among processes, and one that ties"
 _RANGES = ("randrange", "randint", "randbelow")
 
@@ -90,7 +90,7 @@ class Random:
         if self._generator is not None:
             return float(self._generator.random())
         margin: float = (1 + of_process().process.me) * 1e-10  # processes differ, but not by a millisecond
-        return abs(float(_choose([0, 1], _ENDS)) - margin)
+        return abs(float(_choose([0, 1], ENDS_OF_RANGES)) - margin)
 
     def getrandbits(self, bits: int) -> int:
         if self._generator is not None:
@@ -107,5 +107,5 @@ def below(self: Any, limit: int) -> int:
     if limit <= FEW:
         return int(_choose(list(range(limit))))
     if limit <= _WIDEST_RANGE and sys._getframe(1).f_code.co_name in _RANGES:
-        return int(_choose([0, limit - 1], _ENDS))
+        return int(_choose([0, limit - 1], ENDS_OF_RANGES))
     return _draw(limit)
