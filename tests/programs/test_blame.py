@@ -227,6 +227,12 @@ def test_an_error_names_the_members_of_a_group(tmp_path):
     assert text.endswith("ValueError: the reason")
 
 
+@pytest.mark.quick
+def test_an_error_names_its_cause(tmp_path):
+    [text] = cases_of(tmp_path, ["raise RuntimeError('no lock') from ValueError('the reason')"]).outcomes(1)
+    assert text.endswith("RuntimeError: no lock, caused by ValueError: the reason")
+
+
 def test_a_signal_from_a_thread_without_own_code_is_refused_at_its_handler(tmp_path):
     body = """
         import signal

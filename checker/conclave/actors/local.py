@@ -546,6 +546,8 @@ class Behavior:
         frames = [frame for frame in traceback.extract_tb(error.__traceback__) if not is_checker_file(frame.filename)]
         frames = [frame for frame in frames if "importlib/_bootstrap" not in frame.filename]  # as Python does
         problem = _whole_message(error)
+        if error.__cause__ is not None:
+            problem += f", caused by {_whole_message(error.__cause__)}"
         if isinstance(error, SyntaxError) and error.filename and error.lineno:
             frames = [frame for frame in frames if frame.filename != ast.__file__]
             frames.append(traceback.FrameSummary(error.filename, error.lineno, "<module>"))
