@@ -125,6 +125,8 @@ def put(one, x): one.x = x
 """
 WRITES = {
     "attribute of a function": ("def one(): pass", "one.x = 1", "hasattr(one, 'x')"),
+    "all attributes of a function": ("def one(): pass", "one.__dict__ = {'x': 1}", "hasattr(one, 'x')"),
+    "other attributes of a function": ("def one(): pass\none.x = 0", "one.__dict__ = {'x': 1}", "one.x"),
     "defaults": ("def one(x=0): return x", "one.__defaults__ = (1,)", "one()"),
     "keyword defaults": ("def one(*, x=0): return x", "one.__kwdefaults__ = {'x': 1}", "one()"),
     "code": ("def one(): return 0", "one.__code__ = (lambda: 1).__code__", "one()"),

@@ -28,8 +28,8 @@ _SEQUENCES = (list, deque, bytearray, array)
 _UNWRITABLE = (Iterator, _random.Random, np.ndarray)
 """The journal cannot put the state of these objects back, nor that of a hash."""
 _CLASS = vars(object)["__class__"]
-_CODE, _DEFAULTS, _KEYWORD_DEFAULTS = (
-    vars(FunctionType)[name] for name in ("__code__", "__defaults__", "__kwdefaults__")
+_CODE, _DEFAULTS, _KEYWORD_DEFAULTS, _ATTRIBUTES = (
+    vars(FunctionType)[name] for name in ("__code__", "__defaults__", "__kwdefaults__", "__dict__")
 )
 
 
@@ -159,6 +159,7 @@ class Journal:
                 _CODE: collection.__code__,
                 _DEFAULTS: collection.__defaults__,
                 _KEYWORD_DEFAULTS: collection.__kwdefaults__,
+                _ATTRIBUTES: collection.__dict__,
             }
         if has_type(collection, type):
             members: dict[str, Any] = dict_of(collection).copy()

@@ -71,6 +71,8 @@ class Watch:
             if type(collection) is Fields:
                 if address := _address_of_dict(id(collection.owner)):
                     fields.append((number, address, 1))
+            elif type(collection) is FunctionType:
+                fields.append((number, id(collection) + FunctionType.__dictoffset__, 1))
             elif has_type(collection, list):
                 items = ctypes.c_size_t.from_address(id(collection) + _SECOND_FIELD).value
                 list_items.append((number, items, list.__len__(collection)))
