@@ -8,12 +8,14 @@ import time
 from collections import Counter
 from itertools import product
 from textwrap import dedent, indent
+from types import SimpleNamespace
 
 import pytest
 
 from conclave import check
 from conclave.base.errors import ModelMistake
 from conclave.programs.live.behavior import LiveWorld
+from conclave.programs.loading.pydantic import PYDANTIC
 from conclave.programs.machine import spinning
 from conclave.programs.machine.scheduler import _report_unraisable
 from conclave.programs.world import World
@@ -312,3 +314,14 @@ def test_the_address_of_a_pydantic_model_is_no_hidden_state(tmp_path):
     """
     result = check(write_class(tmp_path, body), n=1, engine="explorer")
     assert result.verdict("no model error").outcome is Outcome.HOLDS
+
+
+def test_classes_that_compare_equal_have_different_schemas():
+    class Equal(type):
+        def __eq__(cls, other):
+            return True
+
+    module = SimpleNamespace()
+    PYDANTIC["pydantic._internal._type_refs"](module)
+    first, second = Equal("Vote", (), {}), Equal("Vote", (), {})
+    assert module.id(first) == module.id(first) != module.id(second)

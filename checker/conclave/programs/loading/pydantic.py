@@ -45,9 +45,10 @@ def _adjust_references(module: Any) -> None:
         if not isinstance(value, type):
             return id(value)
         namesakes = module._namesakes.setdefault(f"{value.__module__}.{value.__qualname__}", [])
-        if value not in namesakes:
+        number = next((k for k, other in enumerate(namesakes) if other is value), len(namesakes))
+        if number == len(namesakes):
             namesakes.append(value)
-        return f"{value.__module__}-{namesakes.index(value)}"
+        return f"{value.__module__}-{number}"
 
     module._namesakes = {}  # in the module, it is part of the state of each process
     module.id = identify
