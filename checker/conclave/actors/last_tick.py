@@ -11,7 +11,7 @@ from conclave.base.deadline import Cause
 from conclave.base.errors import Position
 from conclave.runs.limits import Limit, LimitKind
 from conclave.runs.request import Request
-from conclave.runs.verdict import Outcome, Run, Stop, Verdict
+from conclave.runs.verdict import Outcome, Run, Stop, Verdict, withheld
 
 MAX_EXTENDED_TICK = 150
 """A search goes further only if ``last_tick`` is given."""
@@ -60,18 +60,9 @@ def ends_at_last_tick(verdict: Verdict) -> bool:
 
 def withhold(result: Run, stop: Stop) -> Run:
     """Turn each "holds up to the last tick" into "unknown"."""
-
-    def withheld(verdict: Verdict) -> Verdict:
-        if verdict.outcome is not Outcome.HOLDS or not ends_at_last_tick(verdict):
-            return verdict
-        return replace(verdict, outcome=Outcome.UNKNOWN, cause=stop.cause, reason=stop.reason, vacuous=None)
-
-    return replace(result, verdicts=tuple(map(withheld, result.verdicts)))
+    return withheld(result, stop, lambda verdict: verdict.outcome is Outcome.HOLDS and ends_at_last_tick(verdict))
 
 
 def withholding_partial_results(request: Request) -> Request:
     """A partial result stands if the time ends, although nothing has looked beyond its last tick."""
-    report = request.on_partial_result
-    if report is None:
-        return request
-    return replace(request, on_partial_result=lambda result: report(withhold(result, UNFINISHED)))
+    return request.revising_partial_results(lambda result: withhold(result, UNFINISHED))

@@ -22,7 +22,7 @@ from conclave.language.rules import RuleKind, Timing
 from conclave.runs.interpreter import Interpreter
 from conclave.runs.memory_limit import memory_remedy
 from conclave.runs.request import Request
-from conclave.runs.verdict import Outcome, Run, Stop, Verdict
+from conclave.runs.verdict import Outcome, Run, Stop, Verdict, withheld
 
 if TYPE_CHECKING:
     from conclave.search.exploration import Exploration
@@ -59,27 +59,19 @@ def withhold_if_time_stops(request: Request, result: Run) -> Run:
 
 def withholding_untested_results(request: Request) -> Request:
     """A partial result stands if the time ends, although it has not been tested for a timelock."""
-    report = request.on_partial_result
-    if report is None:
-        return request
 
-    def on_partial_result(result: Run) -> None:
+    def revise(result: Run) -> Run:
         assert isinstance(result.model, ActorSystem)
         is_in_doubt = any(map(_needs_all_states, result.verdicts)) and may_stop_time(result.model._tables.behavior)
-        report(_withhold(result, _OUT_OF_TIME) if is_in_doubt else result)
+        return _withhold(result, _OUT_OF_TIME) if is_in_doubt else result
 
-    return replace(request, on_partial_result=on_partial_result)
+    return request.revising_partial_results(revise)
 
 
 def _withhold(result: Run, stop: Stop) -> Run:
     """Keep only what a run shows. Probabilities and costs depend on the states behind a timelock, too."""
-
-    def withheld(verdict: Verdict) -> Verdict:
-        return replace(verdict, outcome=Outcome.UNKNOWN, cause=stop.cause, reason=stop.reason, vacuous=None)
-
-    verdicts = tuple(withheld(one) if _needs_all_states(one) else one for one in result.verdicts)
     interrupted = result.interrupted or stop.cause is Cause.INTERRUPT
-    return replace(result, verdicts=verdicts, chances=None, costs=(), interrupted=interrupted)
+    return replace(withheld(result, stop, _needs_all_states), chances=None, costs=(), interrupted=interrupted)
 
 
 def _needs_all_states(verdict: Verdict) -> bool:

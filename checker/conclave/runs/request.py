@@ -3,7 +3,7 @@
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from functools import cached_property
-from typing import Any, Generic, TypeVar
+from typing import Any, Generic, Self, TypeVar
 
 from conclave.base.deadline import Deadline
 from conclave.base.errors import UsageError
@@ -106,6 +106,12 @@ class Request:
     def selection(self) -> PropertySelection:
         """The properties to check. Raises ``UsageError`` for an unknown name."""
         return select_properties(self.model, self.properties)
+
+    def revising_partial_results(self, revise: Callable[[Run], Run]) -> Self:
+        report = self.on_partial_result
+        if report is None:
+            return self
+        return replace(self, on_partial_result=lambda result: report(revise(result)))
 
     def report_activity(self, activity: str, is_promising: bool) -> None:
         """Report the progress of an engine that counts no states."""

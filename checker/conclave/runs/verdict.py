@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import builtins
 from collections import Counter
-from collections.abc import Mapping
+from collections.abc import Callable, Mapping
 from dataclasses import dataclass, field, replace
 from enum import Enum
 from functools import cached_property
@@ -180,6 +180,15 @@ class Stop(NamedTuple):
 
     cause: Cause
     reason: str
+
+
+def withheld(result: Run, stop: Stop, is_in_doubt: Callable[[Verdict], bool]) -> Run:
+    """Turn each verdict that is in doubt into "unknown"."""
+
+    def unknown(verdict: Verdict) -> Verdict:
+        return replace(verdict, outcome=Outcome.UNKNOWN, cause=stop.cause, reason=stop.reason, vacuous=None)
+
+    return replace(result, verdicts=tuple(unknown(one) if is_in_doubt(one) else one for one in result.verdicts))
 
 
 SEARCH_ON = "add --exhaustive to search on"
