@@ -21,6 +21,7 @@ from conclave.programs.machine.scheduler import _report_unraisable
 from conclave.programs.world import World
 from conclave.runs.verdict import Outcome
 from tests.programs.one_process import Cases, functions
+from tests.random_cases import middle
 
 IMPORTS = "import io, os, random, socket, sys, threading, time\n"
 
@@ -325,3 +326,65 @@ def test_classes_that_compare_equal_have_different_schemas():
     PYDANTIC["pydantic._internal._type_refs"](module)
     first, second = Equal("Vote", (), {}), Equal("Vote", (), {})
     assert module.id(first) == module.id(first) != module.id(second)
+
+
+LEASE = """
+        claims = ("uniqueness",)
+        until = 0
+        @property
+        def leader(self):
+            import time
+            return self.me if time.monotonic() < self.until else None
+        def main(self):
+            import socket, time
+            udp = self.udp = socket.socket(type=socket.SOCK_DGRAM)
+            {}
+            self.until = time.monotonic() + 1
+"""
+LISTENS_ON_REQUEST = """
+            if self.me:
+                udp.bind(("", 9001))
+                udp.recv(1)
+                self.server = socket.create_server(("", 9000))
+            else:
+                time.sleep(1)
+                udp.sendto(b"x", ("node1", 9001))
+            while not self.me:
+                with socket.socket() as link:
+                    if not link.connect_ex(("node1", 9000)): break
+"""
+RESTARTS = """
+            def is_refused():
+                udp.send(b"x")
+                return udp.getsockopt(socket.SOL_SOCKET, socket.SO_ERROR)
+            if self.me:
+                udp.bind(("", 9001))
+            else:
+                udp.connect(("node1", 9001))
+                if not is_refused(): return
+                while is_refused(): pass
+"""
+LEAVES_TIME_WAIT = """
+            if self.me:
+                time.sleep(1)
+                self.link = socket.create_connection(("node0", 9000))
+                time.sleep(2)
+            else:
+                with socket.create_server(("", 9000)) as server:
+                    server.accept()[0].close()
+                self.server = socket.socket()
+            while not self.me:
+                try: self.server.bind(("", 9000)); break
+                except OSError: pass
+"""
+
+
+@pytest.mark.parametrize(
+    ("main", "crashes"),
+    [(LISTENS_ON_REQUEST, 0), middle(RESTARTS, 1), middle(LEAVES_TIME_WAIT, 0)],
+    ids=["listen", "restart", "TIME_WAIT"],
+)
+def test_a_busy_loop_notices_a_change_that_no_event_announces(tmp_path, main, crashes):
+    file = write_class(tmp_path, LEASE.format(main))
+    result = check(file, n=2, crashes=crashes, restarts=crashes, properties="uniqueness", engine="explorer")
+    assert result.verdict("uniqueness").outcome is Outcome.VIOLATED

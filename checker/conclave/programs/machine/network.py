@@ -32,6 +32,7 @@ from conclave.programs.machine.polling import Epoll
 from conclave.programs.machine.ports import Ports, port_of
 from conclave.programs.machine.scheduler import Machine, Mishap, Phrase, Unlisted, Unshown, lowest_free
 from conclave.programs.machine.socket_options import resets_on_close
+from conclave.programs.machine.spinning import note_polling
 from conclave.programs.machine.volume import os_error
 from conclave.programs.servers.server import Server
 
@@ -150,6 +151,7 @@ class Network:
         """A process that is up says for itself that a port is closed. For another, its kernel would."""
         process = self.machine.process
         self.machine.world.use(CONNECTED_UDP)
+        note_polling()
         return all(member != process.me and status_of(process, member) is Status.DOWN for member in members)
 
     def _post_datagram(self, member: int, datagram: Datagram) -> None:

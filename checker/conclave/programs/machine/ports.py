@@ -17,6 +17,7 @@ from conclave.programs.machine.endpoints import (
 )
 from conclave.programs.machine.scheduler import Machine, Phrase, lowest_free, refuse
 from conclave.programs.machine.socket_options import SO_REUSEPORT
+from conclave.programs.machine.spinning import note_polling
 from conclave.programs.machine.volume import os_error
 
 _EPHEMERAL = 61_000
@@ -79,6 +80,7 @@ class Ports:
         if not _allows_reuse(endpoint):
             self._machine.world.use(_PLAIN_BIND)
         if any(taken == port and not (allows and _allows_reuse(endpoint)) for taken, allows in self.lingering):
+            note_polling()
             options = [Phrase(f"that port {port} is in TIME_WAIT"), Phrase("that TIME_WAIT is over")]
             if self._machine.process.choose(options, False) == 0:
                 raise os_error(errno.EADDRINUSE)

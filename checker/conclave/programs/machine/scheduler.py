@@ -59,6 +59,7 @@ class Spin:
     """What a thread has done since it last waited, by which ``spinning.py`` recognizes a busy loop. It is no state.
 
     states: those in which the thread was seen, each with the count of its readings of a clock by then.
+    has_polled: whether it has asked the network for something that can change without an event.
     is_news: whether it has done anything that another spinning thread has not seen.
     last_state: the one in which it has fallen asleep, as long as only time has passed since.
     choices: how many the step had made when the thread woke.
@@ -70,6 +71,7 @@ class Spin:
     failures: int = 0
     states: dict[Hashable, int] = field(default_factory=dict)
     has_read_clock: bool = False
+    has_polled: bool = False
     is_asleep: bool = False
     is_news: bool = True
     last_state: Hashable = None

@@ -17,7 +17,7 @@ from conclave.programs.machine.ports import port_of
 from conclave.programs.machine.resolver import RESOLVER, address_of, shown_address
 from conclave.programs.machine.scheduler import Machine, current, is_alive, may_preempt, of_process, refuse
 from conclave.programs.machine.socket_options import get_option, kernel_timeout, set_option
-from conclave.programs.machine.spinning import note_connecting, note_failure
+from conclave.programs.machine.spinning import note_failure, note_polling
 from conclave.programs.machine.volume import os_error
 
 _PROTOCOLS = {_socket.SOCK_STREAM: "tcp", _socket.SOCK_DGRAM: "udp"}
@@ -211,7 +211,7 @@ class Socket:
         elif endpoint.is_unconnected() and endpoint.error:  # the end of an attempt that did not wait
             raise os_error(endpoint.take_error())
         elif endpoint.is_unconnected():
-            note_connecting()
+            note_polling()
             _network().connect(endpoint, host, port)
             self._finish_connecting(endpoint)
         elif endpoint.is_unconfirmed:

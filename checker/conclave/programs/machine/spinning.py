@@ -8,7 +8,7 @@ from collections.abc import Hashable
 from greenlet import greenlet
 
 from conclave.actors.frames import UnreadableState
-from conclave.programs.machine.scheduler import Machine, Thread, current, is_suspendable
+from conclave.programs.machine.scheduler import Machine, Spin, Thread, current, is_suspendable
 
 _FIRST_LOOK = 64
 """The rounds after which the state is read. For a loop that makes progress, the next look comes ever later."""
@@ -55,10 +55,11 @@ def note_reading(machine: Machine) -> None:
         machine.suspend(bool, _tick(machine))
 
 
-def note_connecting() -> None:
-    """No event tells a process that a peer has begun to listen, so a loop has to poll that, as it polls a clock."""
+def note_polling() -> None:
+    """Called when a result can change without an event: a peer restarts or begins to listen, or TIME_WAIT ends."""
     if (thread := current().running) is not None:
         thread.spin.readings += 1
+        thread.spin.has_polled = True
 
 
 def note_failure() -> None:
@@ -120,6 +121,11 @@ def _is_stirred() -> bool:
 def _wait_for_change(machine: Machine) -> None:
     thread = machine.running
     assert thread is not None
+
+    if thread.spin.has_polled and machine.process.sent:  # a peer can react to these messages before the next tick
+        machine.end_step()
+        thread.spin = Spin(rounds=_FIRST_LOOK)
+        return
 
     before = thread.spin
     before.is_asleep = True
