@@ -95,7 +95,7 @@ def test_a_partial_result_proves_nothing_before_the_test(tmp_path, monkeypatch):
 
 
 def test_an_interrupt_of_the_second_search_keeps_the_runs_of_the_first(tmp_path, monkeypatch):
-    monkeypatch.setattr("conclave.actors.timelock._closed_urgent_cycles", raising(KeyboardInterrupt))
+    monkeypatch.setattr("conclave.actors.timelock._urgent_cycles", raising(KeyboardInterrupt))
     path = tmp_path / "relay.py"
     path.write_text(RELAY.format(replies={0: [0]}, reaction="self.leader = self.me", timeout="pass"))
     try:

@@ -280,6 +280,28 @@ def test_polling_is_noticed_if_it_starts_late_or_counts(tmp_path, start, wait):
 
 
 @pytest.mark.quick
+def test_polling_is_noticed_if_it_can_give_up_by_chance(tmp_path):
+    main = """
+    import random
+    if self.me: time.sleep(1)
+    self.leader = self.me
+    if not self.me:
+        while not os.path.exists('/var/lock/a') and random.random() > 1e-9: pass
+        self.leader = None
+    """
+    assert outcomes(run(tmp_path, main, SHARED, "uniqueness")) == ["unknown"]
+
+
+@pytest.mark.middle
+def test_polling_stops_no_time_if_another_node_ends_it_in_the_same_tick(tmp_path):
+    main = """
+    if self.me: os.mkdir('/var/lock/a'); time.sleep(1); self.leader = self.me
+    while not os.path.exists('/var/lock/a'): pass
+    """
+    assert outcomes(run(tmp_path, main, SHARED, "uniqueness")) == ["holds"]
+
+
+@pytest.mark.quick
 def test_polling_is_noticed_if_it_follows_a_late_fault(tmp_path):
     main = """
     while os.path.exists('ran') and not os.path.exists('/var/lock/a'): pass

@@ -138,6 +138,8 @@ class Behavior:
     """The types of the names of those timers that the runtime sets, and no handler gets."""
     has_stopwatches = False
     """Whether processes notice time by other means than timers, and each of their steps sets their timers again."""
+    has_rare_choices = False
+    """Whether an option may be so unlikely that a loop which only that option ends outlasts a timeout."""
 
     def __init__(self, config: ActorConfig, may_crash: Sequence[bool]) -> None:
         self.config = config

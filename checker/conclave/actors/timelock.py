@@ -1,7 +1,8 @@
 """Withholds "holds" if time cannot pass, since processes keep taking urgent steps, which take no time.
 
 A search then ends without having seen a timeout expire. Such a timelock is a bottom SCC of the graph of urgent steps.
-The local steps alone rule one out for most systems, so that graph is rarely built.
+If choices may be rare, an SCC that only a choice leaves counts, too.
+The local steps alone rule a timelock out for most systems, so that graph is rarely built.
 """
 
 from __future__ import annotations
@@ -140,7 +141,7 @@ def _find_timelock(request: Request) -> Stop | None:
         check_deadlines()
         if not exploration.is_complete:
             return Stop(Cause.INCONCLUSIVE, f"the search has not ended, {_UNTESTED}")
-        for component in _closed_urgent_cycles(exploration):
+        for component in _urgent_cycles(exploration, request.model._tables.behavior.has_rare_choices):
             check_deadlines()
             if names := _processes_that_stop_time(request.model, component):
                 problem = f"time cannot pass, since a loop of {' and '.join(names)} goes on without a wait"
@@ -148,8 +149,8 @@ def _find_timelock(request: Request) -> Stop | None:
     return None
 
 
-def _closed_urgent_cycles(exploration: Exploration) -> Iterator[list[State]]:
-    """Yield the states of each SCC of urgent steps that has such a step, and that no such step leaves."""
+def _urgent_cycles(exploration: Exploration, may_have_exit: bool) -> Iterator[list[State]]:
+    """Yield the states of each SCC of urgent steps that has a cycle. An exit is an urgent step that leaves the SCC."""
     import numpy as np
 
     from conclave.liveness.graph.scc import find_sccs
@@ -161,8 +162,8 @@ def _closed_urgent_cycles(exploration: Exploration) -> Iterator[list[State]]:
     sccs = find_sccs(graph.offsets, graph.targets, np.zeros(graph.states, np.int32), np.arange(graph.states))
 
     sources = np.repeat(sccs.component, np.diff(graph.offsets))
-    with_exit = sources[sources != sccs.component[graph.targets]]
-    for component in np.setdiff1d(sources, with_exit):
+    is_exit = sources != sccs.component[graph.targets]
+    for component in np.setdiff1d(sources[~is_exit], [] if may_have_exit else sources[is_exit]):
         numbers = sccs.order[sccs.bounds[component] : sccs.bounds[component + 1]]
         yield [exploration.state(int(number)) for number in numbers]
 
@@ -170,13 +171,14 @@ def _closed_urgent_cycles(exploration: Exploration) -> Iterator[list[State]]:
 class _Edge(NamedTuple):
     """An urgent step. ``event`` is the step without its choices, and ``restarted`` has the timers that it sets."""
 
-    target: int
+    target: int | None
+    """None if the step leaves the SCC."""
     event: Hashable
     restarted: set[_Timer]
 
 
 def _processes_that_stop_time(model: ActorSystem, component: Sequence[State]) -> list[str]:
-    """Return the names of those that take the steps of a closed cycle; none if nothing waits for time all along."""
+    """Return the names of those that take the steps of an SCC; none if nothing waits for time all along."""
     behavior = model._tables.behavior
     interpreter = Interpreter(model)
     ticks = [rule for rule in model.rules if rule.timing is Timing.TICK and rule.kind is not RuleKind.FAULT]
@@ -198,12 +200,12 @@ def _processes_that_stop_time(model: ActorSystem, component: Sequence[State]) ->
             if taken is None or taken.state is None:
                 continue
             restarted: set[_Timer] = set()
-            if move := outcome_of(model, urgent[step.rule], step, state):
+            if taken.state in numbers and (move := outcome_of(model, urgent[step.rule], step, state)):
                 local, outcome = move
                 busy.add(local.me)
                 restarted = {(local.me, name) for name, _ in outcome.ticks}
             event = step.rule, *(one.value for one in step.arguments if one.name not in ("way", "draw"))
-            edges[number].append(_Edge(numbers[taken.state], event, restarted))
+            edges[number].append(_Edge(numbers.get(taken.state), event, restarted))
 
     if not any(_can_wait_forever(timer, states, edges) for timer, states in waiting.items()):
         return []
@@ -219,7 +221,9 @@ def _can_wait_forever(timer: _Timer | None, states: Sequence[int], edges: Sequen
 
     from conclave.liveness.graph.scc import find_sccs
 
-    kept = [[edge for edge in outgoing if timer not in edge.restarted] for outgoing in edges]
+    kept = [
+        [edge for edge in outgoing if edge.target is not None and timer not in edge.restarted] for outgoing in edges
+    ]
     offsets = np.cumsum([0, *map(len, kept)], dtype=np.int64)
     targets = np.array([edge.target for outgoing in kept for edge in outgoing], np.uint32)
     roots = np.array(states, np.int64)

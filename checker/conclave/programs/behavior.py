@@ -60,6 +60,7 @@ class ProgramBehavior(Behavior):
     scale = 5
     runtime_timers = (*Behavior.runtime_timers, Alarm)
     has_stopwatches = True
+    has_rare_choices = True
 
     config: ProgramConfig
 
