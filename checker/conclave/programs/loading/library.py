@@ -187,6 +187,12 @@ def _set_zone() -> None:
     vars(modules.import_module("time")).update(set_zone(modules.import_module("os").environ.get("TZ", "UTC")))
 
 
+def _change_variable(name: bytes, value: bytes | None = None) -> None:
+    """``os.environ`` calls this just before it changes its own copy, which is the only one here."""
+    if (process := current().process) is not None:
+        process.modules.notes.update(process.modules.environment.notes_on_change(name, value))
+
+
 def _let_others_run(hook: Any) -> None:
     """Stands for ``sys.settrace``, which a new thread calls just before ``run``: its starter may go on first."""
     if hook is _let_others_run:
@@ -232,7 +238,8 @@ VIRTUAL: dict[str, dict[str, Any]] = {
         **users.IDENTITY,
         "lockf": lock_section,
         **{name: getattr(os, name) for name in ("fspath", "strerror", "terminal_size")},
-        **dict.fromkeys(("putenv", "unsetenv", "register_at_fork"), _nothing),
+        **dict.fromkeys(("putenv", "unsetenv"), _change_variable),
+        "register_at_fork": _nothing,
         **dict.fromkeys(("getppid", "cpu_count"), lambda: 1),
         "_exit": lambda status: of_process().process.exit(status),
         "abort": lambda: of_process().process.exit(128 + signal.SIGABRT),

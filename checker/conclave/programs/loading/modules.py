@@ -24,6 +24,7 @@ from conclave.programs.loading import kernel, library, stand_ins, versions
 from conclave.programs.loading.at_import import ImportMachine, answering
 from conclave.programs.loading.code import compile_file, is_installed
 from conclave.programs.loading.compiled import Admitted, CompiledPackages, NotVirtual, is_dispensable
+from conclave.programs.loading.environment import EnvironmentReads
 from conclave.programs.loading.importer import Importer
 from conclave.programs.machine import gaps
 from conclave.programs.machine.console import CONSOLE
@@ -76,6 +77,7 @@ class Modules:
             self._connect_streams()
             self.import_module("collections.abc")
             self.threading = self.import_module("threading")
+            self.environment = EnvironmentReads(self.import_module("os"))
         self._importer.forget_locks()
         self.journal.accept([self.loaded, self.builtins])
         self._is_sharing = False
@@ -183,6 +185,7 @@ class Modules:
         """Import a library into the first state, and return whether that was possible."""
         owner = self.owner
         path = self.sys.path[:]
+        variables = self.environment.variables()
         self.has_run = True
         changes = [change for change in self.changes() if type(change.collection) is dict]
         self._replaced = {(id(one.collection), key) for one in changes for key, _ in one.entries if type(key) is str}
@@ -191,7 +194,7 @@ class Modules:
 
         search = [*self.sys.path, *self.sys.meta_path]
         try:
-            while not self._try_sharing(name, path):
+            while not self._try_sharing(name, path, variables):
                 pass
             has_other_search = search != [*self.sys.path, *self.sys.meta_path]
         except Impure:
@@ -209,14 +212,15 @@ class Modules:
             owner.world.note_import()
         return True
 
-    def _try_sharing(self, name: str, path: list[str]) -> bool:
+    def _try_sharing(self, name: str, path: list[str], variables: dict[bytes, bytes]) -> bool:
         """Return False if the import has to begin again."""
         first_path = self.sys.path[:]
         self.sys.path[:] = path
         machine = ImportMachine(path)
         try:
             with without_collector(), using(machine):
-                self.import_module(name)
+                with self.environment.watching(name, variables):
+                    self.import_module(name)
                 current()  # raises if the kernel has refused a call, which the library may not have noticed
                 self.sys.path[:] = [*first_path, *(entry for entry in self.sys.path if entry not in path)]
                 self._importer.forget_locks()
@@ -228,6 +232,8 @@ class Modules:
                 current().halt(machine.error)
             if isinstance(error, Retuned):  # it needs something of the world, such as the times of files
                 raise Impure from None
+            if isinstance(error, Exception | SystemExit) and not isinstance(error, ImportError):
+                raise Impure from None  # it may need what its process has prepared, such as Django's settings
             if not isinstance(error, Admitted):
                 raise
             return False
