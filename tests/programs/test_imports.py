@@ -86,8 +86,16 @@ _WITH_EFFECTS = {"antigravity", "idlelib", "this", "turtledemo"}
 """Their import opens a browser or a window, or prints."""
 
 
+def modules_of(top):
+    library = Path(sysconfig.get_path("stdlib"))
+    files = sorted((library / top).rglob("[a-z]*.py"))
+    names = [".".join(file.relative_to(library).with_suffix("").parts) for file in files]
+    return [top, *(name for name in names if ".test" not in name and top not in ("distutils", "lib2to3"))]
+
+
 def test_the_standard_library_can_be_imported(jobs, tmp_path):
-    names = some(sorted(sys.stdlib_module_names - _WITH_EFFECTS), 30)
+    tops = sorted(sys.stdlib_module_names - _WITH_EFFECTS)
+    names = [*some([name for top in tops for name in modules_of(top)], 30), "multiprocessing.synchronize"]
     loop = "result = []\nfor name in {}:\n try: __import__(name); result.append(name)\n except ImportError: pass"
     present = really(loop.format(names), tmp_path)
     assert len(present) > len(names) * 0.8
@@ -406,6 +414,65 @@ def test_without_the_guard_a_compiled_package_has_to_be_called_harmless(install,
     with pytest.raises(ModelMistake, match=r'(?s)imports leaky._leaky, which is compiled.*harmless = \("leaky",\)'):
         check(write_doubler(tmp_path, head), n=1)
     assert check(write_doubler(tmp_path, head, "harmless = ('leaky',)"), n=1).holds
+
+
+@pytest.mark.parametrize("matches", ["re.match('.', 'a'), re.match('.', 'b')", large("*re.finditer('.', 'ab')")])
+def test_states_that_differ_only_in_a_match_are_told_apart(tmp_path, matches):
+    (tmp_path / "matching.py").write_text(
+        textwrap.dedent(f"""
+            import re, time
+            from conclave import Program
+            class Node(Program):
+                claims = ()
+                def main(self):
+                    match = [{matches}][self.choose([0, 1])]
+                    time.sleep(1)
+                    assert match[0] == "a"
+        """)
+    )
+    assert check(tmp_path / "matching.py", n=1, engine="explorer").verdict("no model error").trace
+
+
+# What a library sees at import
+
+_READINGS = [
+    "os.getenv('LEASE', 'none')",
+    "os.environ['LEASE']",
+    "'LEASE' in os.environ",
+    "dict(os.environ).get('LEASE')",
+    "os.environb.get(b'LEASE', b'').decode()",
+    "os.path.expandvars('$LEASE')",
+    "settings.values['lease']",
+]
+
+
+def test_a_library_sees_at_import_what_its_process_has_set(jobs, tmp_path):
+    libraries = tmp_path / "site-packages"
+    libraries.mkdir()
+    (libraries / "settings.py").write_text("values = {}")
+    (libraries / "indifferent.py").write_text("import os\nseen = os.getenv('OTHER')")
+    for k, reading in enumerate(_READINGS):
+        (libraries / f"reader{k}.py").write_text(f"import os, settings\nseen = {reading}")
+
+    for lease in ("3", "4", ""):
+        source = f"""
+            import os, sys
+            sys.path.append({str(libraries)!r})
+            import settings
+            if {lease!r}: os.environ["LEASE"] = settings.values["lease"] = {lease!r}
+            import indifferent
+            result = []
+            for k in range({len(_READINGS)}):
+                try: result.append(__import__(f"reader{{k}}").seen)
+                except KeyError: result.append("error")
+        """
+        assert jobs.run(source) == really(source, tmp_path)
+    assert not jobs.modules.impure & {"indifferent", "settings"}
+    assert not jobs.modules.notes
+
+    jobs.run("import os\nos.environ['OTHER'] = 'late'")
+    [note] = jobs.modules.notes
+    assert note.startswith("indifferent has read OTHER at import")
 
 
 # The journal

@@ -63,6 +63,7 @@ CONTENTS: dict[type, Callable[[Any], Any]] = {
     property: attrgetter("fget", "fset"),
     weakref.ref: lambda value: value(),
     re.Pattern: attrgetter("pattern", "flags"),
+    re.Match: attrgetter("re", "string", "regs", "pos", "endpos", "lastindex"),
     ContextVar: lambda value: value.get(None),
     CACHE: lambda value: (value.__wrapped__, _has_mutable_keys(value)),
     itertools.count: repr,  # from Python 3.14 on, it cannot be pickled

@@ -36,7 +36,9 @@ def with_remarks(result: Run, worlds: Sequence[World]) -> Run:
 
     assert isinstance(result.model, ProgramSystem)
     is_lock = result.model._constants.may_be_lock and not any(world.has_followers for world in worlds)
-    if is_lock and any(verdict.property in ABOUT_FOLLOWERS for verdict in result.verdicts):
+    has_error = any(verdict.outcome is Outcome.MODEL_ERROR for verdict in result.verdicts)
+    about_followers = [verdict for verdict in result.verdicts if verdict.property in ABOUT_FOLLOWERS]
+    if is_lock and any(verdict.is_final or not has_error for verdict in about_followers):
         notes.append(LOCK_NOTE)
 
     result = with_tiny_tick(result, describe_tiny_tick(min(worlds, key=lambda world: world.tick)))

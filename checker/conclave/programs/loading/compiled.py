@@ -82,7 +82,7 @@ class CompiledPackages:
         for name, library in self._withheld.items():
             top = name.partition(".")[0]
             note = f"{name} is compiled, so Conclave has withheld it from {library}, which catches the ImportError"
-            if top in drivers.REFUSED or name.startswith((*_EVENT_LOOPS, "greenlet.")):
+            if top in drivers.REFUSED or name.startswith((*_EVENT_LOOPS, "greenlet.", "gevent.")):
                 yield note
             elif name not in self:
                 yield f'{note}; if it is needed and only computes, write harmless = ("{top}",)'

@@ -57,7 +57,8 @@ def _stand_in(module: str, name: str, real: Any) -> Any:
     refusal = library.refusal(shown_name, *library.REFUSALS.get(module, library.COMPILED))
     if isinstance(real, type):  # libraries derive classes that they never use
         methods = [key for key, member in vars(real).items() if callable(member) and not key.startswith("__")]
-        return type(name, (), {"__module__": module, **dict.fromkeys(("__init__", *methods), refusal)})
+        constants = {key: member for key, member in vars(real).items() if type(member) is int}
+        return type(name, (), {"__module__": module, **constants, **dict.fromkeys(("__init__", *methods), refusal)})
     if callable(real):
         refusal.__name__ = refusal.__qualname__ = name
         return refusal
