@@ -1,6 +1,7 @@
 """Generated calls of sockets and selectors have the same results on the virtual machine as on Linux, on loopback."""
 
 import socket
+import subprocess
 import sys
 import time
 from collections import ChainMap
@@ -10,6 +11,7 @@ from random import Random
 
 import pytest
 
+from tests.programs.one_process import Cases, functions
 from tests.programs.plain_runs import attribute_after_a_run
 from tests.programs.samples.socket_calls import BROADCAST, HOSTS, Sockets
 from tests.random_cases import large
@@ -172,3 +174,56 @@ def test_sockets_answer_as_on_linux(tmp_path, n, seed):
                 break
     if differences:
         pytest.fail("\n\n".join(differences), pytrace=False)
+
+
+CLOSING = """
+import errno, socket, threading, time
+
+def attempt(call):
+    try:
+        result = call()
+    except OSError as error:
+        return errno.errorcode.get(error.errno, "timeout")
+    return result if isinstance(result, bytes) else "done"
+
+def close_during(call, timeout, is_reached):
+    kind = socket.SOCK_DGRAM if call == "recvfrom" else socket.SOCK_STREAM
+    own, peer = socket.socketpair() if call == "recv" else (socket.socket(type=kind), socket.socket(type=kind))
+    rival = socket.socket(type=kind)
+    if call != "recv":
+        own.bind(("127.0.0.1", 0))
+    if call == "accept":
+        own.listen()
+    address = own.getsockname()
+    wait, reach, probe = {
+        "accept": (own.accept, lambda: peer.connect(address), lambda: rival.bind(address)),
+        "recvfrom": (lambda: own.recvfrom(9)[0], lambda: peer.sendto(b"x", address), lambda: rival.bind(address)),
+        "recv": (lambda: own.recv(9), lambda: peer.send(b"x"), lambda: peer.recv(9, socket.MSG_DONTWAIT)),
+    }[call]
+
+    log = []
+    own.settimeout(timeout)
+    waiter = threading.Thread(target=lambda: log.append(attempt(wait)))
+    waiter.start()
+    time.sleep(0.5)
+    own.close()
+    time.sleep(0.5)
+    log += [waiter.is_alive(), attempt(probe)]
+    if is_reached:
+        attempt(reach)
+    waiter.join(5)
+    if call != "accept" or not is_reached:  # a connection may keep the port
+        log.append(attempt(probe))
+    peer.close()
+    rival.close()
+    return log
+"""
+
+
+@pytest.mark.middle
+@pytest.mark.parametrize("call", ["accept", "recv", "recvfrom"])
+@pytest.mark.parametrize("ending", [(None, True), large((3, True)), large((3, False))])
+def test_a_socket_stays_open_while_a_thread_waits_for_it(tmp_path, call, ending):
+    source = CLOSING + functions([f"return close_during({call!r}, *{ending})"])
+    real = subprocess.check_output([sys.executable, "-c", f"{source}print(case_1())"], text=True)
+    assert real.strip() in Cases(tmp_path, source).outcomes(1)  # in others, a packet stays in transit

@@ -280,9 +280,25 @@ class Network:
         self.notify(twin)
 
     def release(self, resource: object) -> None:
-        """A descriptor has been closed. Its socket stays open while it has another."""
-        if isinstance(resource, Endpoint) and resource not in self.machine.descriptors.values():
+        """A descriptor has been closed. Its socket stays open while it has another, or while a call waits for it."""
+        descriptors = self.machine.descriptors
+        if not isinstance(resource, Endpoint) or resource in descriptors.values():
+            return
+
+        is_awaited = any(thread.is_ready == resource.is_readable for thread in self.machine.threads)
+        if is_awaited and not resource.is_readable():
+            hidden = min([-1, *descriptors]) - 1  # no program has such a descriptor
+            self.machine.descriptors = {hidden: resource, **descriptors}
+        else:
             self.close(resource)
+
+    def end_call(self, endpoint: Endpoint) -> bool:
+        """Release a socket that was closed while the call waited, and return whether it was."""
+        descriptors = self.machine.descriptors
+        hidden = next((number for number in descriptors if number < 0 and descriptors[number] is endpoint), None)
+        if hidden is not None:
+            self.release(descriptors.pop(hidden))
+        return hidden is not None
 
     def close(self, endpoint: Endpoint, resets: bool = False) -> None:
         self.ports.release(endpoint)

@@ -195,6 +195,7 @@ class Socket:
         if not endpoint.queue:
             raise os_error(errno.EINVAL)
         accepted = endpoint.queue.pop(0)
+        _network().end_call(endpoint)
         return current().open(accepted), shown_address(accepted.remote, self._family)
 
     def connect(self, address: Any, /) -> None:
@@ -273,7 +274,11 @@ class Socket:
         timeout = self._timeout
         if timeout is None:
             timeout = 0 if flags & _socket.MSG_DONTWAIT else kernel_timeout(endpoint, _socket.SO_RCVTIMEO)
-        if not current().wait(endpoint.is_readable, timeout):
+        is_readable = current().wait(endpoint.is_readable, timeout)
+        if self._timeout and _network().end_call(endpoint):  # Python has waited in poll, and only then makes the call
+            raise os_error(errno.EBADF)
+        if not is_readable:
+            _network().end_call(endpoint)
             note_failure()
             raise TimeoutError("timed out") if self._timeout else os_error(errno.EAGAIN)
 
@@ -290,8 +295,15 @@ class Socket:
             raise os_error(errno.ENOTCONN)
 
         self._wait(endpoint, flags)
-        if endpoint.protocol == "tcp":
-            return self._read_stream(endpoint, size, flags), None, False
+        try:
+            if endpoint.protocol == "tcp":
+                return self._read_stream(endpoint, size, flags), None, False
+            return self._read_datagram(endpoint, size, flags)
+        finally:
+            if is_alive():
+                _network().end_call(endpoint)
+
+    def _read_datagram(self, endpoint: Endpoint, size: int, flags: int) -> tuple[bytes, Any, bool]:
         if endpoint.error:
             raise os_error(endpoint.take_error())
         if not endpoint.queue:  # it is shut down
