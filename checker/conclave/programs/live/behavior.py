@@ -29,8 +29,8 @@ DEVIATION = SEEDS - MAX_EFFECTS
 """With the seed ``DEVIATION + k``, choice number k of a step takes its last option, and all others take their first."""
 SPARING = DEVIATION - MAX_EFFECTS
 """With the seed ``SPARING + k``, the first k choices take their last option. It is the first that loses a segment."""
-SEPARATE_FROM = 2500
-"""In so many steps, taking turns on shared libraries costs about as much as importing them for each process."""
+_STEPS_PER_IMPORT = 800
+"""In so many steps, taking turns on shared libraries costs about as much as importing them once more."""
 _COLLECTION_THRESHOLD = 200_000
 """After so many new objects, the garbage of earlier runs is collected."""
 
@@ -100,6 +100,12 @@ class LiveBehavior(ProgramBehavior):
         config = ProgramConfig.of(self.config, world)
         modules = [new_modules(config)] * config.size if has_new_libraries else self.own_modules
         return LiveBehavior(config, self.may_crash, modules)
+
+    def expect_steps(self, steps: int) -> None:
+        """Separate the libraries if that pays within so many steps."""
+        programs = sum(issubclass(cls, Program) for cls in self.config.classes)
+        if steps >= _STEPS_PER_IMPORT * (programs - 1):
+            self.separate_libraries()
 
     def separate_libraries(self) -> None:
         """Give each program its own libraries, here and in all behaviors that share the list. That costs an import."""

@@ -12,7 +12,6 @@ from conclave.actors.binding import rebind
 from conclave.actors.sandbox import Retuned, without_collector
 from conclave.base.deadline import Deadline, OutOfTime, deadline_scope, without_deadlines
 from conclave.language.properties import NO_MODEL_ERROR, Property
-from conclave.programs.live.behavior import SEPARATE_FROM
 from conclave.programs.live.binding import LiveSystem, live_behavior
 from conclave.programs.live.run import Choice, LiveRun, Rules
 from conclave.programs.world import World
@@ -80,8 +79,7 @@ class Replayer:
 
     def _attempts(self, found: Finding | Leaderless) -> Iterator[tuple[LiveRun, Trace]]:
         behavior = live_behavior(self.model).in_world(deepcopy(found.world), self.has_new_libraries)
-        if len(found.choices) >= SEPARATE_FROM:
-            behavior.separate_libraries()
+        behavior.expect_steps(len(found.choices))
 
         attempts = 0
         while attempts < _REPLAYS:

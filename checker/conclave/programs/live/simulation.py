@@ -20,7 +20,7 @@ from conclave.base.errors import ModelMistake
 from conclave.base.numerals import plural
 from conclave.language.properties import Property
 from conclave.programs.leaderless import LEADER_WITHIN
-from conclave.programs.live.behavior import SEPARATE_FROM, LiveBehavior
+from conclave.programs.live.behavior import LiveBehavior
 from conclave.programs.live.binding import LiveSystem, live_behavior
 from conclave.programs.live.replay import Finding, Leaderless
 from conclave.programs.live.run import Choice, LiveRun, Rules
@@ -92,6 +92,8 @@ class LiveSimulation:
         self._random = Random(seed)
         self._max_length = max_length
         self._span = _FIRST_SPAN
+        self._has_run_ended = False
+        """Whether some run could not go on. Then the long runs may be short."""
         self.found: set[str] = set()
         self.tally = Tally()
         self.is_awaited: Callable[[], bool] = bool
@@ -145,6 +147,8 @@ class LiveSimulation:
         self.tally = replace(self.tally, swept=self._sweep.coverage(), is_swept=True)
 
     def _long_runs(self, length: int) -> Iterator[Drive]:
+        if not self._has_run_ended:
+            live_behavior(self._rules.model).expect_steps(length)
         if self.needs_plain_run:
             yield from self._to_its_end(partial(run_plainly, length=length))
         for fault in possible_faults(self._rules):
@@ -198,8 +202,7 @@ class LiveSimulation:
         model = self._rules.model
         behavior = live_behavior(model)
         behavior.end_run()
-        if self.tally.steps >= SEPARATE_FROM:
-            behavior.separate_libraries()
+        behavior.expect_steps(self.tally.steps)
         if len(behavior.states) > _STATES_PER_MODEL:
             self._rules = Rules(rebind(model, behavior.restarted()))
             gc.collect()
@@ -225,6 +228,7 @@ class LiveSimulation:
 
     def _count(self, run: LiveRun) -> None:
         self._current = None
+        self._has_run_ended |= run.is_over
         self.tally = self._tally_with(run)
         if run.first_leader is not None:  # it follows the time to the first leader, slowly
             self._span = max(10, (3 * self._span + 2 * run.first_leader) // 4)
