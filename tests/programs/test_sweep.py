@@ -67,6 +67,8 @@ def test_an_unknown_says_what_was_swept(tmp_path, seed):
     path = program(tmp_path, "def main(self):\n while True:\n" + "".join(f"  time.sleep({one})\n" for one in waits))
     reason = swept(path, 10 * len(waits), n=1, pauses=1).verdict("uniqueness").reason
     assert f"a pause at each of {len(waits) + 1} places, for just over 1, 4 and 16 s" in reason  # one is the start
+    reason = swept(path, 5, n=1, pauses=1).verdict("uniqueness").reason
+    assert "the sweep has reached" in reason and f" of {len(waits) + 1} places" in reason
 
 
 @pytest.mark.middle

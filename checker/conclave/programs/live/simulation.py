@@ -65,6 +65,7 @@ class Tally:
     swept: str = ""
     """What the sweep has covered, once it ``is_swept``."""
     is_swept: bool = False
+    sweep_progress: str = ""
     has_had_leader: bool = False
     leaderless_cause: str = ""
     tiny_tick: str = ""
@@ -79,6 +80,8 @@ class Tally:
         else:
             duration = f"{seconds:.3g} s"
         runs = f"{plural(self.runs, 'run')} of up to {duration}"
+        if self.sweep_progress and not self.is_swept:
+            return f"{runs}; {self.sweep_progress}"
         return f"{runs}, with {self.swept}" if self.swept else runs
 
 
@@ -138,6 +141,7 @@ class LiveSimulation:
     def _swept_runs(self) -> Iterator[Drive]:
         drawn = 0
         for drive in self._sweep.runs():
+            self.tally.sweep_progress = self._sweep.progress()
             yield from self._to_its_end(drive)
             before = self.tally.steps
             swept = before - drawn

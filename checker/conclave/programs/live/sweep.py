@@ -133,6 +133,14 @@ class Sweep:
         self._done.add((place.key, duration))
         yield from self._runs_of_races()
 
+    def progress(self) -> str:
+        """Return text such as "the sweep has reached 12 of 34 places"."""
+        places = self._places
+        reached = sum((place.key, _UNTIL_SUCCESSOR) in self._done for place in places)
+        if reached < len(places):
+            return f"the sweep has reached {reached} of {plural(len(places), 'place')}"
+        return "the sweep has not tried all durations" if places else ""
+
     def coverage(self) -> str:
         """Return text such as "a pause at each of 34 places, for just over 1, 4 and 16 s"."""
         parts = []
