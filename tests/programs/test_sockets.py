@@ -227,3 +227,42 @@ def test_a_socket_stays_open_while_a_thread_waits_for_it(tmp_path, call, ending)
     source = CLOSING + functions([f"return close_during({call!r}, *{ending})"])
     real = subprocess.check_output([sys.executable, "-c", f"{source}print(case_1())"], text=True)
     assert real.strip() in Cases(tmp_path, source).outcomes(1)  # in others, a packet stays in transit
+
+
+WAITING = f"""{CLOSING}
+def outcome(calls, *deeds):
+    log = []
+    waiters = [threading.Thread(target=lambda call=call: log.append(attempt(call)), daemon=True) for call in calls]
+    for waiter in waiters:
+        waiter.start()
+    for deed in deeds:
+        time.sleep(1)
+        last = attempt(deed)
+    return [*log, last]
+
+own, peer = socket.socketpair()
+server = socket.create_server(("127.0.0.1", 5000))
+read = lambda: own.recv(1)
+send = lambda: peer.send(b"x")
+probe = lambda: peer.recv(1, socket.MSG_DONTWAIT)
+connect = lambda: socket.create_connection(("127.0.0.1", 5000))
+"""
+ON_LINUX = {
+    "[server.accept], lambda: (connect(), server.close()), connect": [["done", "ECONNREFUSED"]],
+    "[server.accept] * 2, server.close, lambda: (connect(), connect()), connect": [["done", "done", "ECONNREFUSED"]],
+    "[read], lambda: (send(), own.close()), probe": [[b"x", b""]],
+    "[read] * 2, own.close, lambda: (send(), send()), probe": [[b"x", b"x", b""]],
+    "[lambda: own.recv(2, socket.MSG_WAITALL)], send, own.close, send, probe": [[b"xx", b""]],
+    "[read], lambda: own.settimeout(9), own.close, send, probe": [[b"x", b""]],
+    "[own.settimeout(9) or read] * 2, own.close, send, probe": [["EBADF", "EBADF", "ECONNRESET"]],
+    "[own.settimeout(9) or read], lambda: (own.shutdown(2), own.close()), probe": [["EBADF", b""], [b"", b""]],
+    "[own.settimeout(1.5) or read], lambda: (own.close(), server.dup().detach()), probe": [["timeout", b""]],
+}
+"""Calls that wait, and what another thread does meanwhile, with the results that Linux can give."""
+
+
+@pytest.mark.middle
+def test_a_closed_socket_lasts_until_its_calls_have_returned(tmp_path):
+    cases = Cases(tmp_path, WAITING + functions(f"return outcome({arguments})" for arguments in ON_LINUX))
+    for number, (arguments, results) in enumerate(ON_LINUX.items(), 1):
+        assert cases.outcomes(number) >= set(map(repr, results)), arguments

@@ -49,6 +49,8 @@ class Endpoint:
     error: int = 0
     options: tuple[tuple[tuple[int, int], Any], ...] = ()
     groups: tuple[str, ...] = ()
+    calls: int = 0
+    """How many threads are in its ``accept`` or ``recv``."""
 
     def option(self, name: int, level: int = _socket.SOL_SOCKET, default: Any = 0) -> Any:
         return dict(self.options).get((level, name), default)

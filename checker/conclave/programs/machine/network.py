@@ -285,20 +285,19 @@ class Network:
         if not isinstance(resource, Endpoint) or resource in descriptors.values():
             return
 
-        is_awaited = any(thread.is_ready == resource.is_readable for thread in self.machine.threads)
-        if is_awaited and not resource.is_readable():
+        if resource.calls:
             hidden = min([-1, *descriptors]) - 1  # no program has such a descriptor
             self.machine.descriptors = {hidden: resource, **descriptors}
         else:
             self.close(resource)
 
-    def end_call(self, endpoint: Endpoint) -> bool:
-        """Release a socket that was closed while the call waited, and return whether it was."""
+    def end_call(self, endpoint: Endpoint) -> None:
+        """The last call releases a socket that was closed meanwhile."""
+        endpoint.calls -= 1
         descriptors = self.machine.descriptors
         hidden = next((number for number in descriptors if number < 0 and descriptors[number] is endpoint), None)
-        if hidden is not None:
+        if hidden is not None and not endpoint.calls:
             self.release(descriptors.pop(hidden))
-        return hidden is not None
 
     def close(self, endpoint: Endpoint, resets: bool = False) -> None:
         self.ports.release(endpoint)

@@ -15,7 +15,15 @@ from conclave.programs.machine.finalizers import track
 from conclave.programs.machine.network import Network, require_permission
 from conclave.programs.machine.ports import port_of
 from conclave.programs.machine.resolver import RESOLVER, address_of, shown_address
-from conclave.programs.machine.scheduler import Machine, current, is_alive, may_preempt, of_process, refuse
+from conclave.programs.machine.scheduler import (
+    Machine,
+    current,
+    is_alive,
+    is_suspendable,
+    may_preempt,
+    of_process,
+    refuse,
+)
 from conclave.programs.machine.socket_options import get_option, kernel_timeout, set_option
 from conclave.programs.machine.spinning import note_failure, note_polling
 from conclave.programs.machine.volume import os_error
@@ -42,6 +50,15 @@ def _close(descriptor: int) -> None:
     endpoint = _endpoint_at(_integer(descriptor))
     del current().descriptors[descriptor]
     _network().release(endpoint)
+
+
+def _race_with_woken_calls(descriptor: int) -> None:
+    """A call that the kernel has woken may return before its socket is closed, or after."""
+    machine = current()
+    endpoint = machine.descriptors.get(descriptor)
+    is_woken = isinstance(endpoint, Endpoint) and endpoint.calls and endpoint.is_readable()
+    if is_woken and machine.running is not None and is_suspendable(sys._getframe()):
+        machine.suspend(None)
 
 
 def _checked_timeout(timeout: Any) -> float | None:
@@ -120,6 +137,8 @@ class Socket:
         return descriptor
 
     def close(self) -> None:
+        if is_alive():
+            _race_with_woken_calls(self._descriptor)
         if self._descriptor != -1:
             _close(Socket.detach(self))
 
@@ -190,12 +209,17 @@ class Socket:
         endpoint = self._endpoint
         if endpoint.protocol == "udp":
             raise os_error(errno.EOPNOTSUPP)
-        if endpoint.is_listening:
-            self._wait(endpoint)
-        if not endpoint.queue:
-            raise os_error(errno.EINVAL)
-        accepted = endpoint.queue.pop(0)
-        _network().end_call(endpoint)
+
+        endpoint.calls += 1
+        try:
+            if endpoint.is_listening:
+                self._wait(endpoint)
+            if not endpoint.queue:
+                raise os_error(errno.EINVAL)
+            accepted = endpoint.queue.pop(0)
+        finally:
+            if is_alive():
+                _network().end_call(endpoint)
         return current().open(accepted), shown_address(accepted.remote, self._family)
 
     def connect(self, address: Any, /) -> None:
@@ -274,13 +298,15 @@ class Socket:
         timeout = self._timeout
         if timeout is None:
             timeout = 0 if flags & _socket.MSG_DONTWAIT else kernel_timeout(endpoint, _socket.SO_RCVTIMEO)
+        polled = self._descriptor if self._timeout else None
         is_readable = current().wait(endpoint.is_readable, timeout)
-        if self._timeout and _network().end_call(endpoint):  # Python has waited in poll, and only then makes the call
-            raise os_error(errno.EBADF)
+
+        # With a timeout, Python waits in poll, which also reports a closed descriptor, and only then makes the call.
+        if polled is not None and (is_readable or polled not in current().descriptors):
+            _endpoint_at(self._descriptor)
         if not is_readable:
-            _network().end_call(endpoint)
             note_failure()
-            raise TimeoutError("timed out") if self._timeout else os_error(errno.EAGAIN)
+            raise os_error(errno.EAGAIN) if polled is None else TimeoutError("timed out")
 
     def _receive(self, size: int, flags: int) -> tuple[bytes, Any, bool]:
         """Return the data, its origin, and whether a datagram has been truncated."""
@@ -294,8 +320,9 @@ class Socket:
         if endpoint.is_listening:
             raise os_error(errno.ENOTCONN)
 
-        self._wait(endpoint, flags)
+        endpoint.calls += 1
         try:
+            self._wait(endpoint, flags)
             if endpoint.protocol == "tcp":
                 return self._read_stream(endpoint, size, flags), None, False
             return self._read_datagram(endpoint, size, flags)
