@@ -472,7 +472,22 @@ def test_a_library_sees_at_import_what_its_process_has_set(jobs, tmp_path):
 
     jobs.run("import os\nos.environ['OTHER'] = 'late'")
     [note] = jobs.modules.notes
-    assert note.startswith("indifferent has read OTHER at import")
+    assert note.startswith("indifferent has used OTHER at import")
+
+
+def test_a_library_that_sets_or_copies_variables_at_import_is_noticed(jobs, tmp_path):
+    libraries = tmp_path / "site-packages"
+    libraries.mkdir()
+    (libraries / "setter.py").write_text("import os\nos.environ['LEASE'] = '9'")
+    (libraries / "copier.py").write_text("import os\nseen = dict(os.environ)")
+    head = f"import os, sys\nsys.path.append({str(libraries)!r})\n"
+
+    assert jobs.run(f"{head}os.environ['LEASE'] = '3'\nimport setter\nresult = os.environ['LEASE']") == "9"
+
+    jobs.run(f"{head}import copier")
+    jobs.run(f"{head}os.environ['LEASE'] = '3'\nimport copier")
+    [note] = jobs.modules.notes
+    assert note.startswith("copier has used LEASE at import")
 
 
 # The journal
