@@ -388,3 +388,23 @@ def test_a_busy_loop_notices_a_change_that_no_event_announces(tmp_path, main, cr
     file = write_class(tmp_path, LEASE.format(main))
     result = check(file, n=2, crashes=crashes, restarts=crashes, properties="uniqueness", engine="explorer")
     assert result.verdict("uniqueness").outcome is Outcome.VIOLATED
+
+
+PROBED_BY_A_PARTY = """
+from conclave import Party, Program
+class Prober(Program):
+        def main(self):
+            import socket
+            while socket.socket().connect_ex(("node0", 9000)): pass
+class Node(Program):
+        prober = Party("prober", actor=Prober)
+"""
+
+
+@pytest.mark.middle
+def test_a_busy_loop_of_a_party_notices_the_start_of_a_node(tmp_path):
+    node = LEASE.format('if not self.me: socket.create_server(("", 9000)).accept()')
+    file = tmp_path / "probed.py"
+    file.write_text(PROBED_BY_A_PARTY + node)
+    result = check(file, n=2, properties="uniqueness", engine="explorer")
+    assert result.verdict("uniqueness").outcome is Outcome.VIOLATED

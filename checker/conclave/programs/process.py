@@ -528,6 +528,10 @@ class ProgramProcess(VirtualProcess):
         self._late_choices += 1
         return Random(self._late_choices).randrange(len(options))
 
+    def enables_peers(self) -> bool:
+        """Return whether some steps of peers must come after this one: receipts, or the starts that await a party."""
+        return bool(self.sent) or (self.me >= self.config.n and self._move.event.kind is EventKind.START)
+
     def state_in_step(self) -> Hashable:
         """Identify the state of a process in the middle of a step, while none of its threads runs."""
         try:

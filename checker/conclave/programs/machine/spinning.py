@@ -122,7 +122,7 @@ def _wait_for_change(machine: Machine) -> None:
     thread = machine.running
     assert thread is not None
 
-    if thread.spin.has_polled and machine.process.sent:  # a peer can react to these messages before the next tick
+    if thread.spin.has_polled and machine.process.enables_peers():
         machine.end_step()
         thread.spin = Spin(rounds=_FIRST_LOOK)
         return
