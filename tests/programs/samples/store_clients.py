@@ -96,7 +96,7 @@ class Lease(Client):
             with urlopen(request, context=ssl.create_default_context(cafile=f"{ACCOUNT}/ca.crt")) as reply:
                 return json.load(reply)
         except HTTPError as error:
-            assert error.code in (404, 409), error.read()
+            assert error.code in (403, 404, 409), error.read()  # a server that is still starting answers 403
         except OSError:
             self.has_failed = True
 
