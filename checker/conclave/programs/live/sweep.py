@@ -270,8 +270,10 @@ class Sweep:
                 most = _LEASE_STEPS if place.fault == "pause" and place.strikes_leader else _WAITING_STEPS
                 steps = most if is_first else _SURVEY_STEPS
                 self._wait(run, 3 * self._longest(), steps, lambda: set(run.leaders()) - leaders)
-        elif duration and not self._wait(run, duration // self._world.tick + 1, _WAITING_STEPS):
-            self._too_long[place.fault] = duration
+        elif duration:
+            beyond = 0 if place.fault == "lose_segment" else 1  # a retransmission comes in a later tick anyway
+            if not self._wait(run, duration // self._world.tick + beyond, _WAITING_STEPS):
+                self._too_long[place.fault] = duration
 
     def _await_leader(self, run: LiveRun) -> None:
         """One run that waits in vain is enough."""
