@@ -417,6 +417,7 @@ def test_a_lost_request_is_repeated_just_after_the_longest_duration(tmp_path, ca
     main(["run", str(program(tmp_path, body)), "n=1", "losses=1", "--engine", "simulate", "--runs", "60"])
     timeline = capsys.readouterr().out
     assert "TCP repeats the lost segment" in timeline and "expires" not in timeline
+    assert ":18  DEL key" not in timeline  # that line only sleeps
 
 
 @pytest.mark.parametrize("seed", SEEDS)

@@ -23,7 +23,7 @@ class EnvironmentReads:
 
     @contextmanager
     def watching(self, library: str, expected: Mapping[bytes, bytes]) -> Iterator[None]:
-        """Raise ``Impure`` if the import uses what is otherwise in ``expected``, the environment of its process."""
+        """Raise ``Impure`` if the import uses a variable that differs in ``expected``, its process's environment."""
         differing = {name for name, _ in self._variables.items() ^ expected.items()}
         used: set[bytes | None] = set()
         get_item = self._class.__getitem__

@@ -309,7 +309,8 @@ class _Watch:
         note.held = [(key[0][0], one.segment) for key, one in process.network._held.items() if key not in held]
         if is_traced or any(site.position is None for site in note.sites):
             note.threads = process.waits()
-            self._attribute_library_sends()
+            if all(key in process.network._held for key in held):  # otherwise, the kernel has repeated a segment
+                self._attribute_library_sends()
 
     def _post(self, target: int, packet: Any) -> Any:
         site = Site(_own_line(sys._getframe()), len(self._posts))
