@@ -1,5 +1,6 @@
 """A sweep reaches each place and duration, measures the time without a leader, and takes the steps of the rules."""
 
+import signal
 from functools import partial
 from importlib.metadata import entry_points
 from itertools import islice, repeat
@@ -10,7 +11,7 @@ import pytest
 from conclave import ANY, check, check_faults
 from conclave.actors.binding import rebind
 from conclave.actors.sandbox import Retuned, without_collector
-from conclave.base.deadline import Deadline
+from conclave.base.deadline import Deadline, OutOfTime
 from conclave.checking.loading.find_model import find_model
 from conclave.checking.run_engine import run_engine
 from conclave.command.main import main
@@ -441,3 +442,37 @@ def test_a_sweep_reaches_the_leader_although_equal_timeouts_tie_forever(tmp_path
     with without_collector():
         next(_ for _ in simulation.findings() if simulation._sweep._places)
     assert any(place.strikes_leader for place in simulation._sweep._places)
+
+
+@pytest.mark.middle
+@pytest.mark.parametrize(
+    ("engine", "owner", "method"),
+    [
+        ("auto", RunThenProve, "_await_runs"),
+        ("auto", RunThenProve, "_await_sweep"),
+        ("auto", checking.Replayer, "confirm"),
+        ("simulate", checking.Replayer, "confirm"),
+    ],
+)
+def test_the_end_of_the_time_loses_no_violation_of_a_live_run(tmp_path, monkeypatch, engine, owner, method):
+    def with_alarm(*arguments):
+        deadline.seconds = 0
+        if signal.getitimer(signal.ITIMER_REAL)[0]:
+            raise KeyboardInterrupt
+        return original(*arguments)
+
+    def search_in_vain(self, search):
+        def wait(request):
+            self._wait(lambda: self._runs.findings)
+            self._confirm_findings(unless=())
+            raise OutOfTime("out of time")
+
+        return run_search(self, wait)
+
+    deadline = Deadline(600)
+    original = getattr(owner, method)
+    run_search = RunThenProve._search
+    monkeypatch.setattr(owner, method, with_alarm)
+    monkeypatch.setattr(RunThenProve, "_search", search_in_vain)
+    model = find_model(str(program(tmp_path, "def main(self):\n time.sleep(1)\n self.leader = self.me")))(n=2)
+    assert "uniqueness" in run_engine(Request(model, deadline=deadline), engine).violated

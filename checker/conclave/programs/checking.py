@@ -77,17 +77,21 @@ def simulate(request: Request, model: LiveSystem) -> Run:
     verdicts = _Verdicts(request, model, seed)
     simulation = LiveSimulation(model, request.selection.states, seed, max_length)
     findings = simulation.findings()
+    found: list[Finding] = []
     interrupted = False
     try:
         with interruptible(deadline):
             while simulation.tally.runs != runs and not verdicts.are_enough(simulation.tally):
                 for finding in iter(findings.__next__, None):  # those of one run
+                    found.append(finding)
                     verdicts.confirm(finding)
                 _report_progress(request, simulation.tally, verdicts.found, simulation.leaderless)
     except (GaveUp, KeyboardInterrupt):
         interrupted = deadline.remaining != 0
 
     cancel_alarm()  # a replay for the report must not cost all results
+    if found and not interrupted:  # the alarm may have ended its replay
+        verdicts.confirm(found[-1])
     tally = simulation.tally
     note = f"{plural(tally.runs, 'random run')}, {plural(tally.steps, 'step')}, {request.deadline.elapsed:.2f} s in all"
     states = (NO_MODEL_ERROR, *request.selection.states)
@@ -143,7 +147,6 @@ class RunThenProve:
                 result, interrupted=result.interrupted or self._await_runs(result) or self._await_sweep(result)
             )
 
-        cancel_alarm()
         problem = self._runs.problem
         if isinstance(problem, WorkerFailed):
             raise problem
@@ -180,6 +183,8 @@ class RunThenProve:
             if request.deadline.remaining != 0:
                 return _undecided(request, Stop(Cause.INTERRUPT, "interrupted"))
             return _undecided(request, Stop(Cause.TIME, "out of time; give more with --seconds"))
+        finally:
+            cancel_alarm()  # from here on, it would cost all results; the waits for the runs poll the deadline
 
     def _has_search_had(self, turns: float) -> bool:
         """Count in processor time, so that a busy machine finds as much."""
@@ -373,9 +378,9 @@ class _Verdicts:
     def confirm(self, finding: Finding) -> None:
         if finding.name in self._tried:
             return
-        self._tried.add(finding.name)
 
         verdict = self._replayer(_REPLAY_SECONDS).confirm(finding, self.properties[finding.name], self._seed)
+        self._tried.add(finding.name)  # an interrupted replay does not count
         if verdict is not None:
             self.found[verdict.property] = verdict
             if self._request.on_verdict is not None:
