@@ -10,7 +10,6 @@ from contextlib import contextmanager
 from dataclasses import replace
 from functools import partial
 from types import FrameType
-from typing import Any
 
 from conclave.actors.audit import HiddenStateAudit
 from conclave.actors.binding import rebind
@@ -38,7 +37,7 @@ from conclave.runs.request import Request
 from conclave.runs.scope_text import NO_FAULTS, describe_faults
 from conclave.runs.subject import EngineCall, Subject
 from conclave.runs.trace import Trace
-from conclave.runs.verdict import Outcome, Run, Verdict
+from conclave.runs.verdict import Outcome, Run, Stop, Verdict, withheld
 
 _MODEL_ONLY_FEATURES = {
     "every-n": "can be proved for every number of nodes",
@@ -132,9 +131,7 @@ class ActorCheck:
         except GaveUp as problem:
             cancel_alarm()
             reason = f"{problem}, while live actors were being compared with the tables"
-            changes: Any = {"outcome": Outcome.UNKNOWN, "cause": problem.cause, "reason": reason, "vacuous": None}
-            verdicts = (replace(v, **changes) if v.outcome is Outcome.HOLDS else v for v in result.verdicts)
-            return replace(result, verdicts=tuple(verdicts))
+            return withheld(result, Stop(problem.cause, reason), lambda verdict: verdict.outcome is Outcome.HOLDS)
         stats = result.figures and replace(result.figures, total=request.deadline.elapsed)
         return replace(result, figures=stats).assuming(self._describe_assumptions(result.model))
 
