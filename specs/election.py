@@ -5,6 +5,8 @@ states (no step is enabled). Temporal properties are checked on every fair run.
 
 No leader and no agreement is required while none can be elected (see ``Election.can_elect``: no node is live, or no
 majority is up). ``termination`` and ``recovery`` define what is required of a run in which that changes.
+
+If links stay broken, a node that cannot hear the leader need not follow it (see ``settled_on``).
 """
 
 from __future__ import annotations
@@ -13,8 +15,14 @@ from functools import reduce
 from operator import or_
 
 from conclave.base.errors import ModelMistake
-from conclave.language.classes.declarations import SUBJECT
-from conclave.language.election import Election
+from conclave.language.election import (
+    Election,
+    can_hear,
+    claims_every_topology,
+    has_ended,
+    has_lasting_cuts,
+    takes_turns,
+)
 from conclave.language.formulas.formula import (
     AG,
     EF,
@@ -43,7 +51,7 @@ from conclave.language.rules import RuleKind
 CAN_ELECT = atom("can elect")
 
 ABOUT_FOLLOWERS = ("no dead leader", "agreement", "no stuck state", "recovery", "no dead end")
-"""The properties that need ``leader_of``."""
+"""The properties that read ``leader_of``. Of these, only ``recovery`` can do without it."""
 
 
 @in_every_state
@@ -78,14 +86,14 @@ def no_dead_leader(m: Election) -> bool:
 @told_by(lambda m: who_follows_whom(m))
 def agreement(m: Election) -> bool:
     """In every quiescent state in which a leader can be elected, all live nodes follow the same live leader."""
-    return agreed(m) or not m.can_elect()
+    return is_in_agreement(m) or not m.can_elect()
 
 
 @when_stuck
 @told_by(lambda m: who_follows_whom(m))
 def no_stuck_state(m: Election) -> bool:
     """In every terminal state in which a leader can be elected, all live nodes agree on one live leader."""
-    return agreed(m) or not m.can_elect()
+    return is_in_agreement(m) or not m.can_elect()
 
 
 def agreed(m: Election) -> bool:
@@ -103,6 +111,40 @@ def agreed_on(m: Election, leader: int) -> bool:
             for i in m.Node
         )
     )
+
+
+def settled(m: Election) -> bool:
+    """A live node leads, and the live nodes that can hear it follow it."""
+    return any(settled_on(m, leader) for leader in m.Node)
+
+
+def settled_on(m: Election, leader: int) -> bool:
+    """Node ``leader`` is live and leads, and the live nodes that can hear it follow it.
+
+    A leader that is left with a minority does not count if another node could lead a majority.
+    """
+    return agreed_on(m, leader) or (
+        leads(m, leader)
+        and all(follows(m, i, leader) for i in m.Node if m.is_alive(i) and can_hear(m, i, leader))
+        and (is_heard_by_majority(m, leader) or not any(is_heard_by_majority(m, i) for i in m.Node))
+    )
+
+
+def follows(m: Election, i: int, leader: int) -> bool:
+    return m.leader_of(i) == leader or (m.leader_of(i) is None and not m.announces())
+
+
+def is_heard_by_majority(m: Election, node: int) -> bool:
+    return m.is_alive(node) and 2 * sum(m.is_alive(i) and (i == node or can_hear(m, i, node)) for i in m.Node) > m.n
+
+
+def excuses_cut_off_nodes(m: Election) -> bool:
+    """An algorithm for every topology has to forward the result, so its agreement includes the most distant node."""
+    return has_lasting_cuts(m) and not claims_every_topology(m)
+
+
+def is_in_agreement(m: Election) -> bool:
+    return settled(m) if excuses_cut_off_nodes(m) else agreed(m)
 
 
 def elected(m: Election) -> bool:
@@ -126,35 +168,42 @@ def termination(m: Election) -> Formula | LeftOut:
 
 
 @temporal(
-    otherwise="the live nodes do not agree on one live leader permanently",
+    otherwise=lambda m: describe_missing_recovery(m),
     told_by=lambda m: who_follows_whom(m),
     witness=lambda m: leader_crashes(m) if m.crashes else CAN_ELECT,
-    lacking="no leader ever crashes",
+    lacking=lambda m: "no leader ever crashes" if m.crashes else "no leader can ever be elected",
 )
 def recovery(m: Election) -> Formula | LeftOut:
-    """In every fair run in which faults stop, the live nodes eventually agree on one live leader permanently, even
-    after crashes.
+    """In every fair run in which faults stop, one live node eventually leads permanently, and the live nodes that can
+    hear it follow it (if leaders may take turns: a live node leads infinitely often).
 
-    From some state on, a live node leads and every live node follows it, except in states in which no leader can be
-    elected: after each of them it is the same leader. Faults stop as in ``termination``. The property is checked only
-    if nodes may crash. It holds vacuously if no leader ever crashes.
+    States in which no leader can be elected are excepted: after each of them it is the same leader. All faults are
+    assumed to stop, wrong suspicions too. If nodes may crash and no leader ever does, the property holds vacuously.
     """
-    if m.crashes == 0 and not hasattr(m, SUBJECT):  # actors check it on request, or if they are never quiescent
-        return left_out("no node can crash")
-    if _is_lock(m):  # nodes may take turns
-        return provided_faults_stop(m, always(eventually(atom(elected) | ~CAN_ELECT)))
-    settled = [eventually_always(atom(agreed_on, arguments=(i,)) | ~CAN_ELECT) for i in m.Node]
-    return provided_faults_stop(m, reduce(or_, settled))
+    if takes_turns(m):
+        return after_last_fault(m, LEADS_AGAIN)
+    goal = settled_on if has_lasting_cuts(m) else agreed_on
+    lasting = [eventually_always(atom(goal, arguments=(i,)) | ~CAN_ELECT) for i in m.Node]
+    return after_last_fault(m, reduce(or_, lasting))
 
 
-def _is_lock(m: Election) -> bool:
-    """Return whether the model is of programs that only ever know whether they lead themselves."""
-    return hasattr(m, "__is_lock__") and bool(m.__is_lock__())
+LEADS_AGAIN = always(eventually(atom(elected))) | eventually_always(~CAN_ELECT)
 
 
 def recovery_if_runs_end(m: Election) -> Formula | LeftOut:
     """``recovery`` without naming a node. In a run that ends, the leader of the last state leads permanently."""
-    return provided_faults_stop(m, eventually_always(atom(agreed) | ~CAN_ELECT))
+    if takes_turns(m):
+        return after_last_fault(m, LEADS_AGAIN)
+    goal = settled if has_lasting_cuts(m) else agreed
+    return after_last_fault(m, eventually_always(atom(goal) | ~CAN_ELECT))
+
+
+def describe_missing_recovery(m: Election) -> str:
+    if takes_turns(m):
+        return "no node leads again"
+    if has_lasting_cuts(m):
+        return "the nodes that can hear each other do not agree on one live leader permanently"
+    return "the live nodes do not agree on one live leader permanently"
 
 
 @temporal(
@@ -168,7 +217,8 @@ def no_dead_end(m: Election) -> Formula:
     Further crashes do not count as a way to get there. If ``termination`` fails and this property holds, an election
     may go on forever, but agreement always stays reachable.
     """
-    return AG(implies(CAN_ELECT, EF(atom(agreed))))
+    goal = settled if excuses_cut_off_nodes(m) else agreed
+    return AG(implies(CAN_ELECT, EF(atom(goal))))
 
 
 def provided_faults_stop(m: Election, claim: Formula) -> Formula | LeftOut:
@@ -176,13 +226,15 @@ def provided_faults_stop(m: Election, claim: Formula) -> Formula | LeftOut:
 
     Wrong suspicions do not count as faults here.
     """
+    return after_last_fault(m, claim, endless=("suspect_wrongly",))
+
+
+def after_last_fault(m: Election, claim: Formula, endless: tuple[str, ...] = ()) -> Formula | LeftOut:
+    """Restrict ``claim`` to runs with finitely many faults, except for those of the rules ``endless``."""
     if forgets_nothing(m):
         return left_out("a network that may lose, duplicate and reorder any number of messages may lose all of them")
-    unbounded = [
-        rule.name
-        for rule in m.rules
-        if rule.kind is RuleKind.FAULT and rule.name != "suspect_wrongly" and not rule.is_bounded
-    ]
+    faults = [rule for rule in m.rules if rule.kind is RuleKind.FAULT]
+    unbounded = [rule.name for rule in faults if rule.name not in endless and not rule.is_bounded]
     return implies(eventually_always(~step(*unbounded)), claim) if unbounded else claim
 
 
@@ -212,11 +264,11 @@ def belief(m: Election, i: int) -> tuple[str, str]:
     """Describe whom node ``i`` follows, as a verb phrase in the singular and in the plural."""
     if not m.is_alive(i):
         return "is down", "are down"
-    if hasattr(m, "__has_ended__") and m.__has_ended__(i):
+    if has_ended(m, i):
         return "has ended", "have ended"
     if m.is_leader(i):
         return "leads", "lead"
-    if type(m).leader_of is Election.leader_of or _is_lock(m):
+    if type(m).leader_of is Election.leader_of or (takes_turns(m) and m.leader_of(i) is None):
         return "does not lead", "do not lead"
     leader = m.leader_of(i)
     if leader is None:

@@ -52,7 +52,7 @@ def model_class(cls: type[Actor]) -> type[Model]:
     system = subject.system_for(cls)
 
     for name, attr in attrs.items():
-        is_added = any(name in addition.names for addition in additions_of(system) if addition.owner is system)
+        is_added = any(name in one.names for one in additions_of(system) if one.owner is system or one.is_observer)
         is_parameter = isinstance(attr, Parameter) and name in system.declared_parameters
         if hasattr(system, name) and not is_parameter and not is_added:
             place = declared[name].position if name in declared else class_position(cls)

@@ -30,7 +30,6 @@ from conclave.language.diagnostics.warnings import warn
 from conclave.language.model import Model
 from conclave.language.properties import NO_MODEL_ERROR
 from conclave.native.tables import HashedColumn
-from conclave.runs.election_properties import unclaimed_properties
 from conclave.runs.engine_names import AUTO, EXPLORER, POR, SIMULATE
 from conclave.runs.progress import Progress
 from conclave.runs.request import Request
@@ -83,7 +82,8 @@ class ActorCheck:
             if [v.outcome for v in rerun.verdicts] == [v.outcome for v in result.verdicts]:
                 result = rerun
 
-        result = self._check_eventual_agreement(request, result)
+        if any(verdict.property == "agreement" and verdict.vacuous for verdict in result.verdicts):
+            result = replace(result, notes=(*result.notes, _NEVER_QUIESCENT))
         for verdict in result.verdicts:
             self._confirm(verdict.trace)
 
@@ -91,18 +91,6 @@ class ActorCheck:
         with _deferring_interrupts(replace(request, on_progress=None)) as quiet:
             result = withhold_if_time_stops(quiet, result)
         return with_last_tick_named(_reword_reasons(self._audit(request, result)))
-
-    def _check_eventual_agreement(self, request: Request, result: Run) -> Run:
-        """If no state is quiescent, say so, and check ``recovery`` even without crashes."""
-        if not any(verdict.property == "agreement" and verdict.vacuous for verdict in result.verdicts):
-            return result
-        is_claimed = "recovery" not in unclaimed_properties(type(result.model))
-        if "recovery" in result.left_out and is_claimed and not result.interrupted:
-            extra = self._search(replace(request, model=result.model, properties=("recovery",)), EXPLORER)
-            verdicts = (*result.verdicts, *(v for v in extra.verdicts if v.property == "recovery"))
-            left_out = {name: why for name, why in result.left_out.items() if name != "recovery"} | dict(extra.left_out)
-            result = replace(result, verdicts=verdicts, left_out=left_out, interrupted=extra.interrupted)
-        return replace(result, notes=(*result.notes, _NEVER_QUIESCENT))
 
     def _search(self, request: Request, engine: str) -> Run:
         def on_verdict(verdict: Verdict) -> None:

@@ -300,5 +300,8 @@ class ActorSystem(Election):
     def announces(self) -> bool:
         return self._constants.announces
 
+    def __needs_links__(self) -> bool:
+        return self._constants.needs_majority
+
     def can_elect(self) -> bool:
         return self.majority_is_up() if self._constants.needs_majority else any(self.is_alive(i) for i in self.Node)

@@ -63,11 +63,6 @@ class ActorSubject(Subject):
     def explain_growth(self, result: Run) -> Run:
         return checking.explain_growth(result)
 
-    def left_out_by_default(self) -> dict[str, str]:
-        if self.model.parameters["crashes"] == 0:
-            return {"recovery": "no node can crash"}
-        return {}
-
     def idle_faults(self) -> dict[str, str]:
         numbering = self.model._tables.numbering
         reasons: dict[str, str] = {}

@@ -45,7 +45,7 @@ def explain_lasso(trace: Trace, run: ObservedRun, formula: Formula, wording: Rep
     else:
         behavior = _describe_loop(trace, observer, denormalized, steps)
 
-    problem = wording.otherwise or describe_failure(run, formula, steps)
+    problem = wording.problem(trace.model) or describe_failure(run, formula, steps)
     if wording.told_by is None:
         return f"{behavior}, and {problem}"
     return f"{behavior}, and {problem}: {_describe_loop_states(denormalized, run, formula, wording, steps)}"
@@ -251,7 +251,7 @@ def explain_dead_end(trace: Trace, formula: Formula, wording: ReportHints, steps
         details = f": {wording.told_by(denormalized.model)}"
 
     if goal is not None:
-        problem = wording.otherwise or f"there is no way left to a state where {describe_true(goal)}"
+        problem = wording.problem(trace.model) or f"there is no way left to a state where {describe_true(goal)}"
         if not len(trace):  # The goal was never reachable.
             problem = problem.replace("no longer", "not")
         return f"{when} {problem}{details}"
@@ -264,7 +264,7 @@ def explain_dead_end(trace: Trace, formula: Formula, wording: ReportHints, steps
 
 def explain_bad_prefix(trace: Trace, formula: Formula, wording: ReportHints, steps: StepWording) -> str:
     run = exit_after(observe_atoms(trace, formula), len(trace))
-    return f"{wording.otherwise or describe_failure(run, formula, steps)}, whatever happens next"
+    return f"{wording.problem(trace.model) or describe_failure(run, formula, steps)}, whatever happens next"
 
 
 def describe_failure(run: ObservedRun, formula: Formula, steps: StepWording = BY_NUMBER) -> str:

@@ -1,7 +1,7 @@
 """``Coordination``: a coordination service in the style of ZooKeeper, etcd, Consul and the Kubernetes API."""
 
 from collections.abc import Mapping
-from typing import Any, ClassVar, NoReturn
+from typing import Any, NoReturn
 
 from conclave.language.classes.bytecode import is_user_class
 from conclave.language.classes.referenced_names import reachable_names
@@ -10,7 +10,7 @@ from conclave.language.data.domains import Bool, Fifo, Map, Optional, Range, Var
 from conclave.language.data.expressions import Expression
 from conclave.language.data.sizes import SIZES, Overflow, Size, open_size
 from conclave.language.data.types import Type
-from conclave.language.election import AllBut, Election, all_but
+from conclave.language.election import Election
 from conclave.language.params import UNLIMITED, Param
 from conclave.language.rules import fault, rule, when
 from conclave.language.timers import Timer
@@ -51,8 +51,6 @@ class Coordination(Election):
 
     The service itself never fails: it represents a replicated service that has a majority.
     """
-
-    claims: ClassVar[tuple[str, ...] | AllBut] = all_but("recovery")  # leaders may come and go
 
     session_timeout = Param(2, "ticks without a word from a client after which its session ends", least=1)
     margin = Param(0, "ticks before that at which a client gives up its session", least=0)

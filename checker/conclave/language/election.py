@@ -1,12 +1,19 @@
 """``Election``: the environment that all election models share, and the interface that their properties read."""
 
 from dataclasses import dataclass
-from typing import ClassVar
+from typing import Any, ClassVar
 
+from conclave.language.classes.bytecode import is_user_class
+from conclave.language.classes.referenced_names import names_in_user_code
+from conclave.language.compatibility import flags
 from conclave.language.faults.clocks import Clocks
 from conclave.language.faults.detector import FailureDetector
 from conclave.language.faults.links import UnreliableLinks
 from conclave.language.partitions import Topology
+
+_LINK_METHODS = ("reaches", "has_link", "heal", "can_hear")
+_LINK_STATE = ("break_link", "broken", "cut_for_good", "broken_for_good")
+"""A model that overrides one of these methods, or touches this state, may have links that stay broken."""
 
 
 @dataclass(frozen=True)
@@ -32,8 +39,9 @@ class Election(FailureDetector, Clocks, UnreliableLinks):
       takes no steps and receives nothing, so rules need not check for that. Use ``self.suspects(i, j)`` for what ``i``
       knows about ``j``, never ``self.alive[j]``, which no real node can observe;
     * the observers: ``is_leader``; ``leader_of`` if nodes follow a leader, ``term_of`` if there are terms,
-      ``is_rightful`` if the algorithm guarantees who wins, ``announces`` if the winner is not announced, and
-      ``can_elect`` if an election needs more than one live node;
+      ``is_rightful`` if the algorithm guarantees who wins, ``announces`` if the winner is not announced,
+      ``can_elect`` if an election needs more than one live node, ``takes_turns`` if leaders come and go by design, and
+      ``can_hear`` if a node can follow a leader to which it has no link;
     * the properties, if only some of the standard ones apply: ``claims = ("uniqueness", "agreement")`` or ``claims =
       all_but("termination")``;
     * the effects of a crash and a restart: ``forget(i)`` and ``wake(i)``.
@@ -46,6 +54,25 @@ class Election(FailureDetector, Clocks, UnreliableLinks):
 
     claims: ClassVar[tuple[str, ...] | AllBut] = all_but()
     __shares_faults__ = True  # Networks without fault arguments use the model's parameters.
+
+    __has_can_hear__ = flags.CAN_HEAR
+    __has_takes_turns__ = flags.TAKES_TURNS
+    __has_has_ended__ = flags.HAS_ENDED
+
+    __breaks_links__: ClassVar[bool] = False
+    __states_needs__: ClassVar[bool] = False
+
+    def __init_subclass__(cls, **keywords: Any) -> None:
+        """Note what the class overrides, which compiled code cannot find out."""
+        super().__init_subclass__(**keywords)
+        defined = {name for base in filter(is_user_class, cls.__mro__) for name in vars(base)}
+        cls.__breaks_links__ = bool(defined.intersection(_LINK_METHODS) or names_in_user_code(cls) & {*_LINK_STATE})
+        defines_can_hear = cls.__has_can_hear__ and cls.can_hear is not Election.can_hear
+        cls.__states_needs__ = defines_can_hear or cls.can_elect is not Election.can_elect
+
+    def __needs_links__(self) -> bool:
+        """Return whether the model says which links it needs, by ``can_elect`` or ``can_hear``."""
+        return self.__states_needs__
 
     def is_leader(self, i: int) -> bool:
         """Return whether node ``i`` considers itself the leader."""
@@ -67,6 +94,25 @@ class Election(FailureDetector, Clocks, UnreliableLinks):
         """Return whether the leader informs the others. If not, a node without a leader does not violate agreement."""
         return True
 
+    def takes_turns(self) -> bool:
+        """Return whether leaders may come and go without a fault, as the holders of a lock do.
+
+        If so, recovery requires only that a live node leads infinitely often. That is the default of a model without
+        ``leader_of``. The result may depend on parameters, but not on the state.
+        """
+        return type(self).leader_of is Election.leader_of
+
+    def can_hear(self, i: int, leader: int) -> bool:
+        """Return whether node ``i`` has to follow ``leader`` if links stay broken: their link works both ways.
+
+        Override it if other nodes forward the leader's messages. Like ``can_elect``, read only the environment.
+        """
+        return self.reaches(leader, i) and self.reaches(i, leader)
+
+    def has_ended(self, i: int) -> bool:
+        """Return whether live node ``i`` has finished its work, as a program that exits. Only reports ask this."""
+        return False
+
     def can_elect(self) -> bool:
         """Return whether enough nodes are up for an election. If not, neither a leader nor agreement is required.
 
@@ -83,3 +129,28 @@ class Election(FailureDetector, Clocks, UnreliableLinks):
             self.is_alive(i) and 2 * sum(self.is_alive(j) and self.are_linked(i, j) for j in self.Node) > self.n
             for i in self.Node
         )
+
+
+# The properties call the observers through these functions, since a model may use their names for something else.
+
+
+def takes_turns(m: Election) -> bool:
+    return m.takes_turns() if m.__has_takes_turns__ else Election.takes_turns(m)
+
+
+def can_hear(m: Election, i: int, leader: int) -> bool:
+    return m.can_hear(i, leader) if m.__has_can_hear__ else Election.can_hear(m, i, leader)
+
+
+def has_ended(m: Election, i: int) -> bool:
+    return m.__has_has_ended__ and m.has_ended(i)
+
+
+def has_lasting_cuts(m: Election) -> bool:
+    """Return whether links may stay broken with these parameters."""
+    return m.links == Topology.ANY or (m.__has_cut_links__ and m.cut_links != 0) or m.__breaks_links__
+
+
+def claims_every_topology(m: Election) -> bool:
+    """Return whether the model is checked on every topology, and does not say that it needs certain links."""
+    return m.links == Topology.ANY and not m.__needs_links__()

@@ -48,7 +48,10 @@ def lemma(function: Any = None, *more: Any, proves: str | Sequence[str] = (), at
 
 def lemmas_for(model: Model, property_name: str, kind: str = LEMMA) -> list[str]:
     """Return the names of the lemmas that a proof of the property may use. ``kind`` may be ``END_LEMMA``."""
-    return [name for name, proves in _lemma_targets(model, kind) if not proves or property_name in proves]
+    targets = {property_name}
+    if property_name == "recovery" and not has_dedicated_lemma(model, property_name):
+        targets = {"termination", "agreement"}  # if all runs end, these two imply recovery
+    return [name for name, proves in _lemma_targets(model, kind) if not proves or targets.intersection(proves)]
 
 
 def needs_history(model: Model, lemma_name: str) -> bool:

@@ -167,7 +167,7 @@ def forgets_nothing(model: Model) -> bool:
 
 
 def left_out(reason: str) -> LeftOut:
-    """The property is not checked with these parameters: ``left_out("no node can crash")``."""
+    """The property is not checked with these parameters: ``left_out("no message can be lost")``."""
     return LeftOut(reason)
 
 
@@ -175,10 +175,16 @@ def left_out(reason: str) -> LeftOut:
 class ReportHints:
     """The arguments of ``temporal`` that control how a property is reported."""
 
-    otherwise: str = ""
+    otherwise: str | Callable[[Any], str] = ""
     told_by: Callable[[Any], str] | None = None
     witness: Callable[[Any], Any] | None = None
-    lacking: str = ""
+    lacking: str | Callable[[Any], str] = ""
+
+    def problem(self, model: Model) -> str:
+        return self.otherwise(model) if callable(self.otherwise) else self.otherwise
+
+    def vacuity(self, model: Model) -> str:
+        return self.lacking(model) if callable(self.lacking) else self.lacking
 
 
 @overload
@@ -186,10 +192,10 @@ def temporal(function: G, /) -> G: ...
 @overload
 def temporal(
     *,
-    otherwise: str = "",
+    otherwise: str | Callable[[Any], str] = "",
     told_by: Callable[[Any], str] | None = None,
     witness: Callable[[Any], Any] | None = None,
-    lacking: str = "",
+    lacking: str | Callable[[Any], str] = "",
 ) -> Callable[[G], G]: ...
 def temporal(*bare: Any, **telling: Any) -> Any:
     """A property of runs: a function of the model, or a method, that returns a formula::
@@ -206,7 +212,7 @@ def temporal(*bare: Any, **telling: Any) -> Any:
     told_by: a function of the model that describes the relevant part of a state.
     witness: a function of the model that returns a formula over predicates and steps, without temporal operators. If it
         holds at no position of any run, the property is reported as vacuous.
-    lacking: the reason that is reported in that case.
+    lacking: the reason that is reported in that case. Like ``otherwise``, it is a text or a function of the model.
     """
     if bare and (len(bare) > 1 or telling or not hasattr(bare[0], "__code__")):
         raise ModelMistake("@temporal is put on a function", "write @temporal, or @temporal(otherwise='...')")

@@ -124,6 +124,12 @@ class ProgramSystem(ProgramLinks):
     def __has_ended__(self, i: int) -> bool:
         return self._machine(i, ENDED) == 1
 
+    def takes_turns(self) -> bool:
+        return self.__is_lock__()
+
+    def has_ended(self, i: int) -> bool:
+        return self.__has_ended__(i)
+
     def announces(self) -> bool:
         return super().announces() and not self.__is_lock__()
 

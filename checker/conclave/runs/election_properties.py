@@ -30,7 +30,8 @@ def inapplicable_properties(cls: type[Model]) -> dict[str, str]:
         return {}
     from conclave.specs.election import ABOUT_FOLLOWERS
 
-    return dict.fromkeys(ABOUT_FOLLOWERS, "the model has no leader_of(i), which says whom a node follows")
+    names = [name for name in ABOUT_FOLLOWERS if name != "recovery"]
+    return dict.fromkeys(names, "the model has no leader_of(i), which says whom a node follows")
 
 
 def unclaimed_properties(cls: type[Model]) -> list[str]:

@@ -1,7 +1,6 @@
 """The words with which an explanation points to the steps of a run."""
 
 from conclave.base.numerals import plural
-from conclave.language.properties import ReportHints, TemporalProperty
 
 
 class StepWording:
@@ -9,9 +8,6 @@ class StepWording:
 
     names_rules = True
     """Whether the names of rules mean anything to the reader."""
-
-    def hints(self, prop: TemporalProperty) -> ReportHints:
-        return prop.hints
 
     def name(self, number: int) -> str:
         """Return what follows "from", "since" or "up to"."""

@@ -99,9 +99,9 @@ class Subject(ABC):
     def explain_growth(self, result: Run) -> Run:
         """Add to the verdicts of an unfinished search what keeps growing, unless the engine has done so."""
 
-    @abstractmethod
     def left_out_by_default(self) -> dict[str, str]:
         """Return the properties that are checked only on request, each with the reason."""
+        return {}
 
     def idle_faults(self) -> dict[str, str]:
         """Return the faults that no step so far would have noticed, by parameter, each with the reason."""
@@ -243,9 +243,6 @@ class RuleSubject(Subject):
 
     def explain_growth(self, result: Run) -> Run:
         return result
-
-    def left_out_by_default(self) -> dict[str, str]:
-        return {}
 
     def for_single_runs(self, fit_sizes: Callable[[Model], Model]) -> Model:
         return with_large_sizes(self.model)

@@ -217,6 +217,8 @@ def _missing_followers(exploration: Exploration) -> Iterator[str]:
     is_asked = bool(checked & _FOLLOWER_PROPERTIES)
     if not (is_asked and isinstance(model, Election) and len(model.Node) > 1 and model.announces()):
         return
+    if type(model).leader_of is Election.leader_of:
+        return
 
     source = source_of(type(model).leader_of)
     returned = [node.value for node in source.nodes if isinstance(node, ast.Return)]

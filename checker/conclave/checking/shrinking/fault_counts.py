@@ -73,6 +73,6 @@ def limited_to(counts: Counter[str], trace: Trace, name: str) -> Variant:
         if name in select_properties(variant.bind(model), [name]).names:
             return variant
 
-    # A budget may not be 0, or the property is then left out, as recovery is.
+    # A budget may not be 0, or the property is then left out.
     removed += [rule.name for rule, kind in faults if budgets.get(kind) == 0]
     return Variant(tuple((kind, count) for kind, count in budgets.items() if count), tuple(removed))

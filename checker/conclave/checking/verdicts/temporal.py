@@ -71,7 +71,8 @@ def _with_vacuity(
 ) -> Verdict:
     """Add the reason to the verdict if the formula holds only vacuously."""
     if witness is not None and not runs.holds_somewhere(witness, valuation_of(runs, witness)):
-        return replace(verdict, vacuous=prop.hints.lacking or f"no run has a moment with {witness}")
+        reason = prop.hints.vacuity(runs.exploration.model)
+        return replace(verdict, vacuous=reason or f"no run has a moment with {witness}")
 
     met = initially_met_goal(runs.graph, formula, valuation_of(runs, formula))
     if met is not None:
@@ -190,7 +191,7 @@ def formula_errors(prop: TemporalProperty) -> Iterator[None]:
 
 def describe_violation(trace: Trace, prop: TemporalProperty, formula: Formula, steps: StepWording = BY_NUMBER) -> str:
     """Explain in one sentence how ``trace`` violates a resolved formula. Raise ``ReplayError`` if it does not."""
-    hints = steps.hints(prop)
+    hints = prop.hints
     if trace.loop_start is not None:
         reason = explain_lasso(trace, confirm_lasso(trace, formula), formula, hints, steps)
     elif not is_ctl(formula):

@@ -39,10 +39,14 @@ _PROOF_MARKS = (LEMMA, END_LEMMA, MEASURE)
 
 @dataclass(eq=False)
 class Addition:
-    """Names that a class gained together. A model can also opt in by passing ``keyword`` to ``@rule``."""
+    """Names that a class gained together. A model can also opt in by passing ``keyword`` to ``@rule``.
+
+    is_observer: whether the names are methods for models to override, which only the properties call.
+    """
 
     names: tuple[str, ...]
     keyword: str | None
+    is_observer: bool = False
     owner: type = object
     flag: str = ""
 
@@ -61,9 +65,9 @@ class Addition:
         return {name: sub for sub in reversed(self.user_classes(cls)) for name in self.names if name in vars(sub)}
 
 
-def added(*names: str, keyword: str | None = None) -> bool:
+def added(*names: str, keyword: str | None = None, is_observer: bool = False) -> bool:
     """Declare that a base class gained ``names`` after a release. The value is whether a model inherits them."""
-    return cast(bool, Addition(names, keyword))
+    return cast(bool, Addition(names, keyword, is_observer))
 
 
 def additions_of(cls: type) -> list[Addition]:
@@ -151,6 +155,9 @@ def _must_be_override(member: object, addition: Addition, name: str) -> bool:
         return False
     if not isinstance(member, FunctionType) or describe_mark(member):
         return member is None
+
+    if addition.is_observer:
+        return _can_override(member, original)
 
     is_variant = not is_environment_class(addition.owner) and _can_override(member, original)
     return is_variant or returns_nothing(member)

@@ -17,6 +17,11 @@ DRIFTED = added("drifted")
 CUT_LINKS = added("cut_links", "cut_for_good", "cut_links_left", "cut_link")
 HAS_LINK = added("has_link")
 
+# language/election.py
+CAN_HEAR = added("can_hear", is_observer=True)
+TAKES_TURNS = added("takes_turns", is_observer=True)
+HAS_ENDED = added("has_ended", is_observer=True)
+
 # language/coordination.py
 POSITIONS = added("positions")
 NEWEST = added("newest")

@@ -6,11 +6,10 @@ A fault explains a leader if the same run without the fault keeps the invariant,
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
-from dataclasses import replace
 
 from conclave.base.deadline import check_deadlines
 from conclave.language.model import RuleAction, State
-from conclave.language.properties import Property, ReportHints, TemporalProperty
+from conclave.language.properties import Property
 from conclave.language.rules import RuleKind, Timing
 from conclave.language.steps import Argument, Step
 from conclave.programs.leaderless import LEADER_WITHIN, LeaderlessSystem
@@ -23,7 +22,6 @@ from conclave.runs.subject import subject_of
 from conclave.runs.timeline import format_seconds
 from conclave.runs.trace import Trace
 from conclave.runs.trace_text import printable
-from conclave.specs.election import recovery
 
 _MAX_STEPS = 300
 """A longer run is not repeated."""
@@ -166,13 +164,7 @@ class TimeWording(StepWording):
     names_rules = False
 
     def __init__(self, trace: Trace) -> None:
-        self._model = system_of(trace)
         self._times = times_of(trace)
-
-    def hints(self, prop: TemporalProperty) -> ReportHints:
-        if prop.function is recovery and self._model.__is_lock__():  # the nodes of a lock need not agree
-            return replace(prop.hints, otherwise="no node leads again")
-        return prop.hints
 
     def name(self, number: int) -> str:
         return format_seconds(self._times[min(number, len(self._times) - 1)])
