@@ -61,9 +61,10 @@ def test_a_suite_recorded_before_vacuity_detection(
     (tmp_path / "mine.toml").write_text(f'model = "ring"\nvacuous = ["termination"]\n[[configuration]]\n{parameters}')
     assert main(["check", "mine.toml", "--processes", "1", "--record"]) == EXIT_OK
     recorded = (tmp_path / "mine.toml").read_text().replace('vacuous = ["termination"]\n', "")
-    (tmp_path / "mine.toml").write_text(recorded)
+    (tmp_path / "mine.toml").write_text(re.sub("recorded_with = .*", "", recorded))
     assert main(["check", "mine.toml", "--processes", "1"]) == EXIT_OK
-    (tmp_path / "mine.toml").write_text(re.sub("transitions = .*", "", recorded))
+    capsys.readouterr()
+    (tmp_path / "mine.toml").write_text(recorded)
     assert main(["check", "mine.toml", "--processes", "1"]) == EXIT_FAILED
     assert "termination: expected holds, found that it holds only vacuously" in capsys.readouterr().out
 

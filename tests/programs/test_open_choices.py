@@ -135,4 +135,4 @@ def test_a_suite_lists_that_unless_an_earlier_version_has_recorded_it(tmp_path, 
     for rest, status in (("", 1), ('vacuous = ["uniqueness"]', 0), ("machine = 3\nstates = 5", 0)):
         suite.write_text(head + rest)
         assert main(["check", str(suite)]) == status
-        assert ("only vacuously" in capsys.readouterr().out) == bool(status)
+        assert ("differs: uniqueness" in capsys.readouterr().out) == bool(status)

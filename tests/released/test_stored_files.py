@@ -44,10 +44,11 @@ def test_a_suite_is_as_expected_and_recording_only_adds_the_properties(
     kept: Path, capsys: pytest.CaptureFixture[str]
 ) -> None:
     before = (kept / "greeting.toml").read_text()
+    assert main(["check", "greeting.toml"]) == EXIT_OK
+    assert "\nall as expected" in capsys.readouterr().out
     assert main(["check", "greeting.toml", "--record"]) == EXIT_OK
-    assert "\nall as expected\n" in capsys.readouterr().out
-    after = (kept / "greeting.toml").read_text()
-    assert (after if "\nproperties = " in before else re.sub(r"(?m)^properties = .*\n", "", after)) == before
+    added = re.compile(r"(?m)^(properties|recorded_with) = .*\n")
+    assert added.sub("", (kept / "greeting.toml").read_text()) == added.sub("", before)
 
 
 @pytest.mark.parametrize("kept", [RELEASES[0], *map(large, RELEASES[1:])], indirect=True)
@@ -131,17 +132,24 @@ def test_a_suite_that_is_true_only_within_its_bound_passes_with_a_warning(
 ) -> None:
     suite = kept / "outbid.toml"
     recorded = suite.read_text()
+    assert main(["check", "outbid.toml"]) == EXIT_FAILED  # nothing shows that the model of a copy is unchanged
+
+    def write_later(text: str) -> None:
+        suite.write_text(text)
+        os.utime(suite, (time.time() + 10,) * 2)
+
+    write_later(recorded)
     assert main(["check", "outbid.toml"]) == EXIT_OK
-    assert "conclave run outbid.py" in " ".join(capsys.readouterr().out.split())
+    assert "true only within the bounds (is cheap: expected holds" in " ".join(capsys.readouterr().out.split())
 
     suite.write_text(recorded + "bounded = true\n")
     assert main(["check", "outbid.toml"]) == EXIT_OK
     assert "warning" not in capsys.readouterr().out
 
     for failing in (recorded + "bounded = false\n", recorded.replace("states = 3", "states = 4")):
-        suite.write_text(failing)
+        write_later(failing)
         assert main(["check", "outbid.toml"]) == EXIT_FAILED
 
     suite.write_text(recorded)
     main(["check", "outbid.toml", "--record"])
-    assert "bounded = false" in suite.read_text() and '"violated"' in suite.read_text()
+    assert "recorded_with" in suite.read_text() and '"violated"' in suite.read_text()

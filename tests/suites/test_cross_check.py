@@ -108,7 +108,9 @@ def test_an_interrupt_is_for_all_engines_that_are_left(monkeypatch: pytest.Monke
     assert {one.outcome for one in opinions if one.engine != "bmc"} == {Outcome.UNKNOWN}
     checked = add_cross_checks(compare(CONFIGURATION, run), opinions, is_interrupted)
     assert checked.interrupted
-    assert [str(one) for one in checked.differences] == ["further engines: expected to be asked, found interrupted"]
+    assert [str(one) for one in checked.differences] == [
+        "further engines: expected to be asked, found nothing, since they were interrupted"
+    ]
 
 
 def test_model_errors_are_found_by_both() -> None:

@@ -17,7 +17,7 @@ from conclave.checking.loading import dependencies
 from conclave.native.kernels.load_kernels import kernel_cache_path, load_kernels
 from conclave.suites import result_cache as earlier
 from conclave.suites.check_suites import SuiteOptions
-from conclave.suites.compare import SuiteResult
+from conclave.suites.result import SuiteResult
 from conclave.suites.result_cache import check_changed
 from conclave.suites.suite import read_suite
 

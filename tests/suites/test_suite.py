@@ -15,8 +15,8 @@ from conclave.base.errors import UsageError
 from conclave.runs.verdict import Outcome
 from conclave.suites import check_suites as module
 from conclave.suites.check_suites import SuiteOptions, check_all, check_one
-from conclave.suites.compare import SuiteResult
 from conclave.suites.record import describe_changes, record, unexplained
+from conclave.suites.result import SuiteResult
 from conclave.suites.suite import Configuration, find_suite, read_suite, suite_files
 
 PLAN = SuiteOptions(memory=256 << 20)
@@ -341,9 +341,8 @@ def test_recording_keeps_the_ends_of_lines(tmp_path: Path) -> None:
     path = write(tmp_path, "")
     path.write_bytes(CHANG_ROBERTS.replace("depth = 6\n", "").replace("\n", "\r\n").encode())
     record(check(path))
-    assert (
-        path.read_bytes().count(b"\n") == path.read_bytes().count(b"\r\n") == CHANG_ROBERTS.count("\n") + 1
-    )  # properties
+    lines = CHANG_ROBERTS.count("\n") + 2  # properties and recorded_with
+    assert path.read_bytes().count(b"\n") == path.read_bytes().count(b"\r\n") == lines
 
 
 def test_a_suite_that_has_changed_meanwhile_is_left_alone(tmp_path: Path) -> None:

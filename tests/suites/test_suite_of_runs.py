@@ -7,8 +7,8 @@ from pathlib import Path
 import pytest
 
 from conclave.base.errors import UsageError
-from conclave.suites.compare import SuiteResult
 from conclave.suites.record import describe_changes, record
+from conclave.suites.result import SuiteResult
 from conclave.suites.suite import read_suite
 from tests.suites.test_suite import check, write
 

@@ -22,7 +22,7 @@ from conclave.runs.engine_names import EXPLORER
 
 if TYPE_CHECKING:
     from conclave.suites.check_suites import SuiteOptions
-    from conclave.suites.compare import SuiteResult
+    from conclave.suites.result import SuiteResult
     from conclave.suites.suite import Configuration
 
 

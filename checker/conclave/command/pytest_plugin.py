@@ -14,7 +14,7 @@ from typing import TYPE_CHECKING, Any
 import pytest
 
 if TYPE_CHECKING:
-    from conclave.suites.compare import SuiteResult
+    from conclave.suites.result import SuiteResult
     from conclave.suites.suite import Configuration
 
 LARGE = "--conclave-large"

@@ -18,9 +18,10 @@ from conclave.language.diagnostics.warnings import ModelWarning, sorted_warnings
 from conclave.language.parameter_text import title_of
 from conclave.runs.engine_names import AUTO, EXPLORER, REPLAY
 from conclave.runs.verdict import Outcome, Run, Verdict
-from conclave.suites.compare import A_REASON, SuiteResult
 from conclave.suites.comparison_files import ComparisonResult
 from conclave.suites.evidence import is_unrefuted
+from conclave.suites.ledger import Status, Topic
+from conclave.suites.result import SuiteResult
 from conclave.suites.suite import NO_VIOLATION_FOUND, Configuration, suite_files
 
 _SIGNS = {"less": "<", "equal": "=", "more": ">", "unknown": "?"}
@@ -54,7 +55,7 @@ class SuiteTable:
             for difference in checked.differences:
                 print(f"       {colorize('differs', Outcome.VIOLATED)}: {difference}")
             _show_new_counterexample(checked)
-        for note in filter(None, [*checked.remarks, "" if self._is_recording else checked.note]):
+        for note in [*checked.remarks, *_doubts(checked)]:
             print(fill(f"note: {note}", 120, initial_indent=" " * 7, subsequent_indent=" " * 9, break_on_hyphens=False))
 
         for warning in checked.warnings:
@@ -83,6 +84,7 @@ class SuiteTable:
         _show_engine_totals(results)
         failed = list(filter(self._fails, results))
         _show_totals(results, seconds)
+        _show_unrecorded(results, self._is_recording)
         if skipped:
             print(f"large configurations skipped: {skipped}; add --large to check them")
         self._print_warnings(results)
@@ -117,6 +119,13 @@ class SuiteTable:
         paths = [shlex.quote(str(suite)) for suite in sorted(recordable - {*suite_files()})]
         if paths and not self._is_recording:
             print(f"If the new results are right, record them: conclave check {' '.join(paths)} --record")
+
+
+def _doubts(checked: SuiteResult) -> list[str]:
+    """Name the corrections that would excuse a difference, if the model were known to be unchanged."""
+    excuses = dict.fromkeys(entry.excuse for entry in checked.differences if entry.excuse)
+    doubt = "neither git nor the times of the files show that the model is as it was when the suite was recorded"
+    return [f"{doubt}; if it is, {excuse}" for excuse in excuses]
 
 
 def _show_new_counterexample(checked: SuiteResult) -> None:
@@ -166,9 +175,17 @@ def _show_totals(results: Sequence[SuiteResult], seconds: float) -> None:
     )
 
 
+def _show_unrecorded(results: Sequence[SuiteResult], is_recording: bool) -> None:
+    """Name the properties that are newer than a suite, with the command that records them."""
+    new = [(e, r.configuration) for r in results for e in r.ledger.having(Status.UNRECORDED) if e.excuse]
+    counts = Counter((entry.subject, config.record_command) for entry, config in new if not is_recording)
+    for (name, command), count in counts.items():
+        print(f"{name} is not recorded in {plural(count, 'configuration')}: {command}")
+
+
 def _can_be_recorded(checked: SuiteResult) -> bool:
     """Return whether ``--record`` would change an expectation. It cannot supply the reason for a violation."""
-    is_new = any(difference.expected != A_REASON for difference in checked.differences)
+    is_new = any(difference.topic is not Topic.REASON for difference in checked.differences)
     if checked.run is not None and checked.run.figures is None:
         return is_new and not any(difference.is_permanent for difference in checked.differences)
     return is_new and checked.run is not None

@@ -15,7 +15,7 @@ from conclave.runs.verdict import Run
 
 if TYPE_CHECKING:
     from conclave.reports.output import SuiteRow
-    from conclave.suites.compare import SuiteResult
+    from conclave.suites.result import SuiteResult
 
 
 def add_outputs(command: argparse.ArgumentParser, kind: str) -> None:
@@ -103,7 +103,7 @@ def row_of(checked: SuiteResult) -> SuiteRow:
         environment=setting,
         expected=configuration.expect,
         run=result,
-        differences=tuple(RowDifference(one.subject, str(one), one.refuted) for one in checked.differences),
+        differences=tuple(RowDifference(one.subject, str(one), one.about) for one in checked.differences),
         mistake=checked.mistake,
         because=configuration.because,
         mistake_at=checked.position,

@@ -38,6 +38,8 @@ from conclave.search.exploration import explore
 from conclave.suites.compare import compare
 from conclave.suites.dead_rules import dead_rules
 from conclave.suites.deciding import decide
+from conclave.suites.excuses import with_excuses
+from conclave.suites.ledger import Status
 from conclave.suites.suite import Configuration
 
 R = TypeVar("R")
@@ -88,6 +90,8 @@ class Baseline:
     configuration: Configuration
     fingerprint: str
     is_new: bool = False
+    excused: frozenset[str] = frozenset()
+    """The subjects in which the original differs from a suite of an earlier version."""
 
 
 def run_mutants(
@@ -159,14 +163,15 @@ def baseline_from_suite(configuration: Configuration) -> Baseline:
     """Return the baseline of a suite's configuration. Raise ``UsageError`` if the original does not match it."""
     model = find_model(configuration.model)
     config = replace(configuration, bounds=None)
-    checked = compare(config, _check(model, config, Deadline()))
+    checked = with_excuses(compare(config, _check(model, config, Deadline())))
     if not checked.as_expected:
         place = f"{configuration.suite.name}: {configuration.name}"
         remedy = "fix this first: mutants are detected by comparing with the expected results"
         raise UsageError(f"{place}: {checked.differences[0]}; {remedy}")
     # Other engines, and saved runs, may go beyond the graph that fits into memory.
     is_graph_enough = config.engine == EXPLORER and not config.replay
-    return Baseline(config, fingerprint(_request(model, config)) if is_graph_enough else "")
+    excused = frozenset(entry.subject for entry in checked.ledger.having(Status.EXCUSED))
+    return Baseline(config, fingerprint(_request(model, config)) if is_graph_enough else "", excused=excused)
 
 
 def baseline_from_original(name: str, parameters: Mapping[str, Any], is_new: bool) -> Baseline:
@@ -232,7 +237,7 @@ def _classify(
         different.append(base.configuration)
         result = _check(model, base.configuration, deadline)
         deadline.check_time()
-        differences = compare(base.configuration, result).differences
+        differences = [d for d in compare(base.configuration, result).differences if d.subject not in base.excused]
         decided = {verdict.property for verdict in result.verdicts if verdict.outcome is not Outcome.UNKNOWN}
         if base.configuration.engine != EXPLORER:  # a proof that is lost fails the suite, too
             decided |= {verdict.property for verdict in result.verdicts if verdict.cause is Cause.INCONCLUSIVE}

@@ -5,7 +5,6 @@ from __future__ import annotations
 import inspect
 import os
 import re
-import subprocess
 import sys
 from collections.abc import Iterator, Mapping, Sequence
 from contextlib import AbstractContextManager, chdir, closing, contextmanager, nullcontext, suppress
@@ -18,6 +17,7 @@ from types import ModuleType
 from typing import Any
 
 from conclave.base.errors import ModelMistake, UsageError
+from conclave.base.git import git
 from conclave.base.sent_files import PACKAGE
 from conclave.checking.loading.dependencies import is_checker_module
 from conclave.checking.loading.find_model import find_model
@@ -252,7 +252,7 @@ def load_version(name: str) -> Iterator[ModelVersion]:
 
 
 def root_of_repository() -> Path:
-    return Path(_git(Path(), "rev-parse", "--show-toplevel").removesuffix("\n")).resolve()
+    return Path(git(Path(), "rev-parse", "--show-toplevel").removesuffix("\n")).resolve()
 
 
 def files_in(root: Path, pattern: str) -> list[Path]:
@@ -273,8 +273,8 @@ def unpack(root: Path, revision: str, directory: Path) -> None:
     # git archive would omit or rewrite files according to .gitattributes. A temporary index spares the user's.
     with TemporaryDirectory(prefix="conclave-") as folder:
         index = {"GIT_INDEX_FILE": str(Path(folder) / "index")}
-        _git(root, "-c", "core.sparseCheckout=false", "read-tree", tree, environment=index)
-        _git(root, "checkout-index", "--all", f"--prefix={directory}/", environment=index)
+        git(root, "-c", "core.sparseCheckout=false", "read-tree", tree, environment=index)
+        git(root, "checkout-index", "--all", f"--prefix={directory}/", environment=index)
 
     for entry in _git_list(root, "ls-tree", "-r", tree):
         header, _, name = entry.partition("\t")
@@ -284,22 +284,11 @@ def unpack(root: Path, revision: str, directory: Path) -> None:
 
 def _tree_of(root: Path, revision: str) -> str:
     try:
-        return _git(root, "rev-parse", "--verify", "--end-of-options", f"{revision}^{{tree}}").strip()
+        return git(root, "rev-parse", "--verify", "--end-of-options", f"{revision}^{{tree}}").strip()
     except UsageError:
         remedy = "name a branch, a tag or a commit that git log shows; in CI, fetch it first (fetch-depth: 0)"
         raise UsageError(f"there is no commit {revision} in {root}: {remedy}") from None
 
 
 def _git_list(root: Path, command: str, *args: str) -> list[str]:
-    return _git(root, command, "-z", *args).split("\0")[:-1]
-
-
-def _git(folder: Path, *args: str, environment: dict[str, str] | None = None) -> str:
-    try:
-        variables = {**os.environ, **(environment or {})}
-        process = subprocess.run(["git", *args], cwd=folder, env=variables, capture_output=True, check=False)
-    except OSError:
-        raise UsageError("versions are looked up with git, which is not installed") from None
-    if process.returncode:
-        raise UsageError("git: " + process.stderr.decode(errors="replace").strip().partition("\n")[0])
-    return os.fsdecode(process.stdout)
+    return git(root, command, "-z", *args).split("\0")[:-1]

@@ -12,7 +12,7 @@ from conclave.reports.timeline.text import timeline_text
 from conclave.runs.subject import subject_of
 from conclave.runs.trace import Trace
 from conclave.runs.verdict import Outcome, Run, Verdict
-from conclave.suites.compare import SuiteResult
+from conclave.suites.result import SuiteResult
 
 WIDTH = 100
 
@@ -28,7 +28,7 @@ def difference_text(checked: SuiteResult) -> str:
     if checked.run is None:
         return checked.mistake
 
-    differing = {difference.refuted or difference.subject for difference in checked.differences}
+    differing = {difference.about or difference.subject for difference in checked.differences}
     shown = [verdict for verdict in checked.run.verdicts if verdict.property in differing and verdict.trace is not None]
     explained = simplify_traces(replace(checked.run, verdicts=tuple(shown)))
 

@@ -1,6 +1,5 @@
 """Checks the configurations of suites in parallel, in one process per core or on a cluster."""
 
-import shlex
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace
 from functools import partial
@@ -25,8 +24,10 @@ from conclave.runs.property_selection import select_properties
 from conclave.runs.request import Request
 from conclave.runs.subject import subject_class
 from conclave.runs.verdict import Run
-from conclave.suites.compare import SuiteResult, add_cross_checks, compare, depends_on_horizon
+from conclave.suites.compare import add_cross_checks, compare
 from conclave.suites.deciding import decide
+from conclave.suites.excuses import with_excuses
+from conclave.suites.result import SuiteResult
 from conclave.suites.saved_runs import runs_to_record
 from conclave.suites.suite import UNTIL, Configuration
 
@@ -75,17 +76,21 @@ def check_one(configuration: Configuration, options: SuiteOptions) -> SuiteResul
         )
 
         result, remarks = _run(request, configuration, options.is_recording)
-        checked = compare(configuration, result, options.properties)
+        checked = judge(configuration, result, options)
         checked = replace(checked, remarks=tuple(remarks), seconds=request.deadline.elapsed)
         if options.is_recording and not checked.interrupted:
             checked = replace(checked, new_runs=runs_to_record(request, configuration, result))
-        if checked.differences and not checked.interrupted and _was_recorded_within_bounds(configuration, result):
-            checked = _excuse_if_true_within_bounds(checked, result, options)
         if not options.engines or checked.interrupted or configuration.engine == EVERY_N:
             return checked
         return add_cross_checks(checked, *run_cross_checks(result, options.engines, options.seconds, options.memory))
     except (UsageError, ModelMistake) as mistake:
-        return SuiteResult(configuration, None, (), str(mistake), position=getattr(mistake, "position", None))
+        return SuiteResult(configuration, None, mistake=str(mistake), position=getattr(mistake, "position", None))
+
+
+def judge(configuration: Configuration, result: Run, options: SuiteOptions) -> SuiteResult:
+    """Write the ledger of a result, whether that is fresh or cached. Recording needs no excuses."""
+    checked = compare(configuration, result, options.properties)
+    return checked if options.is_recording else with_excuses(checked)
 
 
 def selected_properties(configuration: Configuration, names: Sequence[str]) -> tuple[str, ...]:
@@ -108,27 +113,6 @@ def _require_only(configuration: Configuration, model: Model) -> None:
     if omitted := ", ".join(sorted(configuration.expect.keys() - known)):
         remedy = "add it to only, or remove it from expect"
         raise UsageError(f"{configuration.place_of('expect')}: {omitted} is not checked; {remedy}")
-
-
-def _was_recorded_within_bounds(configuration: Configuration, result: Run) -> bool:
-    if configuration.limits is not None or configuration.only or configuration.replay:  # no such version had these
-        return False
-    is_recorded = bool(configuration.sizes or configuration.properties)
-    return is_recorded and configuration.bounded is None and depends_on_horizon(configuration, result)
-
-
-def _excuse_if_true_within_bounds(checked: SuiteResult, result: Run, options: SuiteOptions) -> SuiteResult:
-    """Let a configuration pass, with a warning, if the bounded model is still as it was recorded."""
-    configuration = checked.configuration
-    if not check_one(replace(configuration, bounded=True), replace(options, engines=())).as_expected:
-        return checked
-
-    parameters = [f"{name}={value}" for name, value in result.parameters.items()]
-    command = shlex.join(["conclave", "run", configuration.model, *parameters])
-    problem = f"the recorded results are true only within the bounds ({'; '.join(map(str, checked.differences))})"
-    remedy = f"see {command}; then use --record, or write bounded = true to ask about the bounded model alone"
-    warning = ModelWarning("beyond the horizon", problem, remedy, configuration.position)
-    return replace(checked, run=replace(result, warnings=(*result.warnings, warning)), differences=())
 
 
 def _run(request: Request, configuration: Configuration, is_recording: bool) -> tuple[Run, list[str]]:
@@ -243,7 +227,7 @@ def _check_on_cluster(configurations: Sequence[Configuration], options: SuiteOpt
                 else:
                     yield check_one(config, shared)
             except WorkerKilled:
-                yield SuiteResult(config, None, (), _KILLED)
+                yield SuiteResult(config, None, mistake=_KILLED)
 
 
 def _can_delegate(configuration: Configuration) -> bool:
@@ -262,7 +246,7 @@ def _check_alone(configuration: Configuration, options: SuiteOptions) -> SuiteRe
         try:
             return _received(configuration, pool.result(0))
         except WorkerKilled:
-            return SuiteResult(configuration, None, (), _KILLED)
+            return SuiteResult(configuration, None, mistake=_KILLED)
 
 
 def _check_in_worker(configuration: Configuration, options: SuiteOptions) -> bytes:

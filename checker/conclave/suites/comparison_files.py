@@ -23,7 +23,8 @@ from typing import Any
 
 from conclave.base.errors import UsageError
 from conclave.runs.verdict import COST_KINDS
-from conclave.suites.compare import SuiteResult, bounds_entry
+from conclave.suites.compare import bounds_entry
+from conclave.suites.result import SuiteResult
 from conclave.suites.suite import Configuration, find_suite, read_suite
 from conclave.suites.toml_values import read_toml
 

@@ -26,7 +26,7 @@ def dead_rules(configuration: Configuration, result: Run) -> list[str] | None:
 def expects_live_rules(configuration: Configuration) -> bool:
     """Versions up to 0.6.0 recorded neither limits nor dead rules for ``bdd``."""
     if configuration.engine == BDD:
-        return configuration.limits is not None
+        return configuration.limits is not None or bool(configuration.never or configuration.recorded_with)
     return configuration.engine == EXPLORER or bool(configuration.properties or configuration.never)
 
 

@@ -17,7 +17,7 @@ from conclave.runs.request import Request
 from conclave.runs.subject import subject_of
 from conclave.runs.verdict import Outcome, Run, Verdict
 from conclave.smt.effort import INDUCTION
-from conclave.suites.evidence import is_unrefuted, simulation_options
+from conclave.suites.evidence import NOT_SEARCHED, is_unrefuted, simulation_options
 from conclave.suites.saved_runs import replay_listed
 from conclave.suites.suite import Configuration
 
@@ -32,7 +32,8 @@ def decide(request: Request, configuration: Configuration, is_recording: bool = 
     decision.verdicts.update(refuted)
 
     if configuration.engine == EXPLORER:
-        has_failed = any(v.outcome is not configuration.expected(name) for name, v in refuted.items())
+        asked = {NO_MODEL_ERROR.name, *request.selection.names}
+        has_failed = any(v.outcome is not configuration.expected(name) for name, v in refuted.items() if name in asked)
         if is_recording or not has_failed:  # the sizes need a search
             return decision.explore(), decision.remarks
         decision.skip_the_rest()
@@ -70,7 +71,7 @@ class _Decision:
         return replace(result, verdicts=tuple(verdicts))
 
     def skip_the_rest(self) -> None:
-        self._left_out |= dict.fromkeys(self._open(), "a saved run has failed first")
+        self._left_out |= dict.fromkeys(self._open(), NOT_SEARCHED)
         self.remarks.append("nothing was searched, since a saved run has failed")
 
     def ask_named_engine(self) -> None:

@@ -16,6 +16,9 @@ from conclave.smt.effort import BOUNDED
 from conclave.suites.bound_definitions import with_definitions
 from conclave.suites.suite import Configuration
 
+NOT_SEARCHED = "a saved run has failed first"
+"""Why the other properties of a configuration are left out."""
+
 _LIVE_RUNS = 100
 """The default for programs, whose steps take far longer than compiled ones."""
 

@@ -18,17 +18,16 @@ from conclave.runs.engine_names import AUTO, BDD, EXPLORER, REPLAY, SIMULATE
 from conclave.runs.subject import subject_class
 from conclave.runs.verdict import Outcome, Run
 from conclave.suites.compare import (
-    SuiteResult,
     bounds_entry,
     chances_entry,
     checked_properties,
     counterexample_lengths,
-    depends_on_horizon,
     sizes_entry,
 )
 from conclave.suites.dead_rules import dead_rules
 from conclave.suites.evidence import is_unrefuted, limits_of, simulation_options, skipped_properties
-from conclave.suites.suite import NO_VIOLATION_FOUND, UNTIL, Configuration, read_suite
+from conclave.suites.result import SuiteResult
+from conclave.suites.suite import NO_VIOLATION_FOUND, RULES_VERSION, UNTIL, Configuration, read_suite
 
 KeyPath = tuple[str, ...]
 """The keys that lead to a value in nested tables, such as ``("expect", "uniqueness")``."""
@@ -129,7 +128,12 @@ def _title(checked: SuiteResult) -> str:
 
 def describe_changes(checked: Sequence[SuiteResult]) -> list[str]:
     """Return one line for each change that recording would make, except empty reasons (see ``unexplained``)."""
-    return [f"{_title(result)}: {change}" for result in checked for change in _changes(result) if change.new != ""]
+    lines = []
+    for result in checked:
+        changes = [change for change in _changes(result) if change.new != ""]
+        others = [change for change in changes if change.path != ("recorded_with",)]
+        lines += [f"{_title(result)}: {change}" for change in others or changes]
+    return lines
 
 
 def unexplained(checked: Sequence[SuiteResult]) -> list[str]:
@@ -299,14 +303,10 @@ def _with_results(configuration: Configuration, result: Run) -> Configuration:
         elif needs_reason and not needed_reason:
             because.setdefault(name, "")
 
-    bounded = configuration.bounded
-    if bounded is None and depends_on_horizon(configuration, result):
-        bounded = False
-
     return replace(
         _with_evidence(configuration, result),
         unrefuted=tuple(unrefuted),
-        bounded=bounded,
+        recorded_with=RULES_VERSION,
         expect=outcomes,
         because=because,
         properties=tuple(checked_properties(result)),
@@ -362,13 +362,14 @@ def _entries(config: Configuration) -> dict[KeyPath, Any]:
         evidence["replay",] = list(config.replay)
     keys = ("properties", "skipped", "never", "vacuous")
     lists = {(key,): sorted({*names}) for key in keys if (names := getattr(config, key))}
-    sizes = {(size,): number for size, number in config.sizes.items()}
+    sizes: dict[KeyPath, Any] = {(size,): number for size, number in config.sizes.items()}
     if config.machine is not None:
         sizes["machine",] = config.machine
     if config.bounded is not None:
         sizes["bounded",] = config.bounded
+    version = {("recorded_with",): config.recorded_with} if config.recorded_with else {}
     counts = table("counterexamples") | table("bounds") | table("chances")
-    return expect | table("because") | lists | sizes | counts | evidence
+    return expect | table("because") | version | lists | sizes | counts | evidence
 
 
 def _vacuous(configuration: Configuration, result: Run) -> list[str]:

@@ -25,9 +25,10 @@ from conclave.checking.loading.find_model import find_model
 from conclave.checking.serialization import from_bytes, to_bytes
 from conclave.runs.engine_names import EXPLORER
 from conclave.runs.subject import subject_class
-from conclave.suites.check_suites import SuiteOptions, bound_model, check_all
-from conclave.suites.compare import SuiteResult, add_cross_checks, compare
+from conclave.suites.check_suites import SuiteOptions, bound_model, check_all, judge
+from conclave.suites.compare import add_cross_checks
 from conclave.suites.evidence import is_unrefuted
+from conclave.suites.result import SuiteResult
 from conclave.suites.suite import UNTIL, Configuration
 
 MAX_CACHE_BYTES = 64 << 20
@@ -141,7 +142,7 @@ def _lookup(path: Path | None, configuration: Configuration, options: SuiteOptio
     try:
         cached = from_bytes(data, lambda: bound_model(configuration))
         assert cached.run is not None
-        checked = compare(configuration, cached.run, options.properties)
+        checked = judge(configuration, cached.run, options)
     except ConclaveError:  # such as an invalid expectation, which the real check reports
         return None
 

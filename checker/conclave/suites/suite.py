@@ -19,10 +19,11 @@ A suite is a TOML file::
     replay = ["bug.json"]                 # saved runs, which are tried before any search
     decided_by = { uniqueness = "bdd" }   # with "auto", the engine that is asked first
     limits = { uniqueness = ["…"] }       # what each proof leaves out; a further limit is a difference
-    bounded = true                        # asks about the bounded model alone; --record writes false
+    bounded = true                        # asks about the bounded model alone
     properties = ["uniqueness"]           # the checked properties; dropping one is a difference
     skipped = ["no dead end"]             # those that the engine cannot decide; a further one is a difference
     states = 150                          # --record writes this and the other results
+    recorded_with = "0.8.0"               # the version under whose rules the results were recorded
     machine = 2                           # for programs, the version of the virtual machine that gave the sizes
     counterexamples = { uniqueness = 9 }  # lengths of shortest counterexamples
     bounds = { messages = [3, 6] }        # minimum and maximum until agreement; {} makes --record count them
@@ -30,6 +31,7 @@ A suite is a TOML file::
 """
 
 import re
+import shlex
 from collections import Counter
 from collections.abc import Callable, Sequence
 from contextlib import suppress
@@ -56,9 +58,12 @@ UNTIL = "until"
 NO_VIOLATION_FOUND = "no violation found"
 """The expectation that random runs or a bounded search end without a counterexample. Its outcome is unknown."""
 
+RULES_VERSION = "0.8.0"
+"""The last version that changed what a suite records or expects. Later ones write this, so files stay as they are."""
+
 _KEYS = {
     "name", "parameters", "expect", "because", "never", "properties", "large", "vacuous", "counterexamples",
-    "bounds", "chances", "machine", "bounded", "skipped", *SIZES, *ENGINE_KEYS,
+    "bounds", "chances", "machine", "bounded", "skipped", "recorded_with", *SIZES, *ENGINE_KEYS,
 }  # fmt: skip
 
 
@@ -88,7 +93,7 @@ class Configuration:
     machine: int | None = None
     """The version of the virtual machine with which the sizes of a program were recorded. The first wrote none."""
     bounded: bool | None = None
-    """Whether nothing looks beyond the horizon. Versions up to 0.6.0 never did, and wrote no such key."""
+    """Whether nothing looks beyond the horizon. Version 0.7.0 recorded false if a bound mattered."""
     only: tuple[str, ...] = ()
     options: dict[str, Any] = field(default_factory=dict)
     seconds: float | None = None
@@ -99,6 +104,26 @@ class Configuration:
     skipped: tuple[str, ...] = ()
     unrefuted: tuple[str, ...] = ()
     """The properties with the expectation ``NO_VIOLATION_FOUND``."""
+    recorded_with: str = ""
+    """The version under whose rules the results were recorded. Versions before 0.8.0 wrote none."""
+
+    @property
+    def is_recorded(self) -> bool:
+        return bool(self.recorded_with or self.sizes or self.properties or self.machine)
+
+    @property
+    def is_shipped(self) -> bool:
+        return self.suite.resolve().parent == _shipped_folder().resolve()
+
+    def may_predate(self, version: str) -> bool:
+        """Return whether the file leaves it possible that a version before ``version`` has recorded the results."""
+        has_keys_of_0_7 = self.bounded is not None or self.limits is not None or self.only or self.replay
+        earliest = self.recorded_with or ("0.7.0" if has_keys_of_0_7 else "0.1.0")
+        return self.is_recorded and _version_key(earliest) < _version_key(version)
+
+    @property
+    def record_command(self) -> str:
+        return shlex.join(["conclave", "check", str(self.suite), "--record", *["--large"] * self.large])
 
     @property
     def line(self) -> int:
@@ -117,6 +142,10 @@ class Configuration:
 
     def expected(self, name: str) -> Outcome:
         return self.expect.get(name, Outcome.HOLDS)
+
+
+def _version_key(version: str) -> list[int]:
+    return [int(part) for part in version.split(".")]
 
 
 def _line_of(path: Path, index: int, key: str) -> int:
@@ -146,10 +175,14 @@ class Suite:
     configurations: tuple[Configuration, ...]
 
 
-def suite_files() -> list[Path]:
+def _shipped_folder() -> Path:
     from conclave import specs
 
-    return sorted(Path(next(iter(specs.__path__))).glob("*.toml"))
+    return Path(next(iter(specs.__path__)))
+
+
+def suite_files() -> list[Path]:
+    return sorted(_shipped_folder().glob("*.toml"))
 
 
 def suites_in(folder: Path) -> list[Path]:
@@ -272,8 +305,19 @@ def _parse_configuration(path: Path, index: int, model: str, entry: Any, vacuous
         machine=as_int(entry["machine"], "machine", place) if "machine" in entry else None,
         bounded=get_flag(entry, "bounded", place) if "bounded" in entry else None,
         unrefuted=tuple(name for name, text in by_property("expect", as_text).items() if text == NO_VIOLATION_FOUND),
+        recorded_with=_parse_version(entry, place_of),
         **how,
     )
+
+
+def _parse_version(entry: dict[str, Any], place_of: Callable[[str], str]) -> str:
+    version = entry.get("recorded_with")
+    if version is None:
+        return ""
+    if not isinstance(version, str) or not re.fullmatch(r"[0-9]{1,9}(\.[0-9]{1,9}){2}", version):
+        remedy = "leave it out, and --record writes it"
+        raise UsageError(f"{place_of('recorded_with')}: recorded_with = {version!r} is no version; {remedy}")
+    return version
 
 
 def _parse_expectations(entry: dict[str, Any], place: str, place_of: Callable[[str], str]) -> dict[str, Outcome]:

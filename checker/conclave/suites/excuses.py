@@ -1,0 +1,165 @@
+"""Excuses the differences that a correction of Conclave explains, in a suite that was recorded before it.
+
+A difference is excused if the suite may be older than the correction, and the model has not changed since. If the
+history of the model is unknown, the file itself has to show that it has recorded the mistake.
+"""
+
+from collections.abc import Callable
+from dataclasses import dataclass, replace
+
+from conclave.base.deadline import Cause
+from conclave.language.properties import NO_MODEL_ERROR
+from conclave.runs.property_selection import temporal_properties
+from conclave.runs.subject import subject_class, subject_of
+from conclave.runs.verdict import Outcome, Run, Verdict
+from conclave.suites.history import History, history_of
+from conclave.suites.ledger import Entry, Ledger, Status, Topic
+from conclave.suites.result import SuiteResult
+from conclave.suites.suite import Configuration
+
+_LAST_MACHINE_WITHOUT_VACUITY = 3
+_LINK_FAULTS = ("partitions", "broken_links", "cut_links", "links")
+
+
+@dataclass(frozen=True)
+class _Difference:
+    entry: Entry
+    configuration: Configuration
+    run: Run
+
+    @property
+    def verdict(self) -> Verdict | None:
+        return next((verdict for verdict in self.run.verdicts if verdict.property == self.entry.about), None)
+
+    @property
+    def expected(self) -> Outcome:
+        return self.configuration.expected(self.entry.about)
+
+    @property
+    def is_of_earlier_machine(self) -> bool:
+        present = subject_class(type(self.run.model)).machine_version
+        return present is not None and (self.configuration.machine or 1) < present
+
+
+@dataclass(frozen=True)
+class _Excuse:
+    """``is_evident``: whether the suite shows the mistake, so that the model need not be known to be unchanged."""
+
+    text: str
+    is_evident: bool = False
+
+
+def with_excuses(checked: SuiteResult) -> SuiteResult:
+    """Mark the differences that are excused. The shipped suites are always of the present version."""
+    config = checked.configuration
+    result = checked.run
+    if result is None or checked.interrupted or config.is_shipped or not config.is_recorded:
+        return checked
+
+    found = {entry: _find_excuse(_Difference(entry, config, result)) for entry in checked.ledger.having(Status.DIFFERS)}
+    if not any(found.values()):
+        return checked
+
+    history = history_of(result.model, config.suite)
+    return replace(checked, ledger=Ledger(tuple(_excused(e, found.get(e), history) for e in checked.ledger)))
+
+
+def _excused(entry: Entry, excuse: _Excuse | None, history: History) -> Entry:
+    if excuse is None or history is History.CHANGED:
+        return entry
+    if history is History.UNCHANGED or excuse.is_evident:
+        return replace(entry, status=Status.EXCUSED, excuse=excuse.text)
+    return replace(entry, excuse=excuse.text)
+
+
+def _find_excuse(difference: _Difference) -> _Excuse | None:
+    for version, explain in _CORRECTIONS:
+        if difference.configuration.may_predate(version) and (excuse := explain(difference)):
+            return excuse
+    return None
+
+
+def _other_sizes(difference: _Difference) -> _Excuse | None:
+    """The rules of a program are Conclave's own, and change with the virtual machine as the sizes do."""
+    if difference.entry.topic is Topic.SIZE and difference.is_of_earlier_machine:
+        return _Excuse("an earlier version recorded other sizes", is_evident=True)
+    return None
+
+
+def _false_alarm(difference: _Difference) -> _Excuse | None:
+    config = difference.configuration
+    verdict = difference.verdict
+    if verdict is None or verdict.outcome is not Outcome.HOLDS or difference.entry.topic is not Topic.OUTCOME:
+        return None
+
+    # A model error keeps the other properties from being decided.
+    name = NO_MODEL_ERROR.name if difference.expected is Outcome.UNKNOWN else verdict.property
+    reason = subject_of(difference.run.model).corrections_since(config.machine or 1).get(name)
+    if reason is None or config.expected(name) not in (Outcome.VIOLATED, Outcome.MODEL_ERROR):
+        return None
+    return _Excuse(f"an earlier version recorded a false alarm: {reason}", is_evident=config.machine is not None)
+
+
+def _missed_vacuity(difference: _Difference) -> _Excuse | None:
+    config = difference.configuration
+    verdict = difference.verdict
+    if verdict is None or difference.entry.topic is not Topic.VACUITY or not config.sizes:
+        return None
+    if not (verdict.is_leaderless or verdict.is_met_initially) or (config.machine or 1) > _LAST_MACHINE_WITHOUT_VACUITY:
+        return None
+    return _Excuse("versions before 0.7.0 missed this vacuity", is_evident=config.machine is not None)
+
+
+def _beyond_horizon(difference: _Difference) -> _Excuse | None:
+    verdict = difference.verdict
+    if verdict is None or difference.entry.topic is not Topic.OUTCOME or not _is_due_to_horizon(verdict):
+        return None
+    if difference.expected not in (Outcome.HOLDS, Outcome.UNKNOWN):
+        return None
+    is_evident = difference.configuration.machine is not None and difference.is_of_earlier_machine
+    return _Excuse("the recorded results are true only within the bounds", is_evident)
+
+
+def _liveness_at_horizon(difference: _Difference) -> _Excuse | None:
+    config = difference.configuration
+    verdict = difference.verdict
+    if verdict is None or verdict.property not in [prop.name for prop in temporal_properties(difference.run.model)]:
+        return None
+    if difference.entry.topic not in (Topic.OUTCOME, Topic.VACUITY) or verdict.vacuous:
+        return None
+
+    has_bound = bool(verdict.horizon) or config.bounded is not None
+    if not (_is_due_to_horizon(verdict) or (verdict.outcome is Outcome.HOLDS and has_bound)):
+        return None
+    has_shown_nothing = verdict.property in config.vacuous or difference.expected is not Outcome.HOLDS
+    text = "version 0.8.0 corrects temporal properties whose runs get to the horizon"
+    return _Excuse(text, is_evident=has_shown_nothing and config.bounded is not None)
+
+
+def _recovery_after_every_fault(difference: _Difference) -> _Excuse | None:
+    """Any fault can be a witness, and a node that is cut off need not follow the leader."""
+    verdict = difference.verdict
+    if verdict is None or verdict.property != "recovery":
+        return None
+
+    is_stronger = verdict.outcome is Outcome.HOLDS and not verdict.vacuous
+    has_link_faults = any(name in difference.run.parameters for name in _LINK_FAULTS)
+    topic = difference.entry.topic
+    if (topic is Topic.VACUITY and is_stronger) or (topic is Topic.OUTCOME and has_link_faults):
+        return _Excuse("version 0.8.0 corrects the definition of recovery", is_evident=verdict.outcome is Outcome.HOLDS)
+    return None
+
+
+def _is_due_to_horizon(verdict: Verdict) -> bool:
+    return bool(verdict.beyond) or verdict.cause is Cause.HORIZON
+
+
+_CORRECTIONS: tuple[tuple[str, Callable[[_Difference], _Excuse | None]], ...] = (
+    ("0.8.0", _liveness_at_horizon),
+    ("0.8.0", _recovery_after_every_fault),
+    ("0.8.0", _other_sizes),
+    ("0.7.0", _false_alarm),
+    ("0.7.0", _missed_vacuity),
+    ("0.7.0", _beyond_horizon),
+)
+"""Each with the first version that has it. ``RULES_VERSION`` is the latest of these."""

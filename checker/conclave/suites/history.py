@@ -1,0 +1,69 @@
+"""Finds out whether a model was edited after its suite was recorded, from git and from the times of the files."""
+
+from enum import Enum, auto
+from pathlib import Path
+
+from conclave.base.errors import UsageError
+from conclave.base.git import git
+from conclave.checking.loading.dependencies import dependencies_of
+from conclave.language.diagnostics.source_positions import SHIPPED_DIRS
+from conclave.language.model import Model
+from conclave.runs.subject import subject_of
+
+_COPYING_SECONDS = 0.2
+"""Files that are copied together are at most this far apart. Recording takes longer."""
+_RESULTS = "^(states|transitions|properties|limits) *="
+"""Lines that recording writes. A commit that changes only other lines of a suite has recorded nothing."""
+
+
+class History(Enum):
+    UNCHANGED = auto()
+    CHANGED = auto()
+    UNKNOWN = auto()
+
+
+def history_of(model: Model, suite: Path) -> History:
+    files = {file for cls in subject_of(model).source_classes() for file in dependencies_of(cls).files}
+    own = [file.resolve() for file in files if not str(file).startswith(SHIPPED_DIRS)]
+    if not own:
+        return History.UNCHANGED if files else History.UNKNOWN
+
+    try:
+        return _from_git(own, suite.resolve()) or _from_times(own, suite)
+    except OSError:  # a file is gone
+        return History.UNKNOWN
+
+
+def _from_git(files: list[Path], suite: Path) -> History | None:
+    """Compare the model with that of the commit that has the recorded results. None if there is no such commit."""
+    folder = suite.parent
+    names = [str(file) for file in files]
+    try:
+        if git(folder, "diff", "--name-only", "-G", _RESULTS, "HEAD", "--", suite.name):
+            return None
+        last = git(folder, "log", "-1", "--format=%H %ct %P", "-G", _RESULTS, "--", suite.name).split()
+        if not last:
+            return None
+        git(folder, "ls-files", "--error-unmatch", "--", *names)
+        if git(folder, "diff", "--name-only", last[0], "--", *names):
+            return History.CHANGED
+        is_shallow = git(folder, "rev-parse", "--is-shallow-repository").strip() == "true"
+    except UsageError:
+        return None
+
+    _, committed, *parents = last
+    if is_shallow and not parents:  # the first commit of such a clone seems to add every file
+        return History.UNKNOWN
+    edited = max(file.stat().st_mtime for file in files)
+    was_edited_before_commit = suite.stat().st_mtime + _COPYING_SECONDS < edited < int(committed) + 1
+    return History.CHANGED if was_edited_before_commit else History.UNCHANGED
+
+
+def _from_times(files: list[Path], suite: Path) -> History:
+    """A copy may keep the time of modification, but not that of the change of status."""
+    recorded = suite.stat().st_mtime
+    if max(file.stat().st_ctime for file in files) + _COPYING_SECONDS < recorded:
+        return History.UNCHANGED
+    if max(file.stat().st_mtime for file in files) > recorded + _COPYING_SECONDS:
+        return History.CHANGED
+    return History.UNKNOWN

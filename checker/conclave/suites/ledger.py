@@ -1,0 +1,90 @@
+"""The ledger of a configuration: an entry for each expectation, from which the outcome of a check is read."""
+
+from collections.abc import Iterable, Iterator
+from dataclasses import dataclass
+from enum import Enum, auto
+
+
+class Topic(Enum):
+    """What an expectation is about."""
+
+    COVERAGE = auto()
+    """That something is checked at all."""
+    OUTCOME = auto()
+    VACUITY = auto()
+    LIMITS = auto()
+    REASON = auto()
+    """That a recorded violation comes with an explanation."""
+    SIZE = auto()
+    """A number of states or steps, or a rule that is never enabled."""
+    COST = auto()
+
+
+class Status(Enum):
+    """What became of an expectation. The values are those of ``--json``."""
+
+    MET = "met"
+    DIFFERS = "differs"
+    UNCHECKED = "unchecked"
+    """No result covers it."""
+    SKIPPED = "skipped"
+    """The suite or the command line says that it is not to be checked."""
+    EXCUSED = "excused"
+    """It differs because Conclave was corrected after the suite was recorded."""
+    UNRECORDED = "unrecorded"
+    """There is a verdict, of which the suite expects nothing."""
+
+
+@dataclass(frozen=True)
+class Entry:
+    """One expectation, and what was found.
+
+    about: the property that it belongs to, if any.
+    is_permanent: whether recording would not resolve a difference.
+    excuse: the correction that explains an excused difference.
+    """
+
+    topic: Topic
+    subject: str
+    expected: str
+    actual: str
+    status: Status
+    about: str = ""
+    is_permanent: bool = False
+    excuse: str = ""
+
+    def __str__(self) -> str:
+        return f"{self.subject}: expected {self.expected}, found {self.actual}"
+
+
+@dataclass(frozen=True)
+class Ledger:
+    entries: tuple[Entry, ...] = ()
+
+    def __iter__(self) -> Iterator[Entry]:
+        return iter(self.entries)
+
+    def extended(self, entries: Iterable[Entry]) -> "Ledger":
+        return Ledger((*self.entries, *entries))
+
+    def having(self, status: Status) -> tuple[Entry, ...]:
+        return tuple(entry for entry in self.entries if entry.status is status)
+
+    @property
+    def failures(self) -> tuple[Entry, ...]:
+        """The differences. Without any, what is unchecked: a difference often ends a check before it is complete."""
+        return self.having(Status.DIFFERS) or self.having(Status.UNCHECKED)
+
+    @property
+    def passes(self) -> bool:
+        """The one rule for a pass. An empty ledger has checked nothing."""
+        return bool(self.entries) and not self.failures
+
+
+def compared(topic: Topic, subject: str, expected: str, actual: str, about: str = "") -> Entry:
+    status = Status.MET if actual == expected else Status.DIFFERS
+    return Entry(topic, subject, expected, actual, status, about)
+
+
+def unchecked(topic: Topic, subject: str, expected: str, reason: str, about: str = "") -> Entry:
+    return Entry(topic, subject, expected, f"nothing, since {reason}", Status.UNCHECKED, about, is_permanent=True)

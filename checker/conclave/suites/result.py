@@ -1,0 +1,83 @@
+"""The result of checking one configuration of a suite."""
+
+from collections.abc import Mapping
+from dataclasses import dataclass, field
+
+from conclave.base.errors import Position
+from conclave.checking.loading.corrections import Correction, corrections_of
+from conclave.language.diagnostics.warnings import ModelWarning
+from conclave.runs.verdict import Outcome, Run, Verdict
+from conclave.suites.ledger import Entry, Ledger, Status
+from conclave.suites.suite import Configuration
+
+
+@dataclass(frozen=True)
+class SuiteResult:
+    """``run`` is None if the model is invalid."""
+
+    configuration: Configuration
+    run: Run | None
+    ledger: Ledger = field(default_factory=Ledger)
+    mistake: str = ""
+    cross_checks: tuple[Verdict, ...] = ()
+    """The verdicts of other engines, if they were run."""
+    was_cut_short: bool = False
+    """Whether the other engines were interrupted."""
+    is_cached: bool = False
+    """Whether the result comes from the result cache."""
+    position: Position | None = None
+    remarks: tuple[str, ...] = ()
+    """What became of saved runs and recorded engines, if that is not as usual."""
+    new_runs: Mapping[str, str] = field(default_factory=dict)
+    """The files of counterexamples that recording adds, by their paths from the suite's folder."""
+    seconds: float = 0.0
+
+    @property
+    def differences(self) -> tuple[Entry, ...]:
+        return self.ledger.failures
+
+    @property
+    def as_expected(self) -> bool:
+        return self.ledger.passes
+
+    @property
+    def warnings(self) -> tuple[ModelWarning, ...]:
+        """Warnings about the model, and about what passes although it is not as the suite says."""
+        if self.run is None:
+            return ()
+        return (*self.run.warnings, *self._excuses(), *self._unrecorded_failures())
+
+    def _excuses(self) -> list[ModelWarning]:
+        by_excuse: dict[str, list[str]] = {}
+        for entry in self.ledger.having(Status.EXCUSED):
+            by_excuse.setdefault(entry.excuse, []).append(str(entry))
+
+        remedy = f"look at the new results, then record them: {self.configuration.record_command}"
+        return [
+            ModelWarning("corrected", f"{excuse} ({'; '.join(texts)})", remedy, self.configuration.position)
+            for excuse, texts in by_excuse.items()
+        ]
+
+    def _unrecorded_failures(self) -> list[ModelWarning]:
+        config = self.configuration
+        failing = [entry for entry in self.ledger.having(Status.UNRECORDED) if entry.actual != Outcome.HOLDS.value]
+        remedy = f"to guard it, record it: {config.record_command}"
+        return [
+            ModelWarning("unrecorded", f"{e.subject}: {e.actual}; the suite does not cover it", remedy, config.position)
+            for e in failing
+            if e.excuse
+        ]
+
+    @property
+    def corrections(self) -> list[Correction]:
+        """Corrections to shipped models that may explain the differences."""
+        config = self.configuration
+        if self.run is None or not self.differences or config.is_shipped:
+            return []
+        is_recent = bool(config.properties)  # the two releases below did not record properties
+        fixes = [fix for fix in corrections_of(type(self.run.model)) if config.may_predate(fix.version)]
+        return [fix for fix in fixes if not (is_recent and fix.after in ("2360ba6", "8c74324"))]
+
+    @property
+    def interrupted(self) -> bool:
+        return self.was_cut_short or (self.run is not None and self.run.interrupted)
