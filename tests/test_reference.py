@@ -24,7 +24,7 @@ TOPICS = {
     "Parameters and variables": "Param UNLIMITED Var Map Timer Party Among Anything Permutations",
     "Types": "Bool Range Optional Record Set Bag Fifo Counter",
     "Networks": "Network Order FIFO ANY",
-    "Steps": "rule receive fault when within initial Uniform Weighted",
+    "Steps": "rule timeout receive fault when within initial Uniform Weighted",
     "Properties": "invariant reachable step_property temporal refines all_but left_out LeftOut",
     "Formulas of runs (LTL)": "always eventually always_eventually eventually_always leads_to until weak_until release "
     "next_ implies step atom Formula",
@@ -33,7 +33,7 @@ TOPICS = {
     "Checks from Python": "check check_faults assert_holds conformance explore replay",
 }
 DECORATORS = {"rule", "receive", "fault", "initial", "invariant", "reachable", "step_property", "temporal", "refines"}
-DECORATORS |= {"lemma", "measure", "override"}
+DECORATORS |= {"timeout", "lemma", "measure", "override"}
 NOT_CALLED = {"Actor", "Program", "Formula", "Order", *TOPICS["Servers for programs"].split()}
 
 WITHOUT_WORDS = {

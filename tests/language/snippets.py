@@ -68,13 +68,24 @@ def rule(text: str) -> str:
     return body("\n@rule(i=Node)\ndef step(self, i):\n" + textwrap.indent(textwrap.dedent(text).strip(), "    ") + "\n")
 
 
-def load(source: str, **parameters: Any) -> tuple[Any, str]:
-    """The compiled model ``M`` of a file with this text, and the name of the file."""
+def _executed(source: str) -> tuple[dict[str, Any], str]:
     file = f"<snippet {next(_NUMBERS)}>"
     linecache.cache[file] = (len(source), None, source.splitlines(keepends=True), file)
     scope: dict[str, Any] = {"__name__": "snippet"}
     exec(compile(source, file, "exec"), scope)
+    return scope, file
+
+
+def load(source: str, **parameters: Any) -> tuple[Any, str]:
+    """The compiled model ``M`` of a file with this text, and the name of the file."""
+    scope, file = _executed(source)
     return compile_model(scope["M"](**parameters)), file
+
+
+def load_class(source: str) -> Any:
+    """The last class of a file with this text."""
+    scope, _ = _executed(source)
+    return [value for value in scope.values() if isinstance(value, type)][-1]
 
 
 def expect(source: str, **parameters: Any) -> ModelMistake:

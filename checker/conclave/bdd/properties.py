@@ -16,7 +16,9 @@ from conclave.language.formulas.formula import Formula, is_ctl
 from conclave.language.formulas.negation_normal_form import to_nnf
 from conclave.language.formulas.patterns import MAX_CASES, Pattern, patterns_of
 from conclave.language.properties import Scope, is_checked_if_enabled
+from conclave.language.timeouts.expansion import is_timed
 from conclave.liveness.graph.step_names import matches_step_name, parse_step_names
+from conclave.runs.starved_timeouts import none_starves
 from conclave.transitions.expr import Expr, Op, Terms, cell_of
 from conclave.transitions.state_formulas import StateFormulas
 from conclave.transitions.system import LabelBlock, Predicate, TransitionSystem
@@ -88,6 +90,8 @@ def negate_temporal_property(system: TransitionSystem, name: str, formula: Formu
         patterns = patterns_of(to_nnf(formula, positive=False))
         if patterns is None:
             raise Unsupported(f"the formula has more than {MAX_CASES} cases")
+        if is_timed(system.model):  # the proof has to rule these runs out, too
+            patterns = [*patterns, *(patterns_of(to_nnf(none_starves(system.model), positive=False)) or ())]
         runs = [_bad_runs(pattern, formulas) for pattern in patterns]
     return NegatedProperty(name, formulas.error, runs=tuple(runs))
 

@@ -12,6 +12,7 @@ from conclave.language.data.sizes import open_sizes
 from conclave.language.diagnostics.warnings import sorted_warnings, warnings_of
 from conclave.language.model import Model
 from conclave.language.properties import NO_MODEL_ERROR
+from conclave.language.timeouts.expansion import is_timed
 from conclave.runs.covering import withdraw_uncovered
 from conclave.runs.engine_names import AUTO, EXPLORER
 from conclave.runs.limits import ROOM_FOR_DUPLICATES
@@ -42,8 +43,22 @@ def run_engine(request: Request, name: str = EXPLORER) -> Run:
     result = subject_of(result.model).explain_growth(result)
     result = _add_hints(request, result)
     result = revise_beyond_horizon(request, result)
+    if is_timed(request.model):
+        result = _account_for_timing(request, result)
     result = _name_limit_of_duplicates(result)
     return replace(result, warnings=sorted_warnings([*result.warnings, *warnings_of(request.model, result.model)]))
+
+
+def _account_for_timing(request: Request, result: Run) -> Run:
+    from conclave.checking.timing.assumptions import name_timing
+    from conclave.checking.timing.more_early_timeouts import check_more_early_timeouts
+    from conclave.checking.timing.starvation import without_starving_loops
+
+    def check(other: Request, engine: str) -> Run:
+        return revise_beyond_horizon(other, call_on_large_stack(lambda: dispatch(other, engine)))
+
+    result, covered = check_more_early_timeouts(request, without_starving_loops(result), check)
+    return name_timing(request, result, covered)
 
 
 def _validate_options(request: Request, name: str) -> None:

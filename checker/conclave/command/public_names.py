@@ -60,6 +60,7 @@ from conclave.language.params import UNLIMITED, Param
 from conclave.language.party import Party
 from conclave.language.properties import LeftOut, left_out, reachable, refines, step_property, temporal
 from conclave.language.rules import fault, initial, invariant, receive, rule, when, within
+from conclave.language.timeouts.decorator import timeout
 from conclave.language.timers import Timer
 from conclave.programs.program import Program
 
@@ -169,6 +170,7 @@ __all__ = [
     "step",
     "step_property",
     "temporal",
+    "timeout",
     "until",
     "weak_until",
     "when",

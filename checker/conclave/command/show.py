@@ -10,6 +10,7 @@ from conclave.language.model import Model
 from conclave.language.properties import NO_MODEL_ERROR
 from conclave.runs.election_properties import unclaimed_among
 from conclave.runs.engine_names import EVERY_N
+from conclave.runs.limits import LimitKind
 from conclave.runs.property_selection import state_properties, temporal_properties
 from conclave.runs.subject import subject_of
 from conclave.runs.timeline import Timeline
@@ -318,7 +319,7 @@ def _status_text(verdict: Verdict, first: Verdict) -> str:
     elif verdict.has_witness and verdict.trace is not None:
         where = format_length(verdict.trace) if len(verdict.trace) else "an initial state"
         text += f": reached in {where}"
-    elif verdict.limit_qualifier and (verdict.horizon or verdict.limits != first.limits):
+    elif verdict.limit_qualifier and (verdict.horizon or verdict.limits != first.limits or _is_timed(verdict)):
         text += verdict.limit_qualifier
     elif verdict.reason:
         text += f": {reworded(verdict.reason)}"
@@ -326,6 +327,10 @@ def _status_text(verdict: Verdict, first: Verdict) -> str:
     if verdict.vacuous:
         text += f", but vacuously: {verdict.vacuous}"
     return text
+
+
+def _is_timed(verdict: Verdict) -> bool:
+    return any(limit.kind is LimitKind.TIMING for limit in verdict.limits)
 
 
 def _empty_trace_text(verdict: Verdict) -> str:

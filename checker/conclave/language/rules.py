@@ -62,6 +62,9 @@ class RuleMark:
     timing: Timing = Timing.LATE
     may_hang: bool = False
     per: FairnessGroup = FairnessGroup.STEP
+    is_timeout: bool = False
+    is_random: bool = False
+    """Whether a timeout has a random duration."""
 
 
 def _parameter_domains(parameters: dict[str, Any]) -> dict[str, Domain[Any]]:

@@ -23,6 +23,7 @@ from conclave.language.rules import Timing
 from conclave.language.steps import Argument, LimitRecorder, Step
 from conclave.language.steps import Message as Message
 from conclave.runs.instrumented import Instrumentation, function_that_failed, instrumentation
+from conclave.runs.timed_steps import TimedSteps
 
 LIVE_STEPS: WeakKeyDictionary[Model, Mapping[State, Sequence[Step]]] = WeakKeyDictionary()
 """For the model of a ``StateTable``, the steps of each state that no guard disables. A rule may have thousands."""
@@ -50,6 +51,9 @@ class Interpreter:
         self._rules = {rule.name: rule for rule in model.rules}
         self._choices: dict[str, list[Step]] = {}
         """For each rule, one step per choice of its declared parameters."""
+        self.timing: TimedSteps | None = None
+        if any(rule.expiry for rule in model.rules):
+            self.timing = TimedSteps(model, self.steps, self._untimed_obstacle)
 
     def initial_states(self) -> Iterator[State]:
         return self.model.initial_states()
@@ -115,9 +119,9 @@ class Interpreter:
         return any(isinstance(self.obstacle(state, step), Beyond) for step in self._live_steps(state))
 
     def _has_urgent_step(self, state: State) -> bool:
-        """Return whether a prompt step is enabled, even one that fails or is cut off."""
+        """Return whether a prompt step is enabled, even one that fails, is cut off, or waits as a timeout."""
         prompt = [rule for rule in self.model.rules if rule.timing is Timing.PROMPT]
-        return any(type(self.obstacle(state, step)) is not Disabled for step in self.steps(state, prompt))
+        return any(type(self._untimed_obstacle(state, step)) is not Disabled for step in self.steps(state, prompt))
 
     def obstacle(self, state: State, step: Step) -> Exception | None:
         """Execute a step and return what stops it: a false guard, a bound, or a model error; None if it succeeds.
@@ -125,6 +129,11 @@ class Interpreter:
         A false guard takes precedence even if it follows an exceeded bound or a failed assertion. The model is left in
         the state that the step produced.
         """
+        if self.timing is not None:
+            return self.timing.obstacle(state, step)
+        return self._untimed_obstacle(state, step)
+
+    def _untimed_obstacle(self, state: State, step: Step) -> Exception | None:
         first, last = self._attempt(state, step, self._code)
         if isinstance(last, AssertionError) and self._is_disabled_later(state, step, last):
             return Disabled()

@@ -18,6 +18,8 @@ class LimitKind(Enum):
     MODEL_ERRORS = "model errors"
     DUPLICATES = "duplicates"
     """Runs that duplicate a message on a full link of a given capacity. That step is disabled, and no model error."""
+    TIMING = "timing"
+    """Runs in which more timeouts expire early or together."""
 
 
 @dataclass(frozen=True)

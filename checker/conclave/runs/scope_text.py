@@ -13,6 +13,7 @@ from conclave.language.params import UNLIMITED
 from conclave.language.partitions import Topology
 from conclave.language.party import party_argument
 from conclave.language.rules import RuleKind
+from conclave.language.timeouts.budget import EARLY_TIMEOUTS, budget_of
 from conclave.runs.limits import Limit, describe_bounds
 
 
@@ -98,6 +99,7 @@ def describe_faults(model: Model) -> str:
             phrase = _describe_budget(party_argument(party, name, model), name)
             if phrase:
                 phrases.append(f"{phrase} of {party.title}")
+    phrases.append(_describe_early_timeouts(model))
     phrases = [phrase for phrase in phrases if phrase]
 
     if model.parameters.get("order") is Order.ANY:
@@ -108,7 +110,7 @@ def describe_faults(model: Model) -> str:
     custom = [
         rule.name
         for rule in model.rules
-        if rule.kind is RuleKind.FAULT and not belongs_to_environment(rule) and has_budget(model, rule)
+        if rule.kind is RuleKind.FAULT and not (rule.expiry or belongs_to_environment(rule)) and has_budget(model, rule)
     ]
     if custom:
         phrases.append(f"the model's own faults ({', '.join(custom)})")
@@ -156,6 +158,13 @@ def _describe_budget(budget: int, name: str) -> str:
     return f"at most {budget} {singular if budget == 1 else many}"
 
 
+def _describe_early_timeouts(model: Model) -> str:
+    budget = budget_of(model)
+    if budget == UNLIMITED:
+        return "any number of early timeouts"
+    return f"at most {plural(budget, 'early timeout')}" if budget else ""
+
+
 def has_budget(model: Model, rule: Rule) -> bool:
     return rule.bound is None or model.parameters[rule.bound] != 0
 
@@ -182,6 +191,8 @@ def describe_scope(model: Model, extent: Extent | None = None) -> str:
         budget_parameter(override.name, model.declared_parameters) for override in suppressed_steps(type(model))
     }
     covered = {*_effective_faults(model), *(suppressed - {rule.bound for rule in model.rules}), "order", "links"}
+    if budget_of(model):
+        covered.add(EARLY_TIMEOUTS)
     for name, parameter in model.declared_parameters.items():
         value = model.parameters[name]
         if name not in covered and (name == "n" or parameter.show(value) != parameter.show(parameter.default)):

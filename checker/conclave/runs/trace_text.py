@@ -18,6 +18,8 @@ from conclave.language.party import PartyType
 from conclave.language.rules import RuleKind
 from conclave.language.steps import Step
 from conclave.language.tables import NumberedType
+from conclave.language.timeouts.budget import EARLY_TIMEOUTS_LEFT, budget_of
+from conclave.language.timeouts.expansion import DUE
 from conclave.runs.interpreter import Interpreter, Message
 from conclave.runs.parties import is_party_of, party_types
 from conclave.runs.subject import subject_of
@@ -163,6 +165,8 @@ def budget_names(model: Model) -> frozenset[str]:
         faults.append("cuts")
 
     shared = {f"{fault}_left" for fault in faults}
+    if budget_of(model) is not None:
+        shared |= {EARLY_TIMEOUTS_LEFT, DUE}
     per_link = {f"{name}_{fault}_left" for name in model.networks for fault in ("losses", "duplicates")}
     return frozenset((shared | per_link | subject_of(model).hidden_variables) & model.variables.keys())
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import builtins
 from collections import Counter
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from enum import Enum
 from functools import cached_property
@@ -19,6 +19,7 @@ from conclave.language.diagnostics.warnings import ModelWarning
 from conclave.language.model import Model
 from conclave.language.parameter_text import format_title
 from conclave.language.properties import Property, TemporalProperty
+from conclave.language.timeouts.budget import budget_of
 from conclave.runs.coverage import UnreachedLines, coverage_note
 from conclave.runs.display_hooks import render_picture
 from conclave.runs.election_properties import normalize_property_name
@@ -270,6 +271,13 @@ class RuleStatistics:
     is_fault: bool
 
 
+def never_enabled_rules(model: Model, rules: Sequence[RuleStatistics]) -> list[str]:
+    """Return the rules that a search has found disabled in all states. A timeout needs only one way to expire."""
+    methods = {rule.name: rule.method for rule in model.rules}
+    enabled = {methods.get(rule.name, rule.name) for rule in rules if rule.enabled}
+    return [rule.name for rule in rules if rule.name not in enabled and methods.get(rule.name, rule.name) == rule.name]
+
+
 @dataclass(frozen=True)
 class Statistics:
     """The size of an explored state space, and the cost of exploring it.
@@ -421,7 +429,7 @@ class Run:
 
     @property
     def in_other_instances(self) -> dict[str, Model]:
-        """The model of each property whose counterexample has other nodes or sizes, or is a live or saved run."""
+        """The model of each counterexample that has other nodes, sizes or timing, or is a live or saved run."""
         return {v.property: v.trace.model for v in self.verdicts if v.trace is not None and self._is_elsewhere(v)}
 
     def _is_elsewhere(self, verdict: Verdict) -> bool:
@@ -429,6 +437,8 @@ class Run:
         if model is self.model:
             return False
         if model.parameters.get("n") != self.model.parameters.get("n") or not subject_of(model).can_share_traces:
+            return True
+        if budget_of(model) != budget_of(self.model):
             return True
         if verdict.engine == REPLAY and not verdict.beyond:
             return True

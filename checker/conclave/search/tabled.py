@@ -24,6 +24,7 @@ from conclave.language.data.counters import ignoring_dead_counters
 from conclave.language.model import Model
 from conclave.language.properties import Property, Scope, is_checked_if_enabled
 from conclave.language.steps import Argument
+from conclave.language.timeouts.expansion import is_timed
 from conclave.native.compiled import NativeSystem
 from conclave.native.jit import JitModule
 from conclave.native.kernels.structs import PER_CHECK
@@ -73,6 +74,8 @@ def tabulate(model: Model, properties: Sequence[Property], max_states: int) -> T
     """Explore a model with its own Python. Raises ``TooMuchWork`` or ``NeedsCompiler``."""
     if model.counting and any(prop.is_about_steps for prop in properties):
         raise NeedsCompiler  # how these use counters shows only with all instances
+    if is_timed(model):
+        raise NeedsCompiler  # the table reuses a step in all states that agree in what it reads, and timeouts read all
 
     marks = Marks(model)
     ignored = {variable.name for variable in model.counting if variable.is_per_node}

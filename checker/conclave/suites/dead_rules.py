@@ -8,7 +8,7 @@ from conclave.runs.engine_names import BDD, EXPLORER
 from conclave.runs.interpreter import Interpreter
 from conclave.runs.scope_text import belongs_to_environment
 from conclave.runs.subject import subject_of
-from conclave.runs.verdict import Run
+from conclave.runs.verdict import Run, never_enabled_rules
 from conclave.suites.suite import Configuration
 
 _MAX_STATES = 500
@@ -20,7 +20,7 @@ def dead_rules(configuration: Configuration, result: Run) -> list[str] | None:
         return _search(result.model) if subject_of(result.model).has_compiled_steps else None
     if result.figures is None or not result.figures.complete:
         return None
-    return [rule.name for rule in result.rules if rule.enabled == 0]
+    return never_enabled_rules(result.model, result.rules)
 
 
 def expects_live_rules(configuration: Configuration) -> bool:
@@ -35,7 +35,8 @@ def _search(model: Model) -> list[str] | None:
         return None
 
     interpreter = Interpreter(model)
-    dead = {rule.name for rule in model.rules if not belongs_to_environment(rule)}
+    methods = {rule.name: rule.method for rule in model.rules}
+    dead = {rule.method for rule in model.rules if not belongs_to_environment(rule)}
     states = list(islice(model.initial_states(), _MAX_STATES + 1))
     seen = set(states)
     for state in states:  # The list grows during the loop.
@@ -46,7 +47,7 @@ def _search(model: Model) -> list[str] | None:
         for outcome in interpreter.outcomes(state):
             if outcome.state is None:
                 return None
-            dead.discard(outcome.step.rule)
+            dead.discard(methods[outcome.step.rule])
             if outcome.state not in seen:
                 seen.add(outcome.state)
                 states.append(outcome.state)

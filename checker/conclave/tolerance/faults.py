@@ -19,6 +19,7 @@ from conclave.language.params import Parameter
 from conclave.language.partitions import Topology
 from conclave.language.party import party_argument
 from conclave.language.rules import RuleKind, RuleMark
+from conclave.language.timeouts.budget import EARLY_TIMEOUTS, has_timeouts
 from conclave.programs.program import SHARED_PARTY
 from conclave.runs.scope_text import belongs_to_environment
 
@@ -71,6 +72,9 @@ GENERAL = (
 )
 """The faults of the environment. The common ones come first, since rows get their time in this order."""
 
+EARLY_TIMEOUT = Fault("early timeout", {EARLY_TIMEOUTS: 1})
+"""A fault of the models with ``@timeout``. In others, a parameter of this name is the model's own."""
+
 _OFF = {**{name: 0 for fault in GENERAL for name in fault.values}, "order": FIFO, "links": Topology.ALL}
 _ENVIRONMENT = ("conclave.language.", "conclave.actors.", "conclave.programs.")
 _MAX_CHOSEN = 3
@@ -88,6 +92,8 @@ def faults_of(cls: type[Model]) -> list[Fault]:
     """Return one of each fault that a model has a parameter for: those of the environment, then its own."""
     general = _general_parameters(cls)
     faults = [fault for fault in GENERAL if general >= fault.values.keys()]
+    if has_timeouts(cls):
+        faults.append(EARLY_TIMEOUT)
     own = (*_of_parties(cls), *_of_networks(cls), *_of_rules(cls))
     for fault in sorted(own, key=lambda fault: fault.is_variant):
         if not general & fault.values.keys() and all(fault.values != known.values for known in faults):
@@ -104,6 +110,8 @@ def faults_of(cls: type[Model]) -> list[Fault]:
 def switched_off(cls: type[Model]) -> dict[str, Any]:
     """Return each parameter that allows a fault, with the value that allows none."""
     values = {name: off for name, off in _OFF.items() if name in _general_parameters(cls)}
+    if has_timeouts(cls):
+        values[EARLY_TIMEOUTS] = 0
     for fault in faults_of(cls):
         # A parameter that the algorithm reads, too, may choose a variant of it, and so keeps its value.
         for name in set(_switches(cls, fault.rule) if fault.rule else fault.values) - values.keys():

@@ -39,6 +39,7 @@ _MAX_VACUITY_STATES = 5000
 def lint_model(exploration: Exploration, rule_stats: Sequence[RuleStatistics]) -> Iterator[str]:
     """Yield one sentence for each suspicious construct in the explored model."""
     rules = {rule.name: rule for rule in exploration.model.rules if not belongs_to_environment(rule)}
+    rules = {name: rule for name, rule in rules.items() if name == rule.method}  # a timeout once
     states = exploration.search.states
 
     mostly_enabled = [stat.name for stat in rule_stats if stat.name in rules and 2 * stat.enabled > states]

@@ -19,6 +19,7 @@ class Diagnosis:
     alternative: describes that longer run.
     contrast: says with which lower budgets the property holds.
     hint: names the fairness that ends the loop.
+    timing: says how many early timeouts the violation needs.
     model: the model of the new run, if that is another binding.
     """
 
@@ -26,6 +27,7 @@ class Diagnosis:
     alternative: str = ""
     contrast: str = ""
     hint: str = ""
+    timing: str = ""
     model: Model | None = None
 
     def complete(self, verdict: Verdict) -> str:
@@ -43,4 +45,4 @@ class Diagnosis:
         )
         if may_fail and not any(step.is_fault_of_environment for step in trace):
             causes.insert(0, "No fault is needed.")
-        return " ".join([self.alternative, *causes]).strip()
+        return " ".join([self.alternative, *causes, self.timing]).strip()

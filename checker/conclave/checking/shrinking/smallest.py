@@ -14,6 +14,7 @@ from conclave.checking.saved.saved_run import save
 from conclave.checking.shrinking.deletion import Candidate, Shrinker
 from conclave.checking.shrinking.diagnosis import Diagnosis, keeps_its_length
 from conclave.checking.shrinking.fault_counts import count_faults, kind_of, limited_to, lower_counts
+from conclave.checking.shrinking.timing_hints import describe_early_timeouts
 from conclave.checking.shrinking.variants import Variant, VariantSearch
 from conclave.runs.absolute_counters import with_absolute_counters
 from conclave.runs.property_selection import select_properties
@@ -35,6 +36,12 @@ def shrink(verdict: Verdict, search: VariantSearch) -> tuple[Verdict, Diagnosis]
 
     best = verdict if keeps_its_length(verdict) else _after_deletions(verdict)
     best, contrast = _with_fewest_faults(best, search)
+    shown, diagnosis = _compare(verdict, best, contrast)
+    return shown, replace(diagnosis, timing=describe_early_timeouts(best, search))
+
+
+def _compare(verdict: Verdict, best: Verdict, contrast: str) -> tuple[Verdict, Diagnosis]:
+    """Return the counterexample to show, and what the one with the fewest faults says about it."""
     if not keeps_its_length(verdict):
         model = _trace_of(best).model
         diagnosis = Diagnosis(contrast=contrast, model=None if model is _trace_of(verdict).model else model)

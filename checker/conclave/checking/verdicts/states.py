@@ -27,6 +27,7 @@ from conclave.runs.verdict import (
     Stop,
     Verdict,
     VerdictBuilder,
+    never_enabled_rules,
 )
 from conclave.search.exploration import Exploration
 from conclave.transitions.system import TransitionSystem
@@ -75,7 +76,7 @@ def exploration_result(exploration: Exploration) -> Run:
     """Return the verdicts, statistics and notes of a search."""
     rules = _rule_statistics(exploration)
     notes = []
-    never_enabled = [rule.name for rule in rules if rule.enabled == 0]
+    never_enabled = never_enabled_rules(exploration.model, rules)
     if never_enabled and exploration.is_complete:  # an incomplete search may have stopped short of them
         notes.append(f"rules that were never enabled, and so not checked: {', '.join(never_enabled)}")
     notes += [*lint_model(exploration, rules), *reading_notes(exploration.model)]

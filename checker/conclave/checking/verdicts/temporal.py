@@ -4,8 +4,10 @@ import time
 from collections.abc import Iterator, Sequence
 from contextlib import contextmanager
 from dataclasses import replace
+from weakref import WeakKeyDictionary
 
 from conclave.base.errors import ModelFault, ModelMistake, UsageError
+from conclave.checking.timing.starvation import starved
 from conclave.counterexamples.confirm import (
     atom_function,
     confirm_dead_end,
@@ -18,6 +20,7 @@ from conclave.counterexamples.why_temporal import describe_true, explain_bad_pre
 from conclave.language.formulas.formula import Atom, Formula, atoms_of, is_ctl, steps_of
 from conclave.language.model import position_of
 from conclave.language.properties import TemporalProperty
+from conclave.language.timeouts.expansion import is_timed
 from conclave.liveness.decide import TemporalResult
 from conclave.liveness.graph.valuation import Valuation, initially_met_goal
 from conclave.liveness.horizon.formulas import has_eventuality
@@ -25,9 +28,13 @@ from conclave.liveness.resolve import resolve_atoms
 from conclave.liveness.run_graph import RunGraph, check_growing
 from conclave.runs.interpreter import Interpreter
 from conclave.runs.replay import ReplayError, replay
+from conclave.runs.starved_timeouts import none_starves
 from conclave.runs.step_wording import BY_NUMBER, StepWording
 from conclave.runs.trace import Trace
 from conclave.runs.verdict import Outcome, Verdict, VerdictBuilder, met_initially
+
+_STARVING_RUNS: WeakKeyDictionary[RunGraph, Trace | None] = WeakKeyDictionary()
+"""The result of the search for a starved timeout, which all properties of a graph share."""
 
 
 def temporal_verdict(runs: RunGraph, prop: TemporalProperty, formula: Formula, builder: VerdictBuilder) -> Verdict:
@@ -38,7 +45,23 @@ def temporal_verdict(runs: RunGraph, prop: TemporalProperty, formula: Formula, b
     started = time.perf_counter()
     with formula_errors(prop):
         verdict = _verdict(runs, prop, resolve_atoms(runs.exploration.model, formula), builder)
+    # A lasso is judged by itself. Every other verdict is about all runs, of which a starved timeout hides some.
+    is_about_all_runs = verdict.outcome is Outcome.HOLDS or (verdict.outcome is Outcome.VIOLATED and is_ctl(formula))
+    if is_about_all_runs and is_timed(runs.exploration.model):
+        verdict = _unless_starved(runs, verdict)
     return replace(verdict, seconds=time.perf_counter() - started)
+
+
+def _unless_starved(runs: RunGraph, verdict: Verdict) -> Verdict:
+    """Return the verdict, or "unknown" with a fair run in which a timeout never expires."""
+    model = runs.exploration.model
+    if runs not in _STARVING_RUNS:
+        formula = none_starves(model)
+        runs.evaluate([*atoms_of(formula).values()])
+        lasso = decide(runs, formula).lasso
+        _STARVING_RUNS[runs] = None if lasso is None else replay(model, *runs.lasso(lasso))
+    trace = _STARVING_RUNS[runs]
+    return verdict if trace is None else starved(replace(verdict, trace=trace))
 
 
 def _verdict(runs: RunGraph, prop: TemporalProperty, formula: Formula, builder: VerdictBuilder) -> Verdict:

@@ -24,6 +24,7 @@ from conclave.language.faults.party_crashes import crash_rules, party_variables
 from conclave.language.network import Links, Network
 from conclave.language.params import PerNodeParameter
 from conclave.language.party import all_parties_type
+from conclave.language.timeouts.expansion import timing_variables, with_timing
 from conclave.language.timers import TimerLeaf, tick, timers_of
 
 MAX_LEAVES = 100_000
@@ -144,7 +145,7 @@ def _bind_variables(model: BoundModel) -> _Initializers:
                     variables[counter] = IntType(0, bound)
                     initializers[counter] = (bound, declaration.position)
 
-    for name, variable_type, initial in party_variables(model):
+    for name, variable_type, initial in (*party_variables(model), *timing_variables(model)):
         variables[name] = variable_type
         initializers[name] = (initial, None)
 
@@ -172,7 +173,7 @@ def _bind_rules(model: BoundModel) -> None:
     rules += crash_rules(model)
     if model._timers:
         rules.append(tick_rule(tick, model.rule_names))
-    vars(model)["rules"] = tuple(rules)
+    vars(model)["rules"] = tuple(with_timing(model, rules))
 
 
 def _initial_values(model: BoundModel, initializers: _Initializers, name: str) -> tuple[str, InitialValues]:

@@ -38,6 +38,14 @@ class RuleAction(Enum):
     DUPLICATE = "duplicate"
 
 
+class Expiry(Enum):
+    """The ways in which a ``@timeout`` expires. Each is a rule, named by the method and this suffix."""
+
+    ON_TIME = ""
+    TOGETHER = "_together"
+    EARLY = "_early"
+
+
 @dataclass(frozen=True)
 class RuleParameter:
     """A rule parameter. Its value is chosen nondeterministically, or at random if ``is_random``."""
@@ -87,16 +95,28 @@ class Rule:
     per: FairnessGroup = FairnessGroup.STEP
     handler: Callable[..., Any] | None = None
     """The ``Actor`` method that the rule wraps, which reports show as its source."""
+    expiry: Expiry | None = None
+    """How the rule lets a timeout expire, if it does."""
+    delays_timeouts: bool = False
+    """Whether timeouts wait while the step is enabled and has an effect."""
+
+    @property
+    def method(self) -> str:
+        """The name under which the rule is declared."""
+        return self.name if self.expiry is None else self.name.removesuffix(self.expiry.value)
 
     def fairness_group(self, arguments: Sequence[Argument]) -> Hashable | None:
         """Return a key shared by all steps under the same fairness constraint; None if the step has its own."""
-        if self.per is FairnessGroup.STEP:
+        if self.per is FairnessGroup.STEP and self.expiry is None:
             return None
+        if self.per is FairnessGroup.STEP:  # a timeout is served whether it expires alone or together
+            chosen = zip(self.parameters, arguments, strict=True)
+            return self.method, self.fairness, *(given.value for declared, given in chosen if not declared.is_random)
 
         node = None
         if self.per is not FairnessGroup.RULE and self.actor is not None:
             node = arguments[self.actor].value
-        rule_name = "" if self.per is FairnessGroup.NODE else self.name
+        rule_name = "" if self.per is FairnessGroup.NODE else self.method
         return self.per, self.fairness, rule_name, node
 
     @property
@@ -112,7 +132,7 @@ class Rule:
     @property
     def is_node_step(self) -> bool:
         """Whether a node takes the step, which requires that the node is up."""
-        return self.actor is not None and self.kind is not RuleKind.FAULT
+        return self.actor is not None and (self.kind is not RuleKind.FAULT or self.expiry is not None)
 
 
 def bound_rules(
@@ -310,7 +330,8 @@ def _fairness(
         remedy = f'name the node with by="i", or write fair="{mark.fairness.value} per rule"'
         raise ModelMistake(problem, remedy, position_of(function))
 
-    if stated != (Fairness.WEAK, FairnessGroup.STEP) or function.__module__.startswith("conclave.language."):
+    is_default = stated == (Fairness.WEAK, FairnessGroup.STEP) and not mark.is_timeout
+    if not is_default or function.__module__.startswith("conclave.language."):
         return stated
 
     fairness, per = getattr(cls, DEFAULT_FAIRNESS, stated)
@@ -402,7 +423,8 @@ def _signature_mismatch(
         problems.append(f"its decorator declares {', '.join(extra)}, which it does not take")
 
     takes = ", ".join(["self", *message, *arguments])
-    decorator = f"@{mark.kind.value}({declared})" if declared else f"@{mark.kind.value}"
+    word = "timeout" if mark.is_timeout else mark.kind.value
+    decorator = f"@{word}({declared})" if declared else f"@{word}"
     remedy = f"declare each parameter once: {decorator}"
     return ModelMistake(f"{name} takes ({takes}), but {' and '.join(problems)}", remedy, pos)
 

@@ -26,6 +26,7 @@ from conclave.language.faults.fault_bounds import budget_variables
 from conclave.language.network import Network
 from conclave.language.params import Parameter
 from conclave.language.party import Parties
+from conclave.language.timeouts.budget import declare_budget, has_timeouts
 
 _VARIABLES = (domains.Variable, domains.Map, domains.Set, domains.Bag, domains.Fifo, Network)
 
@@ -111,6 +112,8 @@ def read_declarations(cls: type[Declarations], root: type) -> None:
     cls.initial_names = names[INITIAL]
     cls.temporal_names = names[TEMPORAL]
     cls.lemma_names = names[LEMMA]
+    if has_timeouts(cls):
+        declare_budget(cls)
 
 
 def _reject_reserved_name(cls: type, base: type, name: str, reserved: frozenset[str]) -> None:

@@ -13,6 +13,7 @@ from conclave.language.data.domains import Bool, Map, Range, Set, Var, as_domain
 from conclave.language.faults.crashes import Crashes
 from conclave.language.params import UNLIMITED, Param
 from conclave.language.rules import Fairness, RuleKind, RuleMark, Timing, fault, rule, when
+from conclave.language.timeouts.budget import has_timeouts
 from conclave.language.timers import count_down, runs
 
 F = TypeVar("F", bound=Callable[..., Any])
@@ -35,10 +36,11 @@ def _pause_budget(model: Clocks) -> int:
         return 0
 
     has_race = model._timers and any(rule.timing is Timing.PROMPT for rule in model.rules)
+    has_race = has_race or has_timeouts(type(model))
     if not has_race and not _is_observed(model, "is_paused", "paused", "pause", "resume"):
         raise IdleParameter(
             f"pauses have no effect on {type(model).__name__}: they delay only steps with prompt=True in "
-            "models with timers; other steps take any time anyway"
+            "models with timers; other steps take any time anyway, and no @timeout waits for them"
         )
     return max(model.pauses, 0)
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 import difflib
 import re
 from collections.abc import Collection, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from functools import lru_cache
 
 from conclave.base.errors import UsageError
@@ -45,7 +45,9 @@ def parse_step_names(model: Model, text: str) -> tuple[StepName, ...]:
     Raise ``UsageError`` for an unknown rule, argument or value, and for the message of a FIFO link, which labels do not
     encode.
     """
-    return tuple(_parse_name(model, part.strip()) for part in text.split(OR))
+    names = [_parse_name(model, part.strip()) for part in text.split(OR)]
+    timeouts = [rule for rule in model.rules if rule.name != rule.method]  # their name stands for each way to expire
+    return (*names, *(replace(name, rule=rule.name) for name in names for rule in timeouts if rule.method == name.rule))
 
 
 def matches_step_name(model: Model, text: str, rule: str, arguments: Sequence[Argument]) -> bool:

@@ -15,6 +15,7 @@ from conclave.checking.engines.every_n.failed_proofs import with_diagnosis
 from conclave.checking.engines.every_n.lemma_file import LEMMAS, check_lemma_file, write_lemma_file
 from conclave.checking.engines.every_n.small_instances import small_counterexamples, small_violations
 from conclave.checking.engines.every_n.termination import TerminationVerdicts
+from conclave.checking.engines.every_n.timeouts import prove_under_any_timing, without_timing
 from conclave.checking.engines.symbolic.engine import CERTIFICATE, cores_for_proofs, has_fitting_lemmas
 from conclave.checking.verdicts.certificates import CertificateWriter, parameters_except_n, write_every_n_certificate
 from conclave.checking.verdicts.unknown import stopped_by
@@ -23,6 +24,7 @@ from conclave.language.formulas.formula import Formula, is_ctl
 from conclave.language.lemmas import check_lemma_targets, has_dedicated_lemma
 from conclave.language.model import Model
 from conclave.language.properties import Property, Scope, TemporalProperty
+from conclave.language.timeouts.expansion import is_timed
 from conclave.runs.covering import withdraw_uncovered
 from conclave.runs.engine_names import EVERY_N
 from conclave.runs.limits import WITHOUT_MODEL_ERRORS
@@ -53,6 +55,8 @@ class EveryNEngine(Engine):
         return frozenset(_provable(request))
 
     def check(self, request: Request) -> Run:
+        if is_timed(request.model):
+            return prove_under_any_timing(request, self.check)
         with sharing_work(cores_for_proofs(request)):
             if request.is_beside_explorer:
                 return self._prove_in_turn(request)
@@ -190,7 +194,7 @@ def translation_error(model: Model) -> str | None:
 
     try:
         with session():
-            translate_rules(model)
+            translate_rules(without_timing(model) if is_timed(model) else model)
     except ConclaveError as problem:
         return str(problem).partition("\n")[0]
     return None

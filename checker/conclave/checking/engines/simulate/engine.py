@@ -106,7 +106,8 @@ class Simulation:
 
         instantiated = {instance.rule for instance in self.native.system.instances}
         for number, rule in enumerate(rules):
-            if not taken[number] and (number in instantiated or not belongs_to_environment(rule)):
+            is_expected = number in instantiated or not belongs_to_environment(rule)
+            if not taken[number] and is_expected and rule.name == rule.method:
                 yield f"{rule.name} was never taken: nothing was checked about it"
 
     def _run_once(self) -> None:

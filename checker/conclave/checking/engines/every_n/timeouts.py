@@ -1,0 +1,59 @@
+"""Proofs about a model with ``@timeout``. They take each timeout as a plain rule, and so cover any timing.
+
+Every run of the model is a run without timing, and both end in the same states. A counterexample does not carry over.
+"""
+
+from collections.abc import Callable
+from dataclasses import replace
+
+from conclave.base.deadline import Cause
+from conclave.base.errors import ModelMistake
+from conclave.checking.engines.every_n.small_instances import small_counterexamples
+from conclave.checking.timing.more_early_timeouts import FALLBACK_BUDGET
+from conclave.language.classes.referenced_names import is_mentioned
+from conclave.language.diagnostics.source_positions import class_position
+from conclave.language.model import Model
+from conclave.language.timeouts.budget import (
+    ANY_TIMING,
+    EARLY_TIMEOUTS,
+    EARLY_TIMEOUTS_LEFT,
+    UnstatedBudget,
+    budget_of,
+    with_early_timeouts,
+)
+from conclave.runs.engine_names import EVERY_N, EXPLORER
+from conclave.runs.request import Request
+from conclave.runs.verdict import Outcome, Run, Verdict
+
+_NEEDS_TIMING = f"a proof for every n is about any timing, under which this is violated; use --engine {EXPLORER}"
+
+
+def without_timing(model: Model) -> Model:
+    """Return the model with plain rules for timeouts. Raise ``ModelMistake`` if that would change its other rules."""
+    cls = type(model)
+    if is_mentioned(cls, EARLY_TIMEOUTS) or is_mentioned(cls, EARLY_TIMEOUTS_LEFT):
+        problem = f"a proof for every n is about any timing, but a method of {cls.__name__} reads {EARLY_TIMEOUTS}"
+        raise ModelMistake(problem, "leave that parameter to @timeout", class_position(cls))
+    return with_early_timeouts(model, ANY_TIMING)
+
+
+def prove_under_any_timing(request: Request, prove: Callable[[Request], Run]) -> Run:
+    result = prove(replace(request, model=without_timing(request.model)))
+    refuted = [verdict.property for verdict in result.verdicts if verdict.outcome is Outcome.VIOLATED]
+
+    model = request.model
+    if isinstance(budget_of(model), UnstatedBudget):
+        model = with_early_timeouts(model, FALLBACK_BUDGET)
+    timed = small_counterexamples(replace(request, model=model), refuted)
+
+    def with_timing(verdict: Verdict) -> Verdict:
+        if verdict.property in timed:
+            return replace(timed[verdict.property], engine=EVERY_N)
+        if verdict.property in refuted:
+            return replace(verdict, outcome=Outcome.UNKNOWN, cause=Cause.UNSUPPORTED, reason=_NEEDS_TIMING, trace=None)
+        return verdict
+
+    parameters = {name: value for name, value in result.parameters.items() if name != EARLY_TIMEOUTS}
+    return replace(
+        result, model=request.model, parameters=parameters, verdicts=tuple(map(with_timing, result.verdicts))
+    )

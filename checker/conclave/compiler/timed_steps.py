@@ -1,0 +1,131 @@
+"""Adds the timing of ``@timeout`` to compiled steps. ``runs/timed_steps.py`` defines the terms."""
+
+from collections.abc import Callable, Sequence
+from dataclasses import replace
+from functools import cached_property
+from typing import NamedTuple
+
+from conclave.compiler.context import Cells
+from conclave.language.classes.bound_rules import Expiry
+from conclave.language.model import Model, Rule
+from conclave.language.steps import Argument
+from conclave.language.timeouts.expansion import DUE
+from conclave.runs.timed_steps import taker_index
+from conclave.transitions.expr import Expr, Sort
+from conclave.transitions.system import Instance
+
+
+class UntimedCutOff(NamedTuple):
+    """A step, and the condition under which a bound cuts it off."""
+
+    rule: int
+    arguments: tuple[Argument, ...]
+    condition: Expr
+
+
+class TimedSteps:
+    """The timing of one model. It is built from all ``instances`` as their methods define them."""
+
+    def __init__(
+        self, model: Model, cells: Cells, instances: Sequence[Instance], cut_off: Sequence[UntimedCutOff]
+    ) -> None:
+        self._model = model
+        self._cells = cells
+        self._terms = cells.terms
+        self._due = [cell.number for cell in cells.cells if cell.variable == DUE]
+
+        rules = model.rules
+        self._running: list[tuple[Rule, int | None, Expr]] = []
+        """For each timeout, its node and a condition under which it runs."""
+        progress = []
+        for step in instances:
+            rule = rules[step.rule]
+            if rule.delays_timeouts:
+                progress += [step.error, self._terms.and_(step.guard, self._has_effect(step))]
+            elif rule.expiry is Expiry.ON_TIME:
+                self._note_running(rule, step.arguments, self._terms.or_(step.guard, step.error))
+        for index, arguments, condition in cut_off:
+            if rules[index].delays_timeouts:
+                progress.append(condition)
+            elif rules[index].expiry is Expiry.ON_TIME:
+                self._note_running(rules[index], arguments, condition)
+        self._has_halted = self._terms.not_(self._terms.or_(*progress))
+
+    def _note_running(self, rule: Rule, arguments: Sequence[Argument], condition: Expr) -> None:
+        self._running.append((rule, taker_index(self._model, rule, arguments), condition))
+
+    def is_running(self, is_meant: Callable[[Rule], bool]) -> Expr:
+        """Return the condition that one of the timeouts that are meant runs."""
+        return self._terms.or_(*(condition for rule, _, condition in self._running if is_meant(rule)))
+
+    def allows(self, index: int, arguments: Sequence[Argument]) -> Expr:
+        """Return the condition that timing adds to a step of the rule with this index."""
+        rule = self._model.rules[index]
+        if rule.expiry is Expiry.ON_TIME:
+            return self._has_halted
+        if rule.expiry is not Expiry.TOGETHER:
+            return self._terms.true
+        taker = taker_index(self._model, rule, arguments)
+        return self._terms.false if taker is None else self._read(self._due[taker])
+
+    def instance(self, step: Instance) -> Instance:
+        terms = self._terms
+        is_allowed = self.allows(step.rule, step.arguments)
+        due = self._due_after(step)
+        return replace(
+            step,
+            guard=terms.and_(step.guard, is_allowed),
+            error=terms.and_(step.error, is_allowed),
+            checks=tuple(replace(check, guard=terms.and_(check.guard, is_allowed)) for check in step.checks),
+            updates={**step.updates, **due},
+            raw_updates=None if step.raw_updates is None else {**step.raw_updates, **due},
+        )
+
+    def _due_after(self, step: Instance) -> dict[int, Expr]:
+        rule = self._model.rules[step.rule]
+        if rule.expiry is Expiry.TOGETHER:
+            due = {}
+        elif rule.expiry is Expiry.ON_TIME:
+            due = dict(self._due_at_halt)
+        else:
+            return dict.fromkeys(self._due, self._terms.false)
+
+        taker = taker_index(self._model, rule, step.arguments)
+        if taker is not None:
+            due[self._due[taker]] = self._terms.false
+        return due
+
+    @cached_property
+    def _due_at_halt(self) -> dict[int, Expr]:
+        return {
+            cell: self._terms.or_(*(condition for _, node, condition in self._running if node == k))
+            for k, cell in enumerate(self._due)
+        }
+
+    def _has_effect(self, step: Instance) -> Expr:
+        terms = self._terms
+        networks = self._model.networks
+        if self._model.rules[step.rule].network is not None:
+            return terms.true
+
+        effects = [
+            terms.and_(sent.guard, sent.arrives) for sent in step.sent if not networks[sent.network].is_monotonic
+        ]
+        for cell, value in step.updates.items():
+            if self._cells.cells[cell].variable not in networks:
+                effects.append(self._differ(self._read(cell), value))
+        return terms.or_(*effects)
+
+    def _differ(self, old: Expr, new: Expr) -> Expr:
+        terms = self._terms
+        if old.kind is not Sort.FIFO:
+            return terms.not_(terms.eq(old, new))
+
+        length = terms.length(old)
+        differences = [self._differ(length, terms.length(new))]
+        for k in map(terms.int, range(terms.max_length(old))):
+            differences.append(terms.and_(terms.lt(k, length), self._differ(terms.item(old, k), terms.item(new, k))))
+        return terms.or_(*differences)
+
+    def _read(self, cell: int) -> Expr:
+        return self._cells.read(cell, set())

@@ -1,0 +1,76 @@
+"""Binds each ``@timeout`` as a rule for each way to expire: on time, together with another, or early."""
+
+from collections.abc import Iterator, Sequence
+from dataclasses import replace
+from enum import EnumMeta
+from typing import Any
+
+from conclave.base.errors import ModelMistake
+from conclave.language.classes.bound_rules import Expiry, Rule
+from conclave.language.classes.bytecode import is_environment_class
+from conclave.language.classes.marks import mark_value
+from conclave.language.data.domains import Domain, as_domain
+from conclave.language.data.types import BoolType, MapType, Type
+from conclave.language.params import UNLIMITED
+from conclave.language.rules import Fairness, FairnessGroup, RuleKind, Timing
+from conclave.language.timeouts.budget import EARLY_TIMEOUTS, EARLY_TIMEOUTS_LEFT, AnyTiming, has_timeouts
+
+DUE = "_timeout_is_due"
+"""The variable that says which nodes may still time out together with the one that just has."""
+
+_REPAIRS = ("heal", "resume", "stop_hanging", "trust_again", "reconnect")
+"""The steps of the environment that end a fault. A fault may last longer than any timeout."""
+
+
+def is_timed(model: Any) -> bool:
+    """Return whether the model has timeouts, and they wait for its other steps."""
+    return has_timeouts(type(model)) and not isinstance(model.parameters[EARLY_TIMEOUTS], AnyTiming)
+
+
+def timing_variables(model: Any) -> Iterator[tuple[str, Type, Any]]:
+    """Yield the name, type and initial value of the variable for ties, if the model needs it."""
+    nodes = getattr(type(model), "Node", None)
+    if isinstance(nodes, Domain | EnumMeta) and is_timed(model):
+        yield DUE, MapType(model._resolve(as_domain(nodes)), BoolType()), False
+
+
+def with_timing(model: Any, rules: Sequence[Rule]) -> Iterator[Rule]:
+    """Yield the rules with the timeouts expanded, and with the steps marked that these wait for."""
+    if not is_timed(model):
+        yield from rules
+        return
+
+    cls = type(model)
+    repairs = {name for base in cls.__mro__ if is_environment_class(base) for name in _REPAIRS if name in vars(base)}
+    names = {rule.name for rule in rules}
+    for rule in rules:
+        mark = mark_value(cls, rule.name) if rule.name in cls.rule_names else None
+        if mark is not None and mark.is_timeout:
+            yield replace(rule, expiry=Expiry.ON_TIME)
+            yield from (_with_free_name(other, names) for other in _other_ways(model, rule, mark.is_random))
+        else:
+            is_awaited = rule.is_fair and rule.timing is not Timing.TICK and rule.name not in repairs
+            yield replace(rule, delays_timeouts=is_awaited)
+
+
+def _other_ways(model: Any, rule: Rule, is_random: bool) -> Iterator[Rule]:
+    as_fault = replace(rule, kind=RuleKind.FAULT, fairness=Fairness.NONE, per=FairnessGroup.STEP, timing=Timing.LATE)
+
+    if DUE in model.variables and rule.actor is not None:
+        # Temporal properties are about the runs in which faults stop, and that is what chance does to ties.
+        tie = as_fault if is_random else replace(rule, timing=Timing.LATE)
+        yield replace(tie, name=rule.name + Expiry.TOGETHER.value, expiry=Expiry.TOGETHER)
+
+    budget = model.parameters[EARLY_TIMEOUTS]
+    early = replace(as_fault, name=rule.name + Expiry.EARLY.value, expiry=Expiry.EARLY, bound=EARLY_TIMEOUTS)
+    if budget == UNLIMITED:
+        yield early
+    elif budget > 0:
+        yield replace(early, is_bounded=True, counter=EARLY_TIMEOUTS_LEFT)
+
+
+def _with_free_name(rule: Rule, taken: set[str]) -> Rule:
+    if rule.name in taken:
+        problem = f"{rule.name} is the name of a rule, and also of a way in which the timeout {rule.method} expires"
+        raise ModelMistake(problem, "rename one of them", rule.position)
+    return rule

@@ -1,0 +1,60 @@
+"""A timeout waits for the model to halt, so steps that go on forever, such as heartbeats, can starve it.
+
+A real timer would expire in such a run. The run thus refutes nothing, and what would follow the timeout is missing from
+the model's runs. No temporal property gets a ✓ until ``none_starves`` is shown.
+"""
+
+from typing import Any
+
+from conclave.language.classes.bound_rules import Expiry
+from conclave.language.formulas.formula import Atom, Formula, always, eventually, step
+from conclave.language.model import Model, Rule, State
+from conclave.language.rules import Fairness, RuleKind
+from conclave.runs.interpreter import Interpreter
+from conclave.runs.trace import Trace
+from conclave.runs.trace_text import join_with_and
+
+
+def must_expire(rule: Rule) -> bool:
+    return rule.expiry is Expiry.ON_TIME and rule.fairness is not Fairness.NONE
+
+
+def _running_in(model: Model, state: State) -> list[str]:
+    """Return the names of the timeouts that run in a state, and must expire."""
+    timing = Interpreter(model).timing
+    names = {step.rule for step in timing.running_timeouts(state)} if timing else set()
+    return [rule.name for rule in model.rules if rule.name in names and must_expire(rule)]
+
+
+def timeout_runs(model: Any) -> bool:
+    """The predicate that some timeout runs. The compiler has its own definition."""
+    state = model.dump()
+    is_running = bool(_running_in(model, state))
+    model.load(state)
+    return is_running
+
+
+def none_starves(model: Model) -> Formula:
+    """Infinitely often, a timeout expires, a fault happens, or no timeout runs."""
+    excuses = [rule.name for rule in model.rules if rule.expiry or rule.kind is RuleKind.FAULT]
+    return always(eventually(step(*excuses) | ~Atom("a timeout runs", timeout_runs)))
+
+
+def describe_starvation(trace: Trace | None) -> str:
+    """Say which timeouts the loop of a run starves, and what to do; empty if it starves none."""
+    if trace is None or trace.loop_start is None:
+        return ""
+    loop = trace.steps[trace.loop_start :]
+    if not loop or any(taken.rule.expiry or taken.is_fault_of_environment for taken in loop):
+        return ""
+    running = [_running_in(trace.model, taken.before) for taken in loop]
+    if not all(running):
+        return ""
+
+    starved = join_with_and(list(dict.fromkeys(name for names in running for name in names)))
+    rules = [taken.rule for taken in loop if taken.rule.delays_timeouts]
+    spontaneous = list(dict.fromkeys(rule.name for rule in rules if rule.network is None))
+    if spontaneous:
+        busy = join_with_and(spontaneous)
+        return f"{starved} never expires while {busy} keeps the model busy; if a timer drives that, use @timeout"
+    return f"{starved} never expires while messages go round forever; let a @timeout send the next one"
