@@ -25,7 +25,7 @@ TOPICS = {
     "Types": "Bool Range Optional Record Set Bag Fifo Counter",
     "Networks": "Network Order FIFO ANY",
     "Steps": "rule timeout receive fault when within initial Uniform Weighted",
-    "Properties": "invariant reachable step_property temporal refines all_but left_out LeftOut",
+    "Properties": "invariant reachable step_property temporal refines all_but with_probability_1 left_out LeftOut",
     "Formulas of runs (LTL)": "always eventually always_eventually eventually_always leads_to until weak_until release "
     "next_ implies step atom Formula",
     "Branching-time formulas (CTL)": "recoverable AG AF AX AU EG EF EX EU",

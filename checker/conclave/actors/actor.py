@@ -6,7 +6,7 @@ from collections.abc import Hashable, Iterable, Iterator, Mapping, Sequence
 from typing import TYPE_CHECKING, Any, ClassVar, Protocol, TypeVar
 
 from conclave.actors.predicates import truth_of
-from conclave.language.election import AllBut
+from conclave.language.election import Claims
 from conclave.language.params import Parameter
 from conclave.language.party import Parties
 
@@ -64,7 +64,7 @@ class Actor:
     term: Any = 0
     """The current term. Leaders of different terms may coexist."""
 
-    claims: ClassVar[tuple[str, ...] | AllBut | None] = None
+    claims: ClassVar[Claims | None] = None
     """The properties of elections to check, as in ``Election``."""
     announces: ClassVar[bool] = True
     """Whether the leader announces itself to the others."""

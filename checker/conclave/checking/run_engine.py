@@ -7,6 +7,7 @@ from conclave.base.errors import UsageError
 from conclave.base.stack import call_on_large_stack
 from conclave.checking.beyond.revision import revise_beyond_horizon
 from conclave.checking.engine import engines
+from conclave.checking.quantitative.claim_hint import probability_claim_hint
 from conclave.checking.verdicts.unknown import all_unknown, stop_with_remedy
 from conclave.language.data.sizes import open_sizes
 from conclave.language.diagnostics.warnings import sorted_warnings, warnings_of
@@ -107,6 +108,10 @@ def _add_hints(request: Request, result: Run) -> Run:
         from conclave.checking.hints.majority import majority_hints
 
         result = replace(result, notes=(*result.notes, *majority_hints(request, result, _explore)))
+
+    claim = probability_claim_hint(result)
+    if claim and claim not in result.notes:  # the default engine has asked another one
+        result = replace(result, notes=(*result.notes, claim))
     return result
 
 

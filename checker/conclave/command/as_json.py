@@ -116,6 +116,8 @@ def verdict_as_dict(verdict: Verdict) -> dict[str, Any]:
         data["false_parts"] = list(map(_condition_as_dict, verdict.false_parts))
     if verdict.why:
         data["why"] = verdict.why
+    if verdict.is_almost_sure:
+        data["with_probability_1"] = True
     if verdict.vacuous:
         data["vacuous"] = verdict.vacuous
     if verdict.position:

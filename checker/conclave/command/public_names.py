@@ -24,7 +24,7 @@ from conclave.language.data.domains import (
     Var,
 )
 from conclave.language.data.weighted import Weighted
-from conclave.language.election import Election, all_but
+from conclave.language.election import Election, all_but, with_probability_1
 from conclave.language.faults.clocks import Clocks
 from conclave.language.faults.crashes import Crashes
 from conclave.language.faults.detector import FailureDetector
@@ -174,5 +174,6 @@ __all__ = [
     "until",
     "weak_until",
     "when",
+    "with_probability_1",
     "within",
 ]

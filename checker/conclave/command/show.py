@@ -319,7 +319,7 @@ def _status_text(verdict: Verdict, first: Verdict) -> str:
     elif verdict.has_witness and verdict.trace is not None:
         where = format_length(verdict.trace) if len(verdict.trace) else "an initial state"
         text += f": reached in {where}"
-    elif verdict.limit_qualifier and (verdict.horizon or verdict.limits != first.limits or _is_timed(verdict)):
+    elif verdict.limit_qualifier and (verdict.limits != first.limits or _is_always_qualified(verdict)):
         text += verdict.limit_qualifier
     elif verdict.reason:
         text += f": {reworded(verdict.reason)}"
@@ -327,6 +327,10 @@ def _status_text(verdict: Verdict, first: Verdict) -> str:
     if verdict.vacuous:
         text += f", but vacuously: {verdict.vacuous}"
     return text
+
+
+def _is_always_qualified(verdict: Verdict) -> bool:
+    return bool(verdict.horizon) or verdict.is_almost_sure or _is_timed(verdict)
 
 
 def _is_timed(verdict: Verdict) -> bool:

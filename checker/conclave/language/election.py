@@ -28,6 +28,25 @@ def all_but(*names: str) -> AllBut:
     return AllBut(names)
 
 
+@dataclass(frozen=True)
+class AlmostSure:
+    """The standard election properties ``names`` with probability 1, and the claims ``besides`` in every run."""
+
+    names: tuple[str, ...]
+    besides: tuple[str, ...] | AllBut
+
+
+def with_probability_1(*names: str, besides: tuple[str, ...] | AllBut | None = None) -> AlmostSure:
+    """Claim these properties with probability 1: ``claims = with_probability_1("termination", "recovery")``.
+
+    besides: the other claims, as a tuple or with ``all_but``. By default, all other properties of elections.
+    """
+    return AlmostSure(names, all_but() if besides is None else besides)
+
+
+Claims = tuple[str, ...] | AllBut | AlmostSure
+
+
 class Election(FailureDetector, Clocks, UnreliableLinks):
     """Base of elections: nodes and links that may fail, and methods such as ``is_leader`` that the properties read.
 
@@ -43,7 +62,7 @@ class Election(FailureDetector, Clocks, UnreliableLinks):
       ``can_elect`` if an election needs more than one live node, ``takes_turns`` if leaders come and go by design, and
       ``can_hear`` if a node can follow a leader to which it has no link;
     * the properties, if only some of the standard ones apply: ``claims = ("uniqueness", "agreement")`` or ``claims =
-      all_but("termination")``;
+      all_but("termination")``; if nodes choose at random, ``claims = with_probability_1("termination", "recovery")``;
     * the effects of a crash and a restart: ``forget(i)`` and ``wake(i)``.
 
     Every fault is a parameter and off by default: ``crashes``, ``restarts``, ``wrong_suspicions``, ``losses``,
@@ -52,7 +71,7 @@ class Election(FailureDetector, Clocks, UnreliableLinks):
     ``FailureDetector`` and ``UnreliableLinks`` separately.
     """
 
-    claims: ClassVar[tuple[str, ...] | AllBut] = all_but()
+    claims: ClassVar[Claims] = all_but()
     __shares_faults__ = True  # Networks without fault arguments use the model's parameters.
 
     __has_can_hear__ = flags.CAN_HEAR

@@ -230,6 +230,8 @@ class TemporalProperty:
     name: str
     function: Callable[[Any], Any]
     hints: ReportHints = ReportHints()
+    is_almost_sure: bool = False
+    """Whether the formula is claimed with probability 1 under every fair scheduler, rather than of every fair run."""
 
     @property
     def doc(self) -> str:

@@ -84,11 +84,11 @@ def find_traps(
         sizes = np.bincount(of_state[of_state >= 0])
         fair_choices = np.flatnonzero((of_state[sources] >= 0) & (groups >= 0))
         # For each group enabled in a component: how many states enable it, and whether it can be taken inside.
-        keys, key_index, enabled_count = np.unique(
-            of_state[sources[fair_choices]].astype(np.int64) * strong.size + groups[fair_choices],
-            return_inverse=True,
-            return_counts=True,
+        keys, key_index = np.unique(
+            of_state[sources[fair_choices]].astype(np.int64) * strong.size + groups[fair_choices], return_inverse=True
         )
+        enabling = np.unique(sources[fair_choices] * keys.size + key_index)  # A state may have several of a group.
+        enabled_count = np.bincount(enabling % max(keys.size, 1), minlength=keys.size)
         component, group = np.divmod(keys, max(strong.size, 1))
         is_starved = np.bincount(key_index, stays[fair_choices], keys.size) == 0
 
@@ -109,7 +109,7 @@ def find_traps(
         is_fair[member] |= ~(is_unfair | shrinks)[of_state[member]]
         undecided = member & ~is_removed
         undecided[member] &= (shrinks & ~is_unfair)[of_state[member]]
-        refined = maximal_end_components(mdp, undecided)
+        refined = maximal_end_components(mdp, undecided, np.repeat(stays, np.diff(mdp.branches)))
         of_state = refined.of_state
         stays = refined.stays
 

@@ -10,7 +10,7 @@ from numpy.typing import NDArray
 
 from conclave.base.errors import ModelMistake
 from conclave.language.classes.bound_rules import Rule
-from conclave.liveness.graph.csr import BoolArray, Int32Array, Int64Array, UInt32Array
+from conclave.liveness.graph.csr import BoolArray, Graph, Int32Array, Int64Array, UInt32Array
 from conclave.liveness.graph.fairness import FairnessGroups
 from conclave.liveness.graph.stuttering import idle_states
 from conclave.liveness.run_graph import RunGraph
@@ -95,13 +95,28 @@ class ModelMdp(Mdp):
         """Translate costs per transition to weights per branch."""
         return np.append(costs, 0).astype(np.uint32)[self.transitions]
 
+    def may_take(self, transitions: BoolArray) -> BoolArray:
+        """Return, for each choice, whether one of its branches is in the mask ``transitions``."""
+        return ~self.all_branches(self.weights(transitions) == 0)
+
 
 def build_mdp(runs: RunGraph) -> ModelMdp:
     """Build the MDP of a model, with a stuttering choice in each idle or terminal state.
 
     Raise ``ModelMistake`` if a guard depends on a random value, and ``MemoryError`` if the MDP does not fit.
     """
-    graph = runs.graph
+    mdp = build_unweighted_mdp(runs, runs.graph)
+    rules = runs.exploration.system.rules
+    if not any(parameter.probabilities for rule in rules for parameter in rule.parameters):
+        return mdp
+
+    stutter_label = runs.labels.count
+    labels = np.append(runs.graph.labels, np.uint32(stutter_label))[mdp.transitions]
+    return replace(mdp, odds=_odds(runs, labels, stutter_label))
+
+
+def build_unweighted_mdp(runs: RunGraph, graph: Graph) -> ModelMdp:
+    """Like ``build_mdp``, but with uniform odds, and for a ``graph`` that may have the sink."""
     if runs.free_memory < MDP_BYTES_PER_TRANSITION * graph.transitions:
         raise MemoryError(f"probabilities take {MDP_BYTES_PER_TRANSITION * graph.transitions >> 20} MB more")
 
@@ -133,11 +148,7 @@ def build_mdp(runs: RunGraph) -> ModelMdp:
     _check_complete(rules, chosen[first], np.diff(branches))
 
     labels_or_none = np.where(labels[first] == label, -1, labels[first].astype(np.int64))
-    mdp = ModelMdp(np.searchsorted(branches, offsets), branches, targets, labels_or_none, transitions)
-    is_weighted = any(parameter.probabilities for rule in rules for parameter in rule.parameters)
-    if not is_weighted:
-        return mdp
-    return replace(mdp, odds=_odds(runs, labels, label))
+    return ModelMdp(np.searchsorted(branches, offsets), branches, targets, labels_or_none, transitions)
 
 
 def _odds(runs: RunGraph, labels: UInt32Array, stutter_label: int) -> NDArray[Any]:

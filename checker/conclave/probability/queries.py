@@ -55,7 +55,7 @@ class ReachabilityQuery:
         self.traps = find_traps(mdp, self.components, fairness)
         if self.components.exist:
             for growth_fairness, raising in growing:
-                needed = [~mdp.all_branches(mdp.weights(grows) == 0) for grows in raising]
+                needed = [mdp.may_take(grows) for grows in raising]
                 self.traps |= find_traps(mdp, self.components, growth_fairness, needed)
 
     def probability(self) -> tuple[Value, Value]:

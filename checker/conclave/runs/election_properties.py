@@ -2,12 +2,16 @@
 
 import inspect
 import re
+from dataclasses import replace
 from typing import Any
 
 from conclave.base.errors import ModelMistake, Position
-from conclave.language.election import AllBut, Election
+from conclave.language.election import AllBut, AlmostSure, Election
 from conclave.language.model import Model, did_you_mean
 from conclave.language.properties import Property, TemporalProperty, properties_in, temporal_in
+
+MAY_BE_ALMOST_SURE = ("termination", "recovery")
+"""The properties that a model may claim with probability 1."""
 
 
 def election_properties(cls: type[Model]) -> tuple[list[Property], list[TemporalProperty]]:
@@ -16,7 +20,24 @@ def election_properties(cls: type[Model]) -> tuple[list[Property], list[Temporal
         return [], []
     from conclave.specs import election
 
-    return properties_in(election), temporal_in(election)
+    weakened = almost_sure_claims(cls)
+    temporal = [replace(prop, is_almost_sure=prop.name in weakened) for prop in temporal_in(election)]
+    return properties_in(election), temporal
+
+
+def almost_sure_claims(cls: type[Election]) -> list[str]:
+    """Return the properties that ``cls`` claims with probability 1; raise ``ModelMistake`` if it may not."""
+    if not isinstance(cls.claims, AlmostSure):
+        return []
+
+    remedy = 'write claims = with_probability_1("termination", "recovery"), or name one of the two'
+    if not cls.claims.names:
+        raise ModelMistake("with_probability_1() names no property", remedy, _claims_position(cls))
+    for name in cls.claims.names:
+        if name not in MAY_BE_ALMOST_SURE:
+            problem = f"{name!r} cannot be claimed with probability 1{did_you_mean(str(name), MAY_BE_ALMOST_SURE)}"
+            raise ModelMistake(problem, remedy, _claims_position(cls))
+    return list(cls.claims.names)
 
 
 def election_property_names(cls: type[Model]) -> list[str]:
@@ -39,7 +60,8 @@ def unclaimed_properties(cls: type[Model]) -> list[str]:
     if not issubclass(cls, Election):
         return []
     standard = election_property_names(cls)
-    names: Any = cls.claims.names if isinstance(cls.claims, AllBut) else cls.claims
+    claims = cls.claims.besides if isinstance(cls.claims, AlmostSure) else cls.claims
+    names: Any = claims.names if isinstance(claims, AllBut) else claims
     if not isinstance(names, tuple | list) or not all(isinstance(name, str) for name in names):
         remedy = 'write claims = ("uniqueness", "agreement") or all_but("termination"); give anything else another name'
         raise ModelMistake("claims is a tuple of the claims that the model makes", remedy, _claims_position(cls))
@@ -54,8 +76,9 @@ def unclaimed_properties(cls: type[Model]) -> list[str]:
             )
 
     inapplicable = inapplicable_properties(cls)
-    lists_exceptions = isinstance(cls.claims, AllBut)
-    return [name for name in standard if (name in listed) == lists_exceptions or name in inapplicable]
+    lists_exceptions = isinstance(claims, AllBut)
+    omitted = {name for name in standard if (name in listed) == lists_exceptions} - {*almost_sure_claims(cls)}
+    return [name for name in standard if name in omitted or name in inapplicable]
 
 
 def unclaimed_among(cls: type[Model], names: list[str]) -> list[str]:

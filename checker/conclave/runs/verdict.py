@@ -113,6 +113,8 @@ class Verdict:
     """The conditions that make the author's property or assertion false at the end of the trace."""
     preamble: str = ""
     """The beginning of the reason for an unknown, if it says what live runs have shown before why there is no proof."""
+    is_almost_sure: bool = False
+    """Whether the property is claimed with probability 1, rather than of every fair run."""
 
     def __post_init__(self) -> None:
         cause = None
@@ -135,7 +137,9 @@ class Verdict:
         """The words that follow "holds" if runs are left out, such as " up to the horizon"."""
         if self.outcome is not Outcome.HOLDS or self.has_witness:
             return ""
-        text = " up to the horizon" if self.horizon else ""
+        text = " with probability 1" if self.is_almost_sure else ""
+        if self.horizon:
+            text += " up to the horizon"
         if self.extent.restrictions:
             text += f" in {' and '.join(self.extent.restrictions)}"
         return text
@@ -235,6 +239,7 @@ class VerdictBuilder:
             reason=reason,
             is_shortest=self.finds_shortest,
             extent=self.extent,
+            is_almost_sure=isinstance(prop, TemporalProperty) and prop.is_almost_sure,
             **evidence,
         )
 

@@ -92,7 +92,7 @@ class _Search:
             states.append(NO_MODEL_ERROR)
         self._safety = {prop.name: BadStateSearch(stepper, prop) for prop in states}
         self._liveness = {
-            prop.name: LoopSearch(stepper, resolve_atoms(stepper.model, formula), self._random)
+            prop.name: LoopSearch(stepper, resolve_atoms(stepper.model, formula), self._random, prop.is_almost_sure)
             for prop, formula in selection.temporal
             if not is_ctl(formula)
         }

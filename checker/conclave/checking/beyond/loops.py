@@ -16,6 +16,7 @@ from conclave.liveness.horizon.obligations import ProgressObligation, progress_o
 from conclave.liveness.ltl.lasso_check import ObservedRun, Position, evaluate
 from conclave.runs.absolute_counters import loop_growth
 from conclave.runs.growth import growth_between, shape_of
+from conclave.runs.random_loops import chooses_at_random
 
 _MANY_ROUNDS = 40
 """A loop that repeats so often without a proof makes the verdict unknown."""
@@ -41,9 +42,13 @@ class Loop:
 
 
 class LoopSearch:
-    """The search for one formula. ``found`` is the best loop so far."""
+    """The search for one formula. ``found`` is the best loop so far.
 
-    def __init__(self, stepper: Stepper, formula: Formula, random: Random) -> None:
+    is_almost_sure: the formula is claimed with probability 1, so a loop with a random choice does not refute it.
+    """
+
+    def __init__(self, stepper: Stepper, formula: Formula, random: Random, is_almost_sure: bool = False) -> None:
+        self._is_almost_sure = is_almost_sure
         self._stepper = stepper
         self._formula = formula
         self._random = random
@@ -140,6 +145,8 @@ class LoopSearch:
         stepper = self._stepper
         length = len(walk.edges)
         if not self._would_improve(walk):
+            return False
+        if self._is_almost_sure and any(chooses_at_random(move.action.rule) for move in walk.moves(start)):
             return False
         if stepper.starves_an_action(walk, start) or not self._violates(walk, start):
             return False

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, replace
 from decimal import ROUND_FLOOR
 from pathlib import Path
@@ -16,20 +16,25 @@ from conclave.base.deadline import REPORT_SECONDS, GaveUp, interruptible
 from conclave.base.errors import ModelFault, ModelMistake, UsageError
 from conclave.base.replace_file import replace_file
 from conclave.checking.quantitative.message_bounds import election_goal, goal_states, message_weights
+from conclave.checking.verdicts.temporal import valuation_of
 from conclave.language.election import Election
 from conclave.language.faults.clocks import Clocks
-from conclave.language.formulas.formula import OR, Atom, atom
+from conclave.language.formulas.formula import OR, Atom, Formula, atom
 from conclave.language.model import Model, Rule
+from conclave.language.properties import TemporalProperty
 from conclave.language.rules import RuleKind, Timing
 from conclave.liveness.graph import lasso
 from conclave.liveness.graph.csr import BoolArray
 from conclave.liveness.graph.step_names import parse_step_names
+from conclave.liveness.resolve import resolve_atoms
 from conclave.liveness.run_graph import RunGraph
+from conclave.probability.almost_sure import TrapSearch
 from conclave.probability.mdp import build_mdp
 from conclave.probability.queries import ReachabilityQuery
 from conclave.probability.umb import umb_archive
 from conclave.probability.values import MdpSolver
 from conclave.runs.absolute_counters import with_absolute_counters
+from conclave.runs.election_properties import MAY_BE_ALMOST_SURE
 from conclave.runs.limits import describe_bounds
 from conclave.runs.probabilistic_results import DEFAULT_GOAL, Average, Chances, Unfinished, format_rounded
 from conclave.runs.progress import Progress
@@ -39,6 +44,9 @@ from conclave.runs.trace import Trace
 from conclave.specs.election import elected
 from conclave.transitions.system import TransitionSystem
 
+_AGREED_ALMOST_SURELY = (
+    "under every fair scheduler, a leader is agreed on with probability 1; conclave chance shows how soon"
+)
 _MAY_MISS = "under some fair scheduler, the goal may never be reached"
 _EXAMPLE = 'write counted = {"rounds": "draw(i=0)", "failures": ("crash", "lose")}'
 
@@ -127,7 +135,32 @@ def _has_faults(system: TransitionSystem) -> bool:
     return any(system.rules[instance.rule].kind is RuleKind.FAULT for instance in system.instances)
 
 
-def elects_almost_surely(runs: RunGraph) -> bool:
+def almost_sure_notes(runs: RunGraph, violated: Sequence[tuple[TemporalProperty, Formula]]) -> list[str]:
+    """Say what holds with probability 1, given the properties whose loops repeat random choices."""
+    if not isinstance(runs.exploration.model, Election) or all(prop.is_almost_sure for prop, _ in violated):
+        return []
+
+    notes = []
+    is_agreed = _elects_almost_surely(runs)
+    if is_agreed:
+        notes.append(_AGREED_ALMOST_SURELY)
+    for prop, formula in violated:
+        is_implied = is_agreed and prop.name == "termination"
+        if prop.name not in MAY_BE_ALMOST_SURE or prop.is_almost_sure or is_implied:
+            continue
+        if not _holds_almost_surely(runs, formula):
+            continue
+
+        note = f"under every fair scheduler, {prop.name} holds with probability 1"
+        if runs.sink is not None:
+            note += " up to the horizon"
+        elif prop.name == "termination":
+            note += "; conclave chance --until elected shows how soon"
+        notes.append(note)
+    return notes
+
+
+def _elects_almost_surely(runs: RunGraph) -> bool:
     """Return whether a leader is agreed on with probability 1; False if that cannot be determined."""
     try:
         return not _reachability_problem(runs)[0].traps.any()
@@ -135,18 +168,13 @@ def elects_almost_surely(runs: RunGraph) -> bool:
         return False
 
 
-def terminates_almost_surely(runs: RunGraph) -> bool:
-    """Return whether ``termination`` holds with probability 1; False if that cannot be determined."""
+def _holds_almost_surely(runs: RunGraph, formula: Formula) -> bool:
+    """Return whether the formula holds with probability 1; False if that cannot be determined."""
+    formula = resolve_atoms(runs.exploration.model, formula)
     try:
-        query = _query(runs, atom(elected))
-        # Almost all runs without a leader stay in a trap. They satisfy the property if none can be elected there.
-        return not (query.traps & goal_states(runs, atom(_can_elect))).any()
-    except (UsageError, ModelMistake, ModelFault, MemoryError):
+        return not TrapSearch(runs, formula, valuation_of(runs, formula)).traps.any()
+    except (ModelMistake, MemoryError):
         return False
-
-
-def _can_elect(m: Election) -> bool:
-    return m.can_elect()
 
 
 def _reachability_problem(

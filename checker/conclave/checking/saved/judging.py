@@ -12,6 +12,7 @@ from conclave.liveness.resolve import resolve_atoms
 from conclave.runs.engine_names import REPLAY
 from conclave.runs.growth import closes_loop
 from conclave.runs.property_selection import select_properties
+from conclave.runs.random_loops import needs_trap
 from conclave.runs.refutation import confirm_violation
 from conclave.runs.replay import ReplayError
 from conclave.runs.trace import Trace
@@ -71,6 +72,8 @@ def _of_formula(builder: VerdictBuilder, prop: TemporalProperty, formula: Formul
         raise NoViolation(f"none violates {prop.name}")
     if not closes_loop(trace.model, trace.states[trace.loop_start], trace.states[-1]):
         raise NoViolation("the loop does not return to its first state")
+    if needs_trap(prop, trace):
+        raise Undecided("the loop has random choices, and only a search can tell whether other outcomes end it")
     try:
         return temporal.confirm_violation(violated, trace, prop, formula)
     except ReplayError:

@@ -24,6 +24,7 @@ from conclave.runs.absolute_counters import with_absolute_counters
 from conclave.runs.engine_names import REPLAY
 from conclave.runs.interpreter import StepOutcome
 from conclave.runs.property_selection import select_properties
+from conclave.runs.random_loops import needs_trap, random_rules_in_loop, refutable_by_one_run
 from conclave.runs.refutation import describe_violation as why_refuted
 from conclave.runs.refutation import holds_at_end
 from conclave.runs.replay import ReplayError
@@ -210,6 +211,8 @@ def _add_explanation(
 ) -> Verdict:
     if verdict.trace is None or verdict.outcome is not Outcome.VIOLATED or target is None:
         return verdict
+    if verdict.is_almost_sure and random_rules_in_loop(verdict.trace):  # The outcomes in this loop are not the cause.
+        return verdict
     if verdict.beyond:
         if verdict.trace.loop_start is not None:  # A changed loop would need a proof of its own.
             return verdict
@@ -242,7 +245,9 @@ def _reorder_lasso(verdict: Verdict, trace: Trace, prop: TemporalProperty, formu
 
     if is_ctl(formula) or trace.loop_start is None:
         return verdict
-    trace = reorder_trace(trace, partial(_is_counterexample, formula))
+    if needs_trap(prop, trace):  # In another order, a step may know a random outcome that it must not know.
+        return verdict
+    trace = reorder_trace(trace, partial(_is_counterexample, refutable_by_one_run(prop, formula, trace.model)))
     return replace(verdict, trace=trace, reason=describe_violation(trace, prop, formula))
 
 

@@ -27,10 +27,12 @@ from conclave.liveness.horizon.formulas import has_eventuality
 from conclave.liveness.resolve import resolve_atoms
 from conclave.liveness.run_graph import RunGraph, check_growing
 from conclave.runs.interpreter import Interpreter
+from conclave.runs.random_loops import needs_trap, random_rules_in_loop, refutable_by_one_run
 from conclave.runs.replay import ReplayError, replay
 from conclave.runs.starved_timeouts import none_starves
 from conclave.runs.step_wording import BY_NUMBER, StepWording
 from conclave.runs.trace import Trace
+from conclave.runs.trace_text import join_with_and
 from conclave.runs.verdict import Outcome, Verdict, VerdictBuilder, met_initially
 
 _STARVING_RUNS: WeakKeyDictionary[RunGraph, Trace | None] = WeakKeyDictionary()
@@ -75,6 +77,8 @@ def _verdict(runs: RunGraph, prop: TemporalProperty, formula: Formula, builder: 
 
     verdict = builder.build(prop, Outcome.HOLDS)
     result = decide(runs, formula)
+    if prop.is_almost_sure and not result.holds:
+        result = _decide_almost_surely(runs, prop, formula, result)
     if not result.holds:
         return _replay_violation(runs, prop, formula, result, verdict=verdict)
 
@@ -87,6 +91,30 @@ def _verdict(runs: RunGraph, prop: TemporalProperty, formula: Formula, builder: 
     from conclave.checking.verdicts.horizon import downgrade_without_progress
 
     return downgrade_without_progress(runs, formula, valuation_of(runs, formula), verdict)
+
+
+def _decide_almost_surely(
+    runs: RunGraph, prop: TemporalProperty, formula: Formula, violation: TemporalResult
+) -> TemporalResult:
+    """Decide whether a formula that some fair run violates still holds with probability 1."""
+    if not needs_trap(prop, _replay_result(runs, formula, violation)):
+        return violation
+    if runs.exploration.is_reduced:
+        from conclave.liveness.symmetry.quotient_lasso import NeedsFullGraph
+
+        raise NeedsFullGraph
+
+    from conclave.probability.almost_sure import TrapSearch
+
+    search = TrapSearch(runs, formula, valuation_of(runs, formula))
+    if not search.traps.any():
+        return TemporalResult(True)
+
+    # A loop without random choices speaks for itself, so a saved one needs no search.
+    without_chance = decide(runs, refutable_by_one_run(prop, formula, runs.exploration.model))
+    if not without_chance.holds:
+        return without_chance
+    return TemporalResult(False, lasso=search.lasso())
 
 
 def _with_vacuity(
@@ -176,21 +204,31 @@ def unreached_goal_note(runs: RunGraph, prop: TemporalProperty, formula: Formula
 def _replay_violation(
     runs: RunGraph, prop: TemporalProperty, formula: Formula, result: TemporalResult, verdict: Verdict
 ) -> Verdict:
+    trace = _replay_result(runs, formula, result)
+    return confirm_violation(verdict, trace, prop, formula, is_trapped=prop.is_almost_sure)
+
+
+def _replay_result(runs: RunGraph, formula: Formula, result: TemporalResult) -> Trace:
     model = runs.exploration.model
-    if result.lasso is not None:
-        initial, steps, loop_start = runs.lasso(result.lasso)
-        if runs.is_cut_short(result.lasso):  # the model has no such loop, so a finite prefix must refute the formula
-            trace = shortest_bad_prefix(replay(model, initial, steps, None), formula)
-        else:
-            trace = replay(model, initial, steps, loop_start)
-    else:
+    if result.lasso is None:
         assert result.path is not None
-        trace = replay(model, *runs.decode_path(result.path.initial, result.path.steps))
-    return confirm_violation(verdict, trace, prop, formula)
+        return replay(model, *runs.decode_path(result.path.initial, result.path.steps))
+
+    initial, steps, loop_start = runs.lasso(result.lasso)
+    if runs.is_cut_short(result.lasso):  # the model has no such loop, so a finite prefix must refute the formula
+        return shortest_bad_prefix(replay(model, initial, steps, None), formula)
+    return replay(model, initial, steps, loop_start)
 
 
-def confirm_violation(verdict: Verdict, trace: Trace, prop: TemporalProperty, formula: Formula) -> Verdict:
-    """Return ``verdict`` as violated by ``trace``. Raise ``ReplayError`` if the trace is not a counterexample."""
+def confirm_violation(
+    verdict: Verdict, trace: Trace, prop: TemporalProperty, formula: Formula, is_trapped: bool = False
+) -> Verdict:
+    """Return ``verdict`` as violated by ``trace``. Raise ``ReplayError`` if the trace is not a counterexample.
+
+    is_trapped: whether a search has shown that no outcome of the loop's random choices forces the run out.
+    """
+    if needs_trap(prop, trace) and not is_trapped:
+        raise ReplayError(f"a loop with random choices may have probability 0, and does not refute {prop.name}")
     if trace.loop_start is not None:
         confirm_lasso(trace, formula)
         trace = shrink_to_bad_prefix(trace, formula)
@@ -217,6 +255,9 @@ def describe_violation(trace: Trace, prop: TemporalProperty, formula: Formula, s
     hints = prop.hints
     if trace.loop_start is not None:
         reason = explain_lasso(trace, confirm_lasso(trace, formula), formula, hints, steps)
+        if needs_trap(prop, trace):
+            rules = join_with_and(random_rules_in_loop(trace))
+            reason += f". Other outcomes of {rules} do not help: after each, a fair scheduler can go on in such loops"
     elif not is_ctl(formula):
         reason = explain_bad_prefix(trace, formula, hints, steps)
     else:

@@ -56,24 +56,24 @@ def shape_of(formula: Formula) -> FormulaShape | None:
         case []:
             return FormulaShape(None, TRUE, first=FALSE)
         case [Pattern(first, trigger, within, lasting, recurring)] if len(recurring) <= MAX_ACCEPTANCE_SETS:
-            hold = _conjunction(within + lasting)
+            hold = conjunction(within + lasting)
             recur = tuple(map(_to_formula, recurring))
             if not trigger and not lasting:
-                shape = FormulaShape(None, hold, recur, _conjunction(first))
+                shape = FormulaShape(None, hold, recur, conjunction(first))
             else:
-                shape = FormulaShape(_conjunction(trigger + within + lasting), hold)
+                shape = FormulaShape(conjunction(trigger + within + lasting), hold)
 
             # The shape may lose information, so accept it only if it translates back to the same formula.
             forever = Always(_balanced_tree(And, [shape.hold, *map(Eventually, shape.recur)]))
             if shape.trigger is None:
                 meaning = shape.first & forever
             else:
-                meaning = Eventually(_conjunction(trigger) & forever)
+                meaning = Eventually(conjunction(trigger) & forever)
             return shape if to_nnf(meaning) == violation else None
     return None
 
 
-def _conjunction(parts: Sequence[Nnf]) -> Formula:
+def conjunction(parts: Sequence[Nnf]) -> Formula:
     return _balanced_tree(And, [*map(_to_formula, parts)]) if parts else TRUE
 
 

@@ -12,19 +12,14 @@ from conclave.base.errors import ModelFault
 from conclave.checking.verdicts.states import stop_reason, verdict_builder_for
 from conclave.checking.verdicts.temporal import evaluate_all, temporal_verdict, unreached_goal_note
 from conclave.checking.verdicts.unknown import SMALLER, stop_with_remedy
-from conclave.language.model import Model
 from conclave.liveness.run_graph import RunGraph, memory_after_graph
 from conclave.runs.probabilistic_results import Unfinished
+from conclave.runs.random_loops import random_rules_in_loop
 from conclave.runs.verdict import Cost, Outcome, Run, Stop, Verdict, VerdictBuilder
 from conclave.search.exploration import Exploration, explore
 
 if TYPE_CHECKING:
     from conclave.runs.probabilistic_results import Chances
-
-ALMOST_SURELY = "under every fair scheduler, a leader is agreed on with probability 1; conclave chance shows how soon"
-TERMINATES_ALMOST_SURELY = (
-    "under every fair scheduler, termination holds with probability 1; conclave chance --until elected shows how soon"
-)
 
 
 def analyze_graph(
@@ -152,20 +147,13 @@ class _GraphAnalysis:
 
         if self._get_chances is not None:
             self._chances = self._get_chances(runs)
-        elif any(map(_has_lasso, self._verdicts.values())) and _has_random_choice(self._exploration.model):
+        elif any(random_rules_in_loop(verdict.trace) for verdict in self._verdicts.values()):
             # A lasso of a randomized algorithm may have probability 0, which the user should know.
-            from conclave.checking.quantitative.probabilities import elects_almost_surely, terminates_almost_surely
+            from conclave.checking.quantitative.probabilities import almost_sure_notes
 
-            if elects_almost_surely(runs):
-                self._notes.append(ALMOST_SURELY)
-            elif self._has_endless_election() and terminates_almost_surely(runs):
-                self._notes.append(TERMINATES_ALMOST_SURELY)
-
-    def _has_endless_election(self) -> bool:
-        """Return whether the standard ``termination``, and no namesake of the model, has a lasso."""
-        from conclave.specs.election import termination
-
-        return any(prop.function is termination and _has_lasso(self._verdicts[prop.name]) for prop, _ in self._temporal)
+            verdicts = self._verdicts
+            unlucky = [(p, formula) for p, formula in self._temporal if random_rules_in_loop(verdicts[p.name].trace)]
+            self._notes += almost_sure_notes(runs, unlucky)
 
     def _notes_on_missing_figures(self, reason: str) -> list[str]:
         notes = []
@@ -218,15 +206,6 @@ def _explore_unreduced(exploration: Exploration) -> Exploration:
     # The first search still holds its memory, unless that is on other machines.
     in_use = 0 if search.is_remote else search.memory
     return explore(replace(request, memory=request.memory - in_use), for_graph=True)
-
-
-def _has_random_choice(model: Model) -> bool:
-    return any(parameter.is_random for rule in model.rules for parameter in rule.parameters)
-
-
-def _has_lasso(verdict: Verdict) -> bool:
-    trace = verdict.trace
-    return trace is not None and trace.loop_start is not None and trace.loop_start < len(trace)
 
 
 def _stop_reason(exploration: Exploration) -> Stop:

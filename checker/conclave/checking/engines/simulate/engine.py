@@ -21,8 +21,10 @@ from conclave.checking.verdicts.unknown import compilation_stopped
 from conclave.language.formulas.formula import Formula, is_ctl
 from conclave.language.parameter_text import shown_parameters
 from conclave.language.properties import NO_MODEL_ERROR, Property, TemporalProperty
+from conclave.liveness.resolve import resolve_atoms
 from conclave.runs.engine_names import SIMULATE
 from conclave.runs.progress import Progress, RateMeter
+from conclave.runs.random_loops import refutable_by_one_run
 from conclave.runs.random_states import random_initial_state
 from conclave.runs.refutation import confirm_violation
 from conclave.runs.request import Request
@@ -139,7 +141,8 @@ class Simulation:
                 from conclave.checking.verdicts import temporal
 
                 verdict = self._builder.build(prop, Outcome.VIOLATED)
-                self._report(prop, temporal.confirm_violation(verdict, trace, prop, finder.formula))
+                formula = resolve_atoms(trace.model, dict(self.request.selection.temporal)[prop])
+                self._report(prop, temporal.confirm_violation(verdict, trace, prop, formula))
 
     def _report_violation(self, prop: Property, start: State, path: Labels) -> None:
         path = shrink(self.native, self.properties, prop, start=self._pack(start), path=path)
@@ -187,12 +190,12 @@ def _lasso_finders(request: Request, native: NativeSystem) -> dict[TemporalPrope
 
     from conclave.checking.engines.simulate.lassos import LassoFinder
     from conclave.checking.verdicts.temporal import formula_errors
-    from conclave.liveness.resolve import resolve_atoms
 
+    model = native.system.model
     finders = {}
     for prop, formula in formulas:
         with formula_errors(prop):
-            finders[prop] = LassoFinder(native, resolve_atoms(native.system.model, formula))
+            finders[prop] = LassoFinder(native, refutable_by_one_run(prop, resolve_atoms(model, formula), model))
     return finders
 
 

@@ -27,6 +27,7 @@ from conclave.language.lemmas import has_dedicated_lemma, needs_history
 from conclave.language.properties import NO_MODEL_ERROR, Property, TemporalProperty
 from conclave.runs.engine_names import EXPLORER
 from conclave.runs.limits import Limit
+from conclave.runs.random_loops import refutable_by_one_run
 from conclave.runs.refutation import confirm_violation
 from conclave.runs.replay import ReplayError, replay
 from conclave.runs.request import Option, Request
@@ -365,9 +366,12 @@ def lasso_verdict(
         effort = replace(effort, depth=2 * effort.depth + 2)
 
     with formula_errors(prop):
-        guarded = away_from_horizon(formula) if engines.system.horizon else formula
+        refutable = refutable_by_one_run(prop, formula, model)
+        guarded = away_from_horizon(refutable) if engines.system.horizon else refutable
         result = engines.find_lasso(guarded, partial(matches_step_name, model), replace(effort, seconds=half.seconds))
     builder = builder.limited_by(engines.system.horizon)
+    if refutable is not formula and result.outcome is Outcome.UNKNOWN:  # "holds" means that there is no loop at all
+        result = replace(result, reason=f"{result.reason}; only --engine {EXPLORER} decides loops with random choices")
     return verdict_of(result)
 
 

@@ -1,0 +1,143 @@
+"""Decides whether termination or recovery holds with probability 1 under every fair scheduler.
+
+The scheduler knows the whole past, but not the outcome of the next random choice. Almost every run eventually stays in
+an end component, and takes all of its branches infinitely often. So the formula fails with a probability above 0 if
+and only if a *trap* is reachable: a fair end component on which it is false. The values of the probabilities do not
+matter. A step that a bound cuts off leaves every end component, so the answer holds up to the horizon.
+"""
+
+from dataclasses import replace
+from functools import cached_property
+
+import numpy as np
+
+from conclave.base.errors import UsageError
+from conclave.language.formulas.formula import Atom, Eventually, Formula, eventually_always
+from conclave.language.formulas.negation_normal_form import Nnf, to_nnf
+from conclave.language.formulas.patterns import Pattern, patterns_of
+from conclave.liveness.decide import TemporalChecker
+from conclave.liveness.graph.csr import BoolArray, Graph, region_of
+from conclave.liveness.graph.lasso import Lasso, path_along
+from conclave.liveness.graph.shortest_paths import breadth_first
+from conclave.liveness.graph.stuttering import StutteringGraph
+from conclave.liveness.graph.valuation import Valuation
+from conclave.liveness.ltl.shapes import conjunction
+from conclave.liveness.run_graph import RunGraph, check_growing
+from conclave.probability.end_components import find_traps, maximal_end_components
+from conclave.probability.mdp import ModelMdp, build_unweighted_mdp
+
+_ESCAPED = Atom("has left the trap")
+_COULD_LEAVE = Atom("could leave the trap")
+
+
+class TrapSearch:
+    """The traps of one formula, whose atoms have the values of ``valuation`` in ``runs.graph``.
+
+    Raises ``ModelMistake`` if a guard depends on a random value, and ``MemoryError`` if the MDP does not fit.
+    """
+
+    def __init__(self, runs: RunGraph, formula: Formula, valuation: Valuation) -> None:
+        self._runs = runs
+        self._formula = formula
+        self._valuation = valuation
+        self._violation = _violation_of(formula)
+        self._graph = runs.graph if runs.sink is None else runs.sink.graph
+        self._mdp: ModelMdp = build_unweighted_mdp(runs, self._graph)
+
+        graph = self._graph
+        is_allowed = self._states(*self._violation.invariant)
+        roots = graph.initial[is_allowed[graph.initial]]
+        self._paths = breadth_first(graph.offsets, graph.targets, region_of(is_allowed), roots)
+
+        inside = (self._paths.depth >= 0) & self._states(*self._violation.persistent)
+        self._components = maximal_end_components(self._mdp, inside, self._lasting_branches)
+
+    @cached_property
+    def traps(self) -> BoolArray:
+        """The states of the maximal end components that contain a trap."""
+        mdp = self._mdp
+        runs = self._runs
+        if not self._components.exist:
+            return np.zeros(mdp.states, np.bool_)
+
+        recurring = [self._states(condition)[mdp.sources] for condition in self._violation.recurring]
+        traps = find_traps(mdp, self._components, runs.fairness, recurring)
+        for fairness, raising in runs.growth_cases():
+            growing = [mdp.may_take(runs.extend_to_sink(raises)) for raises in raising]
+            traps |= find_traps(mdp, self._components, fairness, [*recurring, *growing])
+        return traps
+
+    def lasso(self) -> Lasso:
+        """Return a fair run that violates the formula in the nearest trap, by choices that cannot leave it."""
+        runs = self._runs
+        candidates = np.flatnonzero(self.traps)
+        entry = int(candidates[np.argmin(self._paths.depth[candidates])])
+        prefix = path_along(self._graph, self._paths.path(entry))
+
+        variant = runs.graph_for(self._formula)
+        confined = replace(variant, graph=self._confined(entry))
+        extended = runs.extend_valuation(self._formula, self._valuation)
+        atoms = {name: np.append(values, False) for name, values in extended.atoms.items()}
+        atoms[_ESCAPED.name] = np.arange(confined.graph.states) == variant.graph.states
+        atoms[_COULD_LEAVE.name] = np.append(variant.extend_states(self._could_leave), False)
+        valuation = Valuation(atoms, extended.steps)
+
+        # A loop of ties would hide the cause, so prefer one in which the scheduler passes up a way out.
+        formula = self._formula | Eventually(_ESCAPED)
+        telling = formula | eventually_always(~_COULD_LEAVE)
+        found = self._violating(confined, telling, valuation) or self._violating(confined, formula, valuation)
+        assert found is not None, "a trap has no fair loop"
+        return Lasso(prefix.initial, (*prefix.steps, *found.prefix), found.loop)
+
+    def _violating(self, variant: StutteringGraph, formula: Formula, valuation: Valuation) -> Lasso | None:
+        runs = self._runs
+        lasso = TemporalChecker(variant.graph, valuation, variant.fairness, runs.free_memory).counterexample(formula)
+        if lasso is not None:
+            return lasso
+        growing = check_growing(runs, variant, formula, valuation)
+        return None if growing is None else growing.lasso
+
+    @property
+    def _could_leave(self) -> BoolArray:
+        """The states in which a step that is no fault may leave the end component."""
+        mdp = self._mdp
+        is_fault, _ = self._runs.labels.actors()
+        leaves = ~self._components.stays & ~np.append(is_fault, True)[mdp.labels]
+        return np.bincount(mdp.sources[leaves], minlength=mdp.states) > 0
+
+    def _confined(self, entry: int) -> Graph:
+        """Return the graph for LTL from ``entry`` on, in which choices that may leave lead to a new last state.
+
+        These choices must stay enabled, since fairness may demand them.
+        """
+        mdp = self._mdp
+        variant = self._runs.graph_for(self._formula)
+        graph = variant.graph
+        inner = mdp.transitions[np.repeat(self._components.stays, np.diff(mdp.branches))]
+        stays = np.zeros(self._graph.transitions, np.bool_)
+        stays[inner[inner >= 0]] = True
+        stays = np.insert(stays, self._graph.offsets[variant.idle + 1], True)  # the stuttering edges
+
+        offsets = np.append(graph.offsets, graph.transitions)
+        return Graph.from_arrays(offsets, np.where(stays, graph.targets, graph.states), graph.labels, [entry])
+
+    @property
+    def _lasting_branches(self) -> BoolArray | None:
+        """The branches that a violating run may take infinitely often; None for all."""
+        if not self._violation.finite_steps:
+            return None
+        is_finite = np.logical_or.reduce([self._valuation.steps[name] for name in self._violation.finite_steps])
+        return np.asarray(self._mdp.weights(is_finite[self._graph.labels]) == 0)
+
+    def _states(self, *conditions: Nnf) -> BoolArray:
+        """Return the states that satisfy all conditions. The sink is none of them."""
+        states = self._runs.graph.states
+        holds = self._valuation.states(conjunction(conditions), states)
+        return np.pad(holds, (0, self._graph.states - states))
+
+
+def _violation_of(formula: Formula) -> Pattern:
+    match patterns_of(to_nnf(formula, positive=False)):
+        case [Pattern(first=(), trigger=()) as pattern]:
+            return pattern
+    raise UsageError(f"Conclave cannot decide whether {formula} holds with probability 1")
