@@ -72,6 +72,10 @@ class Echo(Identities, Election):
             return i != j and ((i + 1) % self.n == j or (j + 1) % self.n == i)
         return i != j and super().are_linked(i, j)
 
+    def can_hear(self, i: int, leader: int) -> bool:
+        """Return True: the nodes in between forward the result."""
+        return True
+
     @initial
     def is_connected(self) -> bool:
         """Whether there is a way from node 0 to all others; ``reached`` has a bit for each node."""

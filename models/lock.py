@@ -67,6 +67,10 @@ class Lock(Coordination):
     def is_leader(self, i: int) -> bool:
         return self.leads[i] and self.holds_session(i)
 
+    def takes_turns(self) -> bool:
+        """Return True: a leader may resign at any time."""
+        return True
+
     def leader_of(self, i: int) -> int | None:
         return i if self.is_leader(i) else None
 

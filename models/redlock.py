@@ -28,7 +28,6 @@ from conclave import (
     Party,
     Set,
     Timer,
-    all_but,
     fault,
     lemma,
     rule,
@@ -46,8 +45,6 @@ class Redlock(Election):
         0, "times in a run that a store's clock jumps forward, past the end of its key", least=0, unlimited=True
     )
     store_crashes = Param(0, "times in a run that a store goes down and comes back", least=0)
-
-    claims = all_but("recovery")
 
     Store = Party("store", count=stores, crashes=store_crashes, restarts=store_crashes)
     holder = Map(Store, Optional(Election.Node))
@@ -102,6 +99,10 @@ class Redlock(Election):
     def leader_of(self, i: int) -> int | None:
         """Return ``i`` or None: nodes do not communicate with each other."""
         return i if self.is_leader(i) else None
+
+    def takes_turns(self) -> bool:
+        """Return True: nobody extends the lock."""
+        return True
 
     def announces(self) -> bool:
         return False

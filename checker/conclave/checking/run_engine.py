@@ -7,6 +7,7 @@ from conclave.base.errors import UsageError
 from conclave.base.stack import call_on_large_stack
 from conclave.checking.beyond.revision import revise_beyond_horizon
 from conclave.checking.engine import engines
+from conclave.checking.hints.recovery import recovery_notes
 from conclave.checking.quantitative.claim_hint import probability_claim_hint
 from conclave.checking.verdicts.unknown import all_unknown, stop_with_remedy
 from conclave.language.data.sizes import open_sizes
@@ -15,6 +16,7 @@ from conclave.language.model import Model
 from conclave.language.properties import NO_MODEL_ERROR
 from conclave.language.timeouts.expansion import is_timed
 from conclave.runs.covering import withdraw_uncovered
+from conclave.runs.election_properties import listed_claims
 from conclave.runs.engine_names import AUTO, EXPLORER
 from conclave.runs.limits import ROOM_FOR_DUPLICATES
 from conclave.runs.request import Request
@@ -47,6 +49,7 @@ def run_engine(request: Request, name: str = EXPLORER) -> Run:
     if is_timed(request.model):
         result = _account_for_timing(request, result)
     result = _name_limit_of_duplicates(result)
+    result = replace(result, notes=(*result.notes, *recovery_notes(result)), unchecked=_unchecked(request, result))
     return replace(result, warnings=sorted_warnings([*result.warnings, *warnings_of(request.model, result.model)]))
 
 
@@ -60,6 +63,15 @@ def _account_for_timing(request: Request, result: Run) -> Run:
 
     result, covered = check_more_early_timeouts(request, without_starving_loops(result), check)
     return name_timing(request, result, covered)
+
+
+def _unchecked(request: Request, result: Run) -> tuple[str, ...]:
+    """Return the properties that are left out although the request names them, or the model claims nothing else."""
+    if request.properties:
+        return tuple(result.left_out)
+    if any(verdict.property != NO_MODEL_ERROR.name for verdict in result.verdicts):
+        return ()
+    return tuple(name for name in listed_claims(type(result.model)) if name in result.left_out)
 
 
 def _validate_options(request: Request, name: str) -> None:

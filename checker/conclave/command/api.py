@@ -55,6 +55,7 @@ def check(
     Raise ``UsageError`` for an invalid request, and ``ModelMistake`` for an invalid model.
     """
     from conclave.base.deadline import Deadline
+    from conclave.checking.hints.idle_parameters import with_idle_parameters
     from conclave.checking.run_engine import run_engine
     from conclave.checking.sizes.sizing import suggest_sizes
     from conclave.checking.verdicts.simplification import simplify_traces
@@ -81,7 +82,7 @@ def check(
         bound, name, names, max_bytes, deadline, threads=threads, options=options or {}, is_bounded=is_bounded
     )
 
-    result = run_engine(request, engine)
+    result = with_idle_parameters(run_engine(request, engine))
     result = simplify_traces(suggest_sizes(request, result), None, deadline)
     emit_warnings(result.warnings)
     return result
@@ -232,9 +233,7 @@ def assert_holds(model: type[Model | Actor] | Model | str | PathLike[str], *prop
     from conclave.runs.subject import subject_of
 
     result = check(model, properties=properties, **asked)
-    skipped = []
-    if properties:
-        skipped = [f"{name} is not checked: {reason}" for name, reason in result.left_out.items()]
+    skipped = [f"{name} is not checked: {result.left_out[name]}" for name in result.unchecked]
     if subject_of(result.model).machine_version is not None:
         skipped += [f"{v.property} holds, but vacuously: {v.vacuous}" for v in result.verdicts if v.is_leaderless]
     if skipped or not result.holds:

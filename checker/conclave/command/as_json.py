@@ -41,6 +41,7 @@ def run_as_dict(result: Run) -> dict[str, Any]:
     data["assumptions"] = list(result.assumptions)
     data["warnings"] = [warning_as_dict(warning) for warning in result.warnings]
     data["not_claimed"] = unclaimed_among(type(result.model), [*data["properties"]])
+    data["not_checked"] = dict(result.left_out)
     data["version"] = VERSION
     return data
 

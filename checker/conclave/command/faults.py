@@ -178,6 +178,7 @@ def _row_as_dict(row: FaultRow) -> dict[str, Any]:
         },
         "never_enabled": list(row.never_enabled),
         "unknown": list(row.undecided),
+        "not_checked": dict(row.left_out),
         "reason": row.reason,
         "swept": row.swept,
         "without_leader": row.outage and row.outage.as_dict(),

@@ -109,6 +109,7 @@ def _add_option(command: Any, option: Option[Any]) -> None:
 
 
 def run(args: argparse.Namespace) -> int:
+    from conclave.checking.hints.idle_parameters import with_idle_parameters
     from conclave.checking.loading.find_model import find_model, violated_by_mistake
     from conclave.command.progress import load_kernels, progress_display
     from conclave.language.parameter_text import instantiate, parse_parameters
@@ -146,7 +147,7 @@ def run(args: argparse.Namespace) -> int:
             on_progress=display.watch,
             on_verdict=display.on_verdict,
         )
-        result = run_engine(request, args.engine or AUTO)
+        result = with_idle_parameters(run_engine(request, args.engine or AUTO))
 
     if any(verdict.overflow for verdict in result.verdicts):
         from conclave.checking.sizes.sizing import suggest_sizes

@@ -125,7 +125,7 @@ def counterexamples(result: Run, everything: bool, printed: Collection[str]) -> 
 
 def verdicts_text(result: Run) -> str:
     """Format one line per verdict. Warnings, and reasons shared by several verdicts, appear once."""
-    width = max((len(verdict.property) for verdict in result.verdicts), default=0)
+    width = max(map(len, [*(verdict.property for verdict in result.verdicts), *result.unchecked]), default=0)
     unknown: dict[str, list[str]] = {}
     for verdict in result.verdicts:
         if verdict.outcome is Outcome.UNKNOWN:
@@ -142,6 +142,9 @@ def verdicts_text(result: Run) -> str:
         if type(result.model).__module__.startswith("conclave.models."):  # the user cannot edit a shipped model
             status = status.replace(" (see is_rightful)", "")
         lines.append(wrap_text(status, f"  {mark(verdict.outcome)} {verdict.property:<{width}}  ", width + 6))
+    for name in result.unchecked:
+        status = f"{colorize('not checked', Outcome.UNKNOWN)}: {result.left_out[name]}"
+        lines.append(wrap_text(status, f"  {mark(Outcome.UNKNOWN)} {name:<{width}}  ", width + 6))
     lines += [warning_text(w) for w in result.warnings if w.kind != EMPTY_MODEL]
 
     for reason, names in shared.items():

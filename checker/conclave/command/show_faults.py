@@ -88,6 +88,7 @@ class FaultDisplay:
             lines.append(wrap_text(advice, f"{colorize('unknown', Outcome.UNKNOWN)}: "))
             lines.append(f"{' ' * _INDENT}{printable(unknown.command)}")
 
+        lines += [wrap_text(printable(line), "", 2) for line in table.coverage]
         for reason, faults in table.not_tried_by_reason.items():
             lines.append(wrap_text(printable(f"{', '.join(faults)} ({reason})"), "not tried: "))
         lines += [wrap_text(printable(note), "note: ") for note in table.notes]

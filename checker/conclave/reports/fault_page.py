@@ -61,6 +61,7 @@ def fault_report(table: FaultTable) -> str:
         paragraph(table.summary + (" (interrupted)" if table.interrupted else ""), "reason"),
         warning_boxes(table.warnings),
         element("table", element("tbody", *map(table_row, table.rows, _row_ids(table))), class_="faults"),
+        *(paragraph(f"{line[0].upper()}{line[1:]}", "muted") for line in table.coverage),
         *(
             paragraph(f"Not tried: {', '.join(names)} ({why})", "muted")
             for why, names in table.not_tried_by_reason.items()
@@ -87,7 +88,7 @@ def _section_ids(row: FaultRow, row_id: str) -> list[str]:
 
 
 def _table_row(row: FaultRow, row_id: str, has_outages: bool) -> Markup:
-    result: list[object] = [] if row.result_text == Outcome.HOLDS.value else [row.result_text]
+    result: list[object] = [row.result_text]
     if row.violations:
         links = zip(row.violations, _section_ids(row, row_id), strict=True)
         result = [

@@ -81,6 +81,13 @@ def unclaimed_properties(cls: type[Model]) -> list[str]:
     return [name for name in standard if name in omitted or name in inapplicable]
 
 
+def listed_claims(cls: type[Model]) -> list[str]:
+    """Return the standard properties that ``cls`` claims by name."""
+    if not issubclass(cls, Election) or not isinstance(cls.claims, tuple | list):
+        return []
+    return [normalize_property_name(name) for name in cls.claims]
+
+
 def unclaimed_among(cls: type[Model], names: list[str]) -> list[str]:
     """Return those of the properties ``names`` that ``cls`` does not claim."""
     return [name for name in unclaimed_properties(cls) if name in names]

@@ -384,6 +384,8 @@ class Run:
     """What the verdicts "holds" assume of actors or programs, one line each. The notes repeat them."""
     outage: Outage | None = None
     """For programs, the longest time without a leader that live runs have met."""
+    unchecked: tuple[str, ...] = ()
+    """The properties in ``left_out`` that were asked for."""
 
     def assuming(self, assumptions: list[str]) -> Run:
         notes = (*self.notes, *(f"assumed: {line}" for line in assumptions))
@@ -391,8 +393,8 @@ class Run:
 
     @property
     def holds(self) -> bool:
-        """Whether every property holds."""
-        return all(verdict.outcome is Outcome.HOLDS for verdict in self.verdicts)
+        """Whether every property that was asked for was checked, and holds."""
+        return not self.unchecked and all(verdict.outcome is Outcome.HOLDS for verdict in self.verdicts)
 
     def __bool__(self) -> NoReturn:
         """Raise, since ``assert check(...)`` would otherwise always pass."""

@@ -11,6 +11,7 @@ from conclave.base.waiting import await_result
 from conclave.base.worker import WorkerKilled
 from conclave.base.worker_pool import WorkerPool
 from conclave.checking.cross_check import run_cross_checks
+from conclave.checking.hints.idle_parameters import with_idle_parameters
 from conclave.checking.loading.find_model import files_read, find_model
 from conclave.checking.serialization import from_bytes, to_bytes
 from conclave.language.diagnostics.warnings import ModelWarning, warn
@@ -76,6 +77,8 @@ def check_one(configuration: Configuration, options: SuiteOptions) -> SuiteResul
         )
 
         result, remarks = _run(request, configuration, options.is_recording)
+        if not configuration.is_shipped:  # these show on purpose that a fault leaves an algorithm untouched
+            result = with_idle_parameters(result)
         checked = judge(configuration, result, options)
         checked = replace(checked, remarks=tuple(remarks), seconds=request.deadline.elapsed)
         if options.is_recording and not checked.interrupted:

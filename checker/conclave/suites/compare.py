@@ -5,12 +5,14 @@ from dataclasses import replace
 
 from conclave.base.errors import UsageError
 from conclave.base.numerals import plural
-from conclave.language.election import Election
+from conclave.language.coordination import Coordination
+from conclave.language.election import Election, takes_turns
 from conclave.language.properties import NO_MODEL_ERROR
 from conclave.runs.contradictions import contradictions
 from conclave.runs.election_properties import normalize_property_name, unclaimed_properties
 from conclave.runs.engine_names import EXPLORER
 from conclave.runs.property_selection import select_properties
+from conclave.runs.subject import subject_of
 from conclave.runs.verdict import Bound, Outcome, Run, Verdict
 from conclave.suites.dead_rules import dead_rules, expects_live_rules
 from conclave.suites.evidence import NOT_SEARCHED, gained_limits, is_unrefuted, skipped_properties
@@ -109,7 +111,10 @@ class _PropertyEntries:
         if name != _RECOVERY or name in (*self._named, *self._selected) or not self._config.may_predate("0.8.0"):
             return False
         model = self._result.model
-        return isinstance(model, Election) and (model.crashes == 0 or type(model).leader_of is Election.leader_of)
+        if not isinstance(model, Election):
+            return False
+        is_lock = isinstance(model, Coordination) or (takes_turns(model) and subject_of(model).has_editable_rules)
+        return model.crashes == 0 or is_lock
 
 
 def _outcome_entry(configuration: Configuration, verdict: Verdict) -> Entry:

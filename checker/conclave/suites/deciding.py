@@ -57,10 +57,6 @@ class _Decision:
         self._left_out = dict(chosen.left_out)
         self._names = [NO_MODEL_ERROR.name] if chosen.errors else []
         self._names += [*(prop.name for prop in chosen.states), *(prop.name for prop, _ in chosen.temporal)]
-        # A check of actors may add such a property by itself.
-        for name in subject_of(request.model).left_out_by_default():
-            if name in configuration.decided_by and self._left_out.pop(name, None) is not None:
-                self._names.append(name)
 
     def explore(self) -> Run:
         options = {**self._request.options, **self._configuration.options}

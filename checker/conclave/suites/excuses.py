@@ -8,6 +8,8 @@ from collections.abc import Callable
 from dataclasses import dataclass, replace
 
 from conclave.base.deadline import Cause
+from conclave.language.election import Election, has_lasting_cuts, takes_turns
+from conclave.language.params import UNLIMITED
 from conclave.language.properties import NO_MODEL_ERROR
 from conclave.runs.property_selection import temporal_properties
 from conclave.runs.subject import subject_class, subject_of
@@ -18,7 +20,7 @@ from conclave.suites.result import SuiteResult
 from conclave.suites.suite import Configuration
 
 _LAST_MACHINE_WITHOUT_VACUITY = 3
-_LINK_FAULTS = ("partitions", "broken_links", "cut_links", "links")
+_ABOUT_HEARING = ("agreement", "no stuck state", "recovery", "no dead end")
 
 
 @dataclass(frozen=True)
@@ -137,17 +139,35 @@ def _liveness_at_horizon(difference: _Difference) -> _Excuse | None:
 
 
 def _recovery_after_every_fault(difference: _Difference) -> _Excuse | None:
-    """Any fault can be a witness, and a node that is cut off need not follow the leader."""
+    """Recovery assumes that wrong suspicions stop, and asks less of leaders that take turns."""
     verdict = difference.verdict
-    if verdict is None or verdict.property != "recovery":
+    model = difference.run.model
+    if verdict is None or verdict.property != "recovery" or not isinstance(model, Election):
         return None
+    if verdict.outcome is not Outcome.HOLDS or difference.entry.topic not in (Topic.OUTCOME, Topic.VACUITY):
+        return None
+    is_lock = takes_turns(model) and subject_of(model).has_editable_rules
+    if model.wrong_suspicions != UNLIMITED and not is_lock:
+        return None
+    return _Excuse("version 0.8.0 corrects the definition of recovery", is_evident=_has_recorded_sizes(difference))
 
-    is_stronger = verdict.outcome is Outcome.HOLDS and not verdict.vacuous
-    has_link_faults = any(name in difference.run.parameters for name in _LINK_FAULTS)
-    topic = difference.entry.topic
-    if (topic is Topic.VACUITY and is_stronger) or (topic is Topic.OUTCOME and has_link_faults):
-        return _Excuse("version 0.8.0 corrects the definition of recovery", is_evident=verdict.outcome is Outcome.HOLDS)
-    return None
+
+def _cut_off_nodes(difference: _Difference) -> _Excuse | None:
+    """The property holds, or its counterexample is another one."""
+    verdict = difference.verdict
+    model = difference.run.model
+    if verdict is None or verdict.property not in _ABOUT_HEARING or not isinstance(model, Election):
+        return None
+    if difference.expected is Outcome.HOLDS or not has_lasting_cuts(model):
+        return None
+    text = "since version 0.8.0, a node that cannot hear the leader need not follow it"
+    return _Excuse(text, is_evident=_has_recorded_sizes(difference))
+
+
+def _has_recorded_sizes(difference: _Difference) -> bool:
+    figures = difference.run.figures
+    sizes = difference.configuration.sizes
+    return figures is not None and bool(sizes) and all(getattr(figures, name) == size for name, size in sizes.items())
 
 
 def _is_due_to_horizon(verdict: Verdict) -> bool:
@@ -157,6 +177,7 @@ def _is_due_to_horizon(verdict: Verdict) -> bool:
 _CORRECTIONS: tuple[tuple[str, Callable[[_Difference], _Excuse | None]], ...] = (
     ("0.8.0", _liveness_at_horizon),
     ("0.8.0", _recovery_after_every_fault),
+    ("0.8.0", _cut_off_nodes),
     ("0.8.0", _other_sizes),
     ("0.7.0", _false_alarm),
     ("0.7.0", _missed_vacuity),

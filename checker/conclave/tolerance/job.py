@@ -16,6 +16,7 @@ from conclave.base.deadline import POLL_SECONDS, Cause, Deadline, without_deadli
 from conclave.base.numerals import plural
 from conclave.base.scheduler import FIRST_TURN_SECONDS
 from conclave.checking.engine import engines
+from conclave.checking.hints.idle_parameters import idle_parameters
 from conclave.checking.loading.find_model import violated_by_mistake
 from conclave.checking.run_engine import run_engine
 from conclave.checking.verdicts.simplification import simplify_traces
@@ -244,7 +245,15 @@ class RowCheck:
         failed = [*by_outcome[Outcome.VIOLATED], *by_outcome[Outcome.MODEL_ERROR]]
         violations = tuple(self._violation(v, is_first=v is failed[0] and not unknown) for v in failed)
 
-        row = question.row(self._fault, overall(verdict.outcome for verdict in result.verdicts))
+        outcomes = [verdict.outcome for verdict in result.verdicts]
+        reasons = [verdict.reason for verdict in unknown]
+        for name in result.unchecked:
+            outcomes.append(Outcome.UNKNOWN)
+            reasons.append(f"{name} is not checked: {result.left_out[name]}")
+
+        idle = idle_parameters(result)
+        has_effect = any(name not in idle for name in self._fault.values)
+        row = question.row(self._fault, overall(outcomes))
         return replace(
             row,
             command=violations[0].command if violations else row.command,
@@ -254,7 +263,9 @@ class RowCheck:
             caveat=caveat_of(holding or by_outcome[Outcome.HOLDS]),
             vacuous={verdict.property: verdict.vacuous for verdict in holding if verdict.vacuous},
             limits={verdict.property: verdict.limits for verdict in by_outcome[Outcome.HOLDS] if verdict.limits},
-            reason=unknown[0].reason if unknown else "",
+            reason=reasons[0] if reasons else "",
+            left_out=result.left_out,
+            why_idle="" if has_effect else next((idle[name] for name in self._fault.values), ""),
             warnings=result.warnings,
             rendered={name: render(result) for name, render in question.renderers.items()},
         )

@@ -9,13 +9,16 @@ from typing import Any, NoReturn
 from conclave.base.errors import UsageError
 from conclave.language.diagnostics.warnings import ModelWarning
 from conclave.language.model import Model
+from conclave.language.properties import NO_MODEL_ERROR
 from conclave.runs.election_properties import election_property_names
 from conclave.runs.limits import Limit
 from conclave.runs.outage import Outage
 from conclave.runs.verdict import Outcome, Verdict
 
 _BY_WEIGHT = (Outcome.MODEL_ERROR, Outcome.VIOLATED, Outcome.UNKNOWN, Outcome.HOLDS)
-_HEADLINES = ("uniqueness", "agreement", "termination")
+_HEADLINES = ("uniqueness", "agreement", "termination", "recovery")
+_MAX_NAMED = 4
+"""Of more properties than this, a row names the headlines and counts the others."""
 
 
 def overall(outcomes: Iterable[Outcome]) -> Outcome:
@@ -93,6 +96,8 @@ class FaultRow:
     never_enabled: the rules of the fault, if none of them is enabled in any state.
     swept: for a program, the places and durations at which live runs have put the fault, if they got to the end.
     outage: for a program, the longest time without a leader in these runs.
+    left_out: the reason for each property that is not checked in this row.
+    why_idle: why the fault happens, but can change nothing.
     """
 
     fault: str
@@ -112,6 +117,22 @@ class FaultRow:
     never_enabled: tuple[str, ...] = ()
     swept: str | None = None
     outage: Outage | None = None
+    left_out: Mapping[str, str] = field(default_factory=dict)
+    why_idle: str = ""
+
+    @property
+    def checked(self) -> list[str]:
+        """The properties that have a verdict in this row, except for "no model error"."""
+        return [name for name in (*self.holding, *self.violated, *self.undecided) if name != NO_MODEL_ERROR.name]
+
+    @property
+    def checked_text(self) -> str:
+        """The properties that were checked, in few words: "uniqueness, termination, recovery and 4 more"."""
+        names = self.checked or [NO_MODEL_ERROR.name]
+        if len(names) <= _MAX_NAMED:
+            return ", ".join(names)
+        named = [name for name in names if name in _HEADLINES and name != "agreement"] or names[: _MAX_NAMED - 1]
+        return f"{', '.join(named)} and {len(names) - len(named)} more"
 
     @property
     def violated(self) -> dict[str, Violation]:
@@ -127,7 +148,8 @@ class FaultRow:
         """The result in words: "uniqueness violated in 7 steps, agreement in 9 steps"."""
         if self.outcome is Outcome.HOLDS:
             unused = f"; never enabled: {', '.join(self.never_enabled)}" if self.never_enabled else ""
-            return f"holds{self.caveat}{unused}"
+            idle = f"; no effect on the model: {self.why_idle}" if self.why_idle else ""
+            return f"holds{self.caveat}{unused}{idle} (checked: {self.checked_text})"
         if not self.violations:
             return f"{self.outcome.value}: {self.reason}"
 
@@ -186,6 +208,22 @@ class FaultTable:
             elif count:
                 parts.append(f"{count} {outcome.value}")
         return ", ".join(parts)
+
+    @property
+    def coverage(self) -> list[str]:
+        """Lines that name each property that the rows have checked, and the rows that have left it out."""
+        checked = dict.fromkeys(name for row in self.rows for name in row.checked)
+        everywhere = [name for name in checked if not any(name in row.left_out for row in self.rows)]
+        lines = [f"checked in every row: {', '.join(everywhere)}"] if everywhere else []
+        for name in checked:
+            if name not in everywhere:
+                lines.append(f"checked only in {', '.join(r.fault for r in self.rows if name in r.checked)}: {name}")
+
+        by_reason: dict[str, list[str]] = {}
+        for name, reason in {name: why for row in self.rows for name, why in row.left_out.items()}.items():
+            if name not in checked:
+                by_reason.setdefault(reason, []).append(name)
+        return [*lines, *(f"not checked: {', '.join(names)} ({reason})" for reason, names in by_reason.items())]
 
     @property
     def not_tried_by_reason(self) -> dict[str, list[str]]:

@@ -243,8 +243,8 @@ class FaultSchedule:
             return
 
         job.end()
-        is_stuck = job is self._first.search and not trial.is_decided and not trial.is_refuted
-        if is_stuck and self._subject.has_live_runs:  # a search with a fault would meet the same obstacle
+        if job is self._first.search and not trial.has_answer and self._subject.has_live_runs:
+            # A search with a fault would meet the same obstacle.
             for other in self._trials:
                 other.search.end()
 

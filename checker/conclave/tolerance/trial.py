@@ -73,6 +73,11 @@ class Trial:
         return all(job.is_over for job in self.jobs)
 
     @property
+    def has_answer(self) -> bool:
+        """Whether a job has a result that ends the row, although the row may yet wait for other jobs."""
+        return self.max_seconds < math.inf or self.is_refuted
+
+    @property
     def is_decided(self) -> bool:
         """A row that holds waits a little for its sweep, which tells the time without a leader."""
         is_sweeping = self.swept is None and any(job.engine == SIMULATE and not job.is_over for job in self.jobs)

@@ -1,0 +1,140 @@
+"""Finds the parameters that were given and can have no effect, so that no verdict seems to cover them."""
+
+import ast
+import inspect
+from collections.abc import Iterator
+from dataclasses import replace
+from functools import cached_property
+
+from conclave.language.classes.bytecode import is_environment_class, is_user_class
+from conclave.language.classes.referenced_names import names_in_user_code
+from conclave.language.diagnostics.warnings import ModelWarning
+from conclave.language.faults.crashes import Crashes
+from conclave.language.faults.detector import FailureDetector
+from conclave.language.model import Model
+from conclave.language.params import Parameter
+from conclave.language.partitions import Partitions
+from conclave.language.party import party_argument
+from conclave.runs.subject import subject_of
+from conclave.runs.verdict import Run
+
+NO_EFFECT = "no effect"
+"""The kind of the warnings."""
+
+_LINK_FAULTS = ("partitions", "broken_links", "cut_links", "links")
+_LINK_READERS = {"suspects", "reaches", "are_linked", "has_link", "can_hear", "majority_is_up", "break_link"}
+_LINK_STATE = {"broken", "cut_for_good", "broken_for_good", "heal", "partition", "link_fails", "cut_link"}
+_DETECTOR = {"suspects", "suspected", "suspect_wrongly", "trust_again"}
+
+
+def with_idle_parameters(result: Run) -> Run:
+    """Add a warning for each such parameter about which ``result`` has none yet."""
+    warned = [warning.problem for warning in result.warnings if warning.kind == NO_EFFECT]
+    model = result.model
+    warnings = []
+    for name, reason in idle_parameters(result).items():
+        assignment = f"{name}={model.declared_parameters[name].show(model.parameters[name])}"
+        if not any(problem.startswith(assignment) for problem in warned):
+            problem = f"{assignment} has no effect on {type(model).__name__}: {reason}"
+            warnings.append(ModelWarning(NO_EFFECT, problem, "leave it out"))
+    return replace(result, warnings=(*result.warnings, *warnings))
+
+
+def idle_parameters(result: Run) -> dict[str, str]:
+    """Return the reason for each parameter that differs from its default in vain."""
+    model = result.model
+    declared = model.declared_parameters
+    given = [name for name in model.__given__ if name in declared and model.parameters[name] != declared[name].default]
+    subject = subject_of(model)
+    if subject.has_editable_rules:
+        source = _Source(type(model))
+        reasons = {name: next(_reasons(model, name, source), "") for name in given}
+    else:
+        is_complete = result.figures is not None and result.figures.complete
+        reasons = subject.idle_faults() if is_complete and not subject.has_live_runs else {}
+        if not model.parameters["crashes"] and not _has_party_crashes(model):
+            reasons["restarts"] = "no process crashes without crashes="
+    return {name: reasons[name] for name in given if reasons.get(name)}
+
+
+class _Source:
+    """What the files of a model's classes mention. If one cannot be read, it may mention anything."""
+
+    def __init__(self, cls: type[Model]) -> None:
+        self._cls = cls
+
+    @cached_property
+    def _nodes(self) -> list[ast.AST] | None:
+        modules = {inspect.getmodule(base) for base in self._cls.__mro__[:-1] if not is_environment_class(base)}
+        try:
+            return [node for module in modules for node in ast.walk(ast.parse(inspect.getsource(module)))]  # type: ignore[arg-type]
+        except (OSError, TypeError, SyntaxError):
+            return None
+
+    def mentions(self, *names: str) -> bool:
+        """Return whether a name is read, or defined as a method, or occurs as a string."""
+        if self._nodes is None or not names_in_user_code(self._cls).isdisjoint(names):
+            return True
+        return any(_mentioned_name(node) in names for node in self._nodes)
+
+    def may_stop_nodes(self) -> bool:
+        return self._nodes is None or any(map(_stops_a_node, self._nodes))
+
+
+def _mentioned_name(node: ast.AST) -> object:
+    match node:
+        case ast.Name(id=name, ctx=ast.Load()) | ast.Attribute(attr=name) | ast.FunctionDef(name=name):
+            return name
+        case ast.Constant(value=value):
+            return value
+    return None
+
+
+def _stops_a_node(node: ast.AST) -> bool:
+    match node:
+        case ast.Subscript(value=ast.Attribute(attr="alive"), ctx=ast.Store()):
+            return True
+        case ast.Attribute(attr="alive", ctx=ast.Store()) | ast.Attribute(attr="crash"):
+            return True
+        case ast.FunctionDef(name="crash" | "restart"):
+            return True
+    return False
+
+
+def _reasons(model: Model, name: str, source: _Source) -> Iterator[str]:
+    parameter = model.declared_parameters[name]
+    owners = [base for base in type(model).__mro__ if name in vars(base)]
+    if all(map(is_user_class, owners)):
+        yield from _reasons_for_own(model, parameter, source)
+    elif name == "restarts" and isinstance(model, Crashes):
+        starts_whole = all(all(alive) for alive in model.initial_values["alive"])
+        if not model.crashes and starts_whole and not _has_party_crashes(model) and not source.may_stop_nodes():
+            yield "no node goes down without crashes="
+    elif name == "wrong_suspicions" and isinstance(model, FailureDetector):
+        if not source.mentions(*_DETECTOR, f"{name}_left"):
+            yield "it never asks suspects(i, j)"
+    elif name in _LINK_FAULTS and isinstance(model, Partitions) and Partitions in owners:
+        yield from _reasons_for_links(model, source)
+
+
+def _reasons_for_own(model: Model, parameter: Parameter, source: _Source) -> Iterator[str]:
+    parties = model.declared_parties.values()
+    restarting = [party for party in parties if party.restarts is parameter]
+    is_only_for_restarts = parameter.name not in names_in_user_code(type(model))
+    if restarting and is_only_for_restarts and not any(party_argument(one, "crashes", model) for one in restarting):
+        yield f"{restarting[0].title} never crashes"
+
+    is_budget = any(rule.bound == parameter.name for rule in model.rules)
+    if not is_budget and not source.mentions(parameter.name, "parameters", "getattr"):
+        yield "nothing reads it"
+
+
+def _reasons_for_links(model: Partitions, source: _Source) -> Iterator[str]:
+    if model.n == 1:
+        yield "there is only one node"
+    if not model.networks and not source.mentions(*_LINK_READERS, *_LINK_STATE):
+        yield "it has no network, and never asks reaches(i, j) or suspects(i, j)"
+
+
+def _has_party_crashes(model: Model) -> bool:
+    return any(party_argument(party, "crashes", model) for party in model.declared_parties.values())

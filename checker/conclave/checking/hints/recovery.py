@@ -1,0 +1,46 @@
+"""Notes on the verdict about ``recovery``: what its weaker form covers, and how a model disclaims it."""
+
+from collections.abc import Iterator
+
+from conclave.language.election import AllBut, AlmostSure, Election, takes_turns
+from conclave.runs.election_properties import normalize_property_name, unclaimed_properties
+from conclave.runs.subject import subject_of
+from conclave.runs.verdict import Outcome, Run
+
+_RECOVERY = "recovery"
+
+
+def recovery_notes(result: Run) -> Iterator[str]:
+    model = result.model
+    verdict = next((verdict for verdict in result.verdicts if verdict.property == _RECOVERY), None)
+    if verdict is None or not isinstance(model, Election):
+        return
+
+    has_rules = subject_of(model).has_editable_rules
+    if verdict.outcome is Outcome.HOLDS and has_rules and takes_turns(model):
+        reason = "leaders take turns"
+        if type(model).leader_of is Election.leader_of:
+            reason = "the model has no leader_of(i)"
+        yield f"recovery means that a live node leads infinitely often, and not that it is the same one: {reason}"
+
+    is_shipped = type(model).__module__.startswith("conclave.")  # the user cannot edit it
+    if verdict.outcome is Outcome.VIOLATED and not is_shipped and _RECOVERY not in unclaimed_properties(type(model)):
+        note = f"if the algorithm is not meant to recover, {_how_to_disclaim(model)}; that stops checking recovery"
+        if has_rules and not takes_turns(model) and _has_loop(result) and "termination" not in result.violated:
+            note += ". If leaders are meant to come and go, as the holders of a lock do, let takes_turns() return True"
+        yield note
+
+
+def _has_loop(result: Run) -> bool:
+    trace = result.verdict(_RECOVERY).trace
+    return trace is not None and trace.loop_start is not None and trace.loop_start < len(trace)
+
+
+def _how_to_disclaim(model: Election) -> str:
+    if isinstance(model.claims, AlmostSure):
+        return 'leave "recovery" out of with_probability_1, and write besides=all_but("recovery")'
+    if not isinstance(model.claims, AllBut):
+        return 'take "recovery" out of claims'
+    names = [*map(normalize_property_name, model.claims.names), _RECOVERY]
+    listed = ", ".join(f'"{name}"' for name in names)
+    return f"write claims = all_but({listed})"
