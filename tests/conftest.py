@@ -61,7 +61,7 @@ def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item
     for item in items:
         if item.get_closest_marker("full"):
             item.add_marker(pytest.mark.skip(reason="takes long: pytest --full runs it"))
-        elif item.get_closest_marker("middle") and not takes_middle:
+        elif item.get_closest_marker("middle") and not takes_middle and not item.get_closest_marker("soundness"):
             item.add_marker(pytest.mark.skip(reason="a repetition: pytest --middle runs it"))
 
 

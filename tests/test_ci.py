@@ -89,12 +89,19 @@ import pytest
 ])
 def test_it(case):
     pass
+
+@pytest.mark.soundness
+@pytest.mark.sample(1)
+@pytest.mark.parametrize("case", [*"xy", pytest.param("z", marks=pytest.mark.middle)])
+def test_verdicts(case):
+    pass
 """
 
 
 @pytest.mark.sample(1)
 @pytest.mark.parametrize(
-    ("options", "expected"), [("", "ad"), ("--middle -m middle", "bce"), ("-k test_it", "abcde"), ("--full", "abcdef")]
+    ("options", "expected"),
+    [("", "adxyz"), ("--middle -m middle", "bceyz"), ("-k test_it", "abcde"), ("--full", "abcdefxyz")],
 )
 def test_the_selections_lose_and_repeat_no_case(options: str, expected: str, tmp_path: Path) -> None:
     (tmp_path / "test_cases.py").write_text(SELECTIONS)

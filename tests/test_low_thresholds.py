@@ -57,7 +57,7 @@ def compare(seed: int, folder: Path, ways: list[str]) -> Counter[str]:
     return used
 
 
-@pytest.mark.middle
+@pytest.mark.soundness
 @pytest.mark.parametrize("first", [1, *map(large, range(3, 200, 2))])
 def test_reductions_together(first: int, tmp_path: Path) -> None:
     ways = ["default alone", "default on disk", "por"]

@@ -51,7 +51,7 @@ def compare_protocol(seed: int) -> Counter[str]:
 
 
 @pytest.mark.parametrize("first", [0, *map(large, range(10, 300, 10))])
-@pytest.mark.middle
+@pytest.mark.soundness
 def test_random_protocols(first: int) -> None:
     said = sum(map(compare_protocol, range(first, first + 10)), Counter())
     assert said["runs holds: holds by sets"] and said["runs violated: unknown"], said

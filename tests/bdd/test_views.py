@@ -53,7 +53,7 @@ def compare(seed: int) -> str:
 
 
 @pytest.mark.parametrize("first", [0, *map(large, range(12, 240, 12))])
-@pytest.mark.middle
+@pytest.mark.soundness
 def test_random_protocols(first: int) -> None:
     assert Counter(map(compare, range(first, first + 12)))["invariant"]
 

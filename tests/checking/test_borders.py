@@ -101,14 +101,14 @@ def trials(*usual: tuple[str, int]) -> list[Any]:
     return [*usual, *(large(*pair) for pair in product(BORDERS, range(3)) if pair not in usual)]
 
 
-@pytest.mark.sample(1)
+@pytest.mark.soundness
 @pytest.mark.parametrize(("kind", "seed"), trials(("dead counter", 0), ("spread", 9), ("open int", 0)))
 def test_engines_for_one_size(kind: str, seed: int, tmp_path: Path) -> None:
     trial = Trial(kind, seed, tmp_path)
     assert [wrong for engine in engines() if engine != "every-n" for wrong in trial.false_verdicts(engine)] == []
 
 
-@pytest.mark.middle
+@pytest.mark.soundness
 @pytest.mark.parametrize(("kind", "seed"), trials(("within a range", 0)))
 def test_proofs_for_every_n(kind: str, seed: int, tmp_path: Path) -> None:
     if kind in ("open queue", "open bag"):
@@ -117,7 +117,7 @@ def test_proofs_for_every_n(kind: str, seed: int, tmp_path: Path) -> None:
     assert [wrong for name in ("close", "elects") for wrong in trial.false_certificates("every-n", name)] == []
 
 
-@pytest.mark.middle
+@pytest.mark.soundness
 @pytest.mark.parametrize(("kind", "seed"), trials(("files", 0), ("open int", 1)))
 def test_certificates(kind: str, seed: int, tmp_path: Path) -> None:
     trial = Trial(kind, seed, tmp_path)

@@ -1,4 +1,4 @@
-"""No check mark where runs only get to the horizon; a check mark where the bounds are merely too narrow."""
+"""No check mark where runs only get to the horizon; a check mark where some run shows the property."""
 
 from __future__ import annotations
 
@@ -75,10 +75,19 @@ def source(bound: str) -> str:
     )
 
 
-@pytest.mark.parametrize(("bound", "needed", "breaks"), list(product(BOUNDS, (1, 5), (False, True))))
+@pytest.mark.parametrize("bound", BOUNDS)
+@pytest.mark.sample(1)
+def test_unknown_if_the_bound_ends_every_run_before_the_goal(bound):
+    run = check(define(source(bound))["Tries"], engine="explorer", needed=5)
+    linear = [f"p{k}" for k, claim in enumerate(OWED) if not claim.startswith("recoverable")]
+    assert {run.verdict(name).outcome for name in linear} == {Outcome.UNKNOWN}
+    assert run.verdict(f"p{len(OWED)}").outcome is Outcome.HOLDS
+
+
+@pytest.mark.parametrize(("bound", "breaks"), list(product(BOUNDS, (False, True))))
 @pytest.mark.sample(2)
-def test_unknown_exactly_if_wider_bounds_would_not_help(bound, needed, breaks):
-    run = check(define(source(bound))["Tries"], engine="explorer", needed=needed, breaks=breaks)
+def test_unknown_exactly_if_wider_bounds_would_not_help(bound, breaks):
+    run = check(define(source(bound))["Tries"], engine="explorer", breaks=breaks)
     for k, claim in enumerate((*OWED, *NOT_OWED)):
         verdict = run.verdict(f"p{k}")
         assert verdict.outcome is (Outcome.UNKNOWN if breaks and claim in OWED else Outcome.HOLDS), claim

@@ -61,7 +61,7 @@ def compare_protocol(seed: int, is_symmetric: bool = False, is_ring: bool = Fals
     return shown
 
 
-@pytest.mark.middle
+@pytest.mark.soundness
 @pytest.mark.parametrize("first", [0, *map(large, range(20, 2000, 20))])
 def test_random_protocols(first: int) -> None:
     shown = sum(map(compare_protocol, range(first, first + 20)), Counter())

@@ -46,7 +46,7 @@ def test_the_proof_goes_on_if_there_are_many_states() -> None:
 
 @pytest.mark.usefixtures("costly")
 @pytest.mark.parametrize("seed", range(1, 1 + cases(16)))
-@pytest.mark.middle
+@pytest.mark.soundness
 def test_random_protocols(seed: int, monkeypatch: pytest.MonkeyPatch) -> None:
     if seed % 2:  # the explorer's attempt ends at its first report
         monkeypatch.setattr(exploration, "_FIRST_SLICE", 1e-6)

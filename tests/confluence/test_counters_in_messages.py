@@ -72,7 +72,7 @@ def compare(seed: int, folder: Path) -> Tally[str]:
 
 
 @pytest.mark.parametrize("first", [0, *map(large, range(len(FORMATS), 300, len(FORMATS)))])
-@pytest.mark.middle
+@pytest.mark.soundness
 def test_random_protocols(first: int, tmp_path: Path) -> None:
     shown = sum((compare(seed, tmp_path) for seed in range(first, first + len(FORMATS))), Tally())
     assert first or (shown["fewer states"] >= 3 and shown["holds"]), shown

@@ -58,7 +58,7 @@ def refusal(model: Model, trace: Trace) -> str | None:
 
 
 @pytest.mark.parametrize(("of", "one_in"), some([(Bully, 16), (ChangRoberts, 1)], 1))
-@pytest.mark.middle
+@pytest.mark.soundness
 def test_formulas_allow_runs_that_break_uniqueness(of: type[Model], one_in: int) -> None:
     looked_at = 0
     for mutant in mutants_of(of)[:: 1 if is_full else one_in]:

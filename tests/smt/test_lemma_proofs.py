@@ -238,7 +238,7 @@ def compare_with_explorer(model: Model, tally: Counter[str], properties: tuple[s
             assert verdict.outcome is Outcome.HOLDS or proof.horizon or verdict.trace is None, verdict.property
 
 
-@pytest.mark.middle
+@pytest.mark.soundness
 def test_random_protocols() -> None:
     tally: Counter[str] = Counter()
     for seed in range(cases(32)):

@@ -172,7 +172,7 @@ def test_reordering_has_a_row_beside_an_own_fault_that_is_off(name: str) -> None
     assert table.survived == ["no fault", "reordering"]
 
 
-@pytest.mark.sample(1)
+@pytest.mark.soundness
 @pytest.mark.parametrize("seed", range(cases(24)))
 def test_random_models_that_notice_a_fault_in_a_helper(load: Loader, seed: int) -> None:
     fault, sign = list(SIGNS.items())[seed % len(SIGNS)]

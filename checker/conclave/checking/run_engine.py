@@ -9,6 +9,7 @@ from conclave.checking.beyond.revision import revise_beyond_horizon
 from conclave.checking.engine import engines
 from conclave.checking.hints.recovery import recovery_notes
 from conclave.checking.quantitative.claim_hint import probability_claim_hint
+from conclave.checking.verdicts.credits import with_credits
 from conclave.checking.verdicts.unknown import all_unknown, stop_with_remedy
 from conclave.language.data.sizes import open_sizes
 from conclave.language.diagnostics.warnings import sorted_warnings, warnings_of
@@ -48,6 +49,7 @@ def run_engine(request: Request, name: str = EXPLORER) -> Run:
     result = revise_beyond_horizon(request, result)
     if is_timed(request.model):
         result = _account_for_timing(request, result)
+    result = with_credits(result)
     result = _name_limit_of_duplicates(result)
     result = replace(result, notes=(*result.notes, *recovery_notes(result)), unchecked=_unchecked(request, result))
     return replace(result, warnings=sorted_warnings([*result.warnings, *warnings_of(request.model, result.model)]))

@@ -73,6 +73,8 @@ class Evaluator(ABC):
         """If set, mistakes are collected here and execution continues after each."""
         self.in_pure_call = False
         """Whether arguments were replaced by their values for memoization, and so cannot be mutated."""
+        self.reads_distances = False
+        """Whether a counter stands for its distance from the lowest, as in a bound of a counted model."""
         self.consumer_changes: set[int] = set()
         """The indices in ``Context.history`` of the changes by which an iterator fills a collection."""
         self.names_read: list[tuple[Frame, str]] | None = None
@@ -392,7 +394,8 @@ class Evaluator(ABC):
         remedy = "compute with numbers only"
         if isinstance(value, Value):
             value_type = without_optional(value.type)
-            if isinstance(value_type, (types.IntType, types.BoolType)) or is_int_enum(value_type):
+            is_distance = self.reads_distances and isinstance(value_type, types.CounterType)
+            if isinstance(value_type, (types.IntType, types.BoolType)) or is_int_enum(value_type) or is_distance:
                 if value_type is not value.type:
                     value = self.not_none(value, "None where a number is needed", node)
                 if is_int_enum(value.type):

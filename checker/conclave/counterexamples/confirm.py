@@ -178,14 +178,23 @@ def confirm_lasso(trace: Trace, formula: Formula) -> ObservedRun:
 
 def shortest_bad_prefix(trace: Trace, formula: Formula) -> Trace:
     """Find the shortest bad prefix of a trace by binary search, or raise ``ReplayError`` if there is none."""
-    run = observe_atoms(trace, formula)
-    goal = up_to_horizon(formula)
-    lengths = range(len(trace) + 1)
-    # Every extension of a bad prefix is bad, so the lengths are sorted by this key.
-    length = bisect_left(lengths, True, key=lambda length: not evaluate(exit_after(run, length), goal)[0])
-    if length == len(lengths):
+    length = bad_prefix_length(observe_atoms(trace, formula), formula)
+    if length is None:
         raise ReplayError(f"the run that is to refute {formula} does not")
     return replace(trace, steps=trace.steps[:length], loop_start=None)
+
+
+def bad_prefix_length(positions: list[Position], formula: Formula) -> int | None:
+    """Return the number of steps of the shortest bad prefix of a run, or None."""
+    goal = up_to_horizon(formula)
+
+    def is_bad(length: int) -> bool:
+        return not evaluate(exit_after(positions, length), goal)[0]
+
+    lengths = range(len(positions))
+    if not lengths or not is_bad(lengths[-1]):
+        return None
+    return bisect_left(lengths, True, key=is_bad)  # Every extension of a bad prefix is bad.
 
 
 def shrink_to_bad_prefix(trace: Trace, formula: Formula) -> Trace:

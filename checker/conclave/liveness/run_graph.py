@@ -20,7 +20,7 @@ from conclave.language.formulas.formula import Always, Atom, Eventually, Formula
 from conclave.language.model import State
 from conclave.language.rules import Fairness
 from conclave.language.steps import Step
-from conclave.liveness.decide import TemporalChecker, TemporalResult, check
+from conclave.liveness.decide import TemporalResult, check
 from conclave.liveness.graph.csr import STUTTER, BoolArray, Graph
 from conclave.liveness.graph.fairness import FairnessGroups
 from conclave.liveness.graph.labels import Labels, queues_with_unstable_head
@@ -247,16 +247,6 @@ class RunGraph:
             free_memory=self.free_memory,
             rewrite=self.weaken,
         )
-
-    @cached_property
-    def all_end_at_horizon(self) -> bool:
-        """Whether every fair run is cut off by a bound, so that no liveness verdict is meaningful."""
-        if self.sink is None:
-            return False
-        leaves = Eventually(TO_SINK)
-        variant = self.graph_for(leaves)
-        valuation = self.extend_valuation(leaves, Valuation({}, {}))
-        return TemporalChecker(variant.graph, valuation, variant.fairness, self.free_memory).holds(self.weaken(leaves))
 
     def extend_to_sink(self, values: BoolArray) -> BoolArray:
         """Extend a mask over the transitions of ``graph`` to the graph with the sink."""

@@ -22,7 +22,7 @@ def run_html(run: Run) -> str:
     rows: dict[tuple[str, str], list[Verdict]] = {}
     for verdict in run.verdicts:
         reason = verdict.reason or verdict.vacuous or verdict.scope
-        rows.setdefault((verdict.outcome.value, reason), []).append(verdict)
+        rows.setdefault((verdict.outcome.value + verdict.qualifier, reason), []).append(verdict)
     table = [_verdict_row(group, reason) for (_, reason), group in rows.items()]
 
     with_traces = [verdict for verdict in run.verdicts if verdict.trace is not None]

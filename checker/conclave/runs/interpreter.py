@@ -13,7 +13,7 @@ from weakref import WeakKeyDictionary
 from conclave.base.errors import Beyond, Disabled, FailedComputation, ModelFault, ModelMistake
 from conclave.language.classes.model_state import sent_messages
 from conclave.language.data.counters import normal_form
-from conclave.language.data.lifted_bounds import is_lifted
+from conclave.language.data.lifted_bounds import ignores_bounds
 from conclave.language.data.types import Plain
 from conclave.language.data.values import to_view
 from conclave.language.diagnostics.source_positions import exception_position, is_checker_file
@@ -46,7 +46,7 @@ class Interpreter:
         """With ``keeps_frames``, the exception of a disabled step keeps its traceback, which is slower."""
         self.model = model
         self._keeps_frames = keeps_frames
-        self._is_lifted = is_lifted(model)
+        self._is_lifted = ignores_bounds(model)
         self._code = instrumentation(type(model))
         self._rules = {rule.name: rule for rule in model.rules}
         self._choices: dict[str, list[Step]] = {}

@@ -68,7 +68,8 @@ class TimedSteps:
         return [step for step in steps if type(self._attempt(state, step)) is not Disabled]
 
     def has_halted(self, state: State) -> bool:
-        if self._last_halt is None or self._last_halt[0] != state:  # the steps of a state are usually tried in a row
+        # The steps of a state are usually tried in a row. Comparing values would disturb a proof by linear numbers.
+        if self._last_halt is None or self._last_halt[0] is not state:
             is_busy = any(self._is_progress(state, step) for step in self._steps(state, self._awaited))
             self._last_halt = tuple(state), not is_busy
         return self._last_halt[1]

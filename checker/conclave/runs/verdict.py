@@ -111,6 +111,8 @@ class Verdict:
     """Whether the trace of an unknown only suggests a violation, which more time may confirm or rule out."""
     false_parts: tuple[Condition, ...] = ()
     """The conditions that make the author's property or assertion false at the end of the trace."""
+    is_beside_explorer: bool = False
+    """Whether the default engine has it from another engine than the explorer."""
     preamble: str = ""
     """The beginning of the reason for an unknown, if it says what live runs have shown before why there is no proof."""
     is_almost_sure: bool = False
@@ -148,6 +150,11 @@ class Verdict:
     def qualifier(self) -> str:
         """All that a report must add to the outcome, such as " up to the horizon, but vacuously"."""
         return self.limit_qualifier + (", but vacuously" if self.vacuous else "")
+
+    @builtins.property
+    def short_qualifier(self) -> str:
+        """The same for a label without the word "holds", such as "up to the horizon, vacuously"."""
+        return self.qualifier.removeprefix(",").strip().replace("but vacuously", "vacuously")
 
     @builtins.property
     def has_witness(self) -> bool:

@@ -331,6 +331,56 @@ def test_a_run_is_not_stuck_because_the_range_of_a_parameter_ends(draft, term, c
     assert verdict_of(draft(CHOICE, term=term, choices=choices), name).outcome is HOLDS
 
 
+BALLOTS = """
+    round = Var(int)
+
+    @rule(fair={fair!r})
+    def time_out(self):
+        when(self.round < {last} and not self.leads[0])
+        within(self.round < 2)
+        self.round += 1
+
+    @rule(ballot=Range(30), other=Range(3), by=None, fair="weak per rule")
+    def win(self, ballot, other):
+        when({wins} and not self.leads[0])
+        self.leads[0] = True
+"""
+
+
+@pytest.mark.soundness
+@pytest.mark.parametrize(
+    ("wins", "last", "fair"),
+    [
+        ("ballot == 10 * self.round + 9", 4, None),
+        ("ballot == 10 * self.round and other == self.round", 4, None),
+        ("ballot == 7 * self.round + 1 and self.round > 200", 10**9, "weak"),
+    ],
+)
+def test_no_step_is_missed_because_its_ballot_is_far_beyond_the_range(draft, wins, last, fair):
+    """With enough ballots, ``win`` is permanently enabled in every late round."""
+    model = draft(BALLOTS, wins=wins, last=last, fair=fair)
+    assert verdict_of(model, "termination").outcome is not VIOLATED
+
+
+@pytest.mark.soundness
+@pytest.mark.parametrize(
+    ("declaration", "appoints"),
+    [
+        ("table = Map(Range(9), bool, initial=[False] * 8 + [True])", "self.table[min(self.highest, 8)]"),
+        ("table = Map(Range(9), bool, initial=[False] * 8 + [True])", "self.table.get(min(self.highest, 8))"),
+        ("table = Set(Range(9), initial={8})", "min(self.highest, 8) in self.table"),
+    ],
+)
+def test_a_table_is_read_in_every_round_of_a_loop(draft, declaration, appoints):
+    model = draft(DUEL, declaration=declaration, appoints=appoints)
+    assert verdict_of(model, "termination").outcome is not VIOLATED
+
+
+def test_a_loop_is_proved_although_it_reads_a_table(draft):
+    model = draft(DUEL, declaration="table = Map(Range(9), bool)", appoints="self.table[min(self.highest, 8)]")
+    assert verdict_of(model, "termination").outcome is VIOLATED
+
+
 @pytest.mark.middle
 def test_walks_get_to_a_distant_bound(draft):
     model = draft(CLIMB, condition="sum(self.term.values()) < 150", claim="sum(self.term.values()) <= 150")

@@ -34,7 +34,7 @@ def compare(seed: int) -> Counter[str]:
 
 
 @pytest.mark.parametrize("first", [0, *map(large, range(10, 200, 10))])
-@pytest.mark.middle
+@pytest.mark.soundness
 def test_random_protocols(first: int) -> None:
     said = sum(map(compare, range(first, first + 10)), Counter())
     assert said["holds: unknown"] and said["violated: violated"] > 2 * said["violated: unknown"], said

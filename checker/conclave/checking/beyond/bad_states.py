@@ -1,5 +1,6 @@
 """Searches the states of walks for a violation of a state property, or for a computation that fails."""
 
+from abc import ABC, abstractmethod
 from contextlib import suppress
 
 from conclave.base.errors import FailedComputation, ModelFault
@@ -12,13 +13,11 @@ from conclave.runs.refutation import is_in_scope
 from conclave.runs.step_properties import EveryStep
 
 
-class BadStateSearch:
-    """The search for one property. ``found`` is a walk that ends in a bad state."""
+class ViolationSearch(ABC):
+    """The search for a finite counterexample to one property. ``found`` is such a walk."""
 
-    def __init__(self, stepper: Stepper, prop: Property) -> None:
+    def __init__(self, stepper: Stepper) -> None:
         self._stepper = stepper
-        self._property = prop
-        self._is_bad: dict[tuple[Vertex, Move | None], bool] = {}
         self.found: Walk | None = None
 
     def inspect(self, walk: Walk) -> bool:
@@ -28,13 +27,9 @@ class BadStateSearch:
             self.found = prefix.walk
         return prefix is not None
 
+    @abstractmethod
     def confirm(self, run: Candidate) -> Candidate | None:
         """Return the shortest prefix of a run that violates the property, or None."""
-        self._stepper.work.spend(LOOK_UP * len(run.walk.vertices))
-        for length, vertex in enumerate(run.walk.vertices):
-            if self._violates(vertex):
-                return Candidate(run.walk.prefix(length), None)
-        return None
 
     def delete_faults(self) -> None:
         """Delete the faults that fair steps can replace."""
@@ -43,7 +38,7 @@ class BadStateSearch:
             self.found = Shrinker(self._stepper, Candidate(self.found, None), self.confirm).shrink().walk
 
     def shorten(self) -> None:
-        """Delete steps, and those that depend on them, while the walk still ends in a bad state."""
+        """Delete steps, and those that depend on them, while the walk still violates the property."""
         assert self.found is not None
         with suppress(OutOfWork):
             shrink_by_windows(self.found, self._without, lambda walk: len(walk.edges))
@@ -53,6 +48,20 @@ class BadStateSearch:
         for move in (*longer.moves(end), *longer.last.errors):
             self._stepper.follow(walk, [move])
         return self.found if self.inspect(walk.prefix(len(longer.edges) - 1)) else None
+
+
+class BadStateSearch(ViolationSearch):
+    def __init__(self, stepper: Stepper, prop: Property) -> None:
+        super().__init__(stepper)
+        self._property = prop
+        self._is_bad: dict[tuple[Vertex, Move | None], bool] = {}
+
+    def confirm(self, run: Candidate) -> Candidate | None:
+        self._stepper.work.spend(LOOK_UP * len(run.walk.vertices))
+        for length, vertex in enumerate(run.walk.vertices):
+            if self._violates(vertex):
+                return Candidate(run.walk.prefix(length), None)
+        return None
 
     def _violates(self, vertex: Vertex) -> bool:
         prop = self._property

@@ -6,7 +6,8 @@ from dataclasses import replace
 from conclave.base.deadline import Cause
 from conclave.base.errors import ModelFault
 from conclave.checking.beyond.bad_states import failing_step
-from conclave.checking.beyond.lifting import first_passed_bound, runs_out_of_choices
+from conclave.checking.beyond.choices import runs_out_of_choices
+from conclave.checking.beyond.lifting import first_passed_bound
 from conclave.checking.beyond.loops import Loop
 from conclave.checking.beyond.stepper import OutOfWork, Stepper, Walk
 from conclave.checking.verdicts import temporal
@@ -18,7 +19,7 @@ from conclave.runs import refutation
 from conclave.runs.growth import growing_variables, shape_of
 from conclave.runs.limits import LimitKind, describe_bounds
 from conclave.runs.property_selection import select_properties
-from conclave.runs.replay import ReplayError, replay
+from conclave.runs.replay import ReplayError, replay, replay_in
 from conclave.runs.trace import Trace
 from conclave.runs.trace_text import join_with_and
 from conclave.runs.verdict import Outcome, Verdict, VerdictBuilder
@@ -30,6 +31,8 @@ ESCAPE_NOTES = (
     '(see "Split votes" in docs/language-part-2.md)',
 )
 
+_ANY_SIZE = "of the sizes that were searched"
+"""What a run passes in a model that grows without a bound of its own."""
 _ROUNDS_TO_BOUND = 50
 """The rounds of a loop in which the bound that it passes is looked for."""
 
@@ -57,7 +60,18 @@ class Findings:
                 return self._verdict
 
         bound = self._passed_bound([(step.before, step.step) for step in found.trace])
+        if not bound and self._verdict.cause is Cause.UNBOUNDED:
+            return self._without_bound(found)
         return self._revised(found, bound) if bound else self._verdict
+
+    def _without_bound(self, found: Verdict) -> Verdict:
+        """Return the verdict for a run that passes no bound. It is an ordinary one if the open sizes have room."""
+        assert found.trace is not None
+        with suppress(ReplayError):
+            own = self._judge(replay_in(self._model, found.trace))
+            if own.outcome is Outcome.VIOLATED:
+                return replace(self._revised(own, ""), reason=own.reason, is_shortest=not len(found.trace))
+        return self._revised(found, _ANY_SIZE)
 
     def of_loop(self, loop: Loop) -> Verdict:
         walk = loop.walk
@@ -73,6 +87,10 @@ class Findings:
 
         growth = self._describe_growth(loop) if found.trace.loop_start is not None else ""
         bound = self._passed_bound(list(unrolled.steps()), is_certain=bool(growth))
+        if not bound and self._verdict.cause is Cause.UNBOUNDED and loop.rounds is None:
+            if not growth:
+                return self._without_bound(found)
+            bound = _ANY_SIZE
         if not bound:
             return self._verdict
         if not growth:
@@ -159,4 +177,5 @@ class Findings:
             is_shortest=False,
             vacuous=None,
             certificate=None,
+            exceeded="",
         )

@@ -10,6 +10,7 @@ from enum import Enum, auto
 from itertools import combinations
 
 from conclave.base.errors import ModelFault
+from conclave.checking.beyond.choices import chooses_among_growing, runs_out_of_choices
 from conclave.checking.beyond.linear_numbers import NotLinear, Validity, coefficients, linear
 from conclave.checking.beyond.stepper import Move, Stepper, Vertex
 from conclave.counterexamples.confirm import Observer
@@ -93,12 +94,22 @@ def prove_repetition(
             _compare_messages(model, [state for state, _ in loop], validity)
             # Fairness depends only on the rounds that never end. Its guards may show that these begin later.
             is_owed_nothing = validity.rounds is None and _is_fair(_ProofObserver(stepper, growing), loop, formula)
+            if is_owed_nothing and _may_lack_choices(model, loop):
+                return Repetition.UNDECIDED
             if validity.rounds is None:
                 return Repetition.FOREVER if is_owed_nothing else Repetition.ENDS
             first += validity.rounds
     except (NotLinear, ModelFault):
         return Repetition.UNDECIDED
     return Repetition.UNDECIDED
+
+
+def _may_lack_choices(model: Model, loop: Sequence[tuple[State, Step]]) -> bool:
+    """Return whether the loop may be fair only because the range of a rule's parameter ends."""
+    names = {step.rule for _, step in loop}
+    taken = [rule for rule in model.rules if rule.is_fair and rule.name in names]
+    idle = [rule for rule in model.rules if rule.is_fair and rule.name not in names]
+    return any(runs_out_of_choices(model, s, idle) or chooses_among_growing(model, s, taken) for s, _ in loop)
 
 
 def _execute(stepper: Stepper, state: State, moves: Sequence[Move]) -> tuple[list[tuple[State, Step]], State] | None:

@@ -5,10 +5,9 @@ import linecache
 import re
 from collections.abc import Iterable, Mapping
 from contextlib import suppress
-from dataclasses import replace
 from itertools import product
 
-from conclave.base.errors import Beyond, ConclaveError, Disabled, Position
+from conclave.base.errors import Beyond, ConclaveError, Position
 from conclave.language.classes.bytecode import functions_of
 from conclave.language.classes.referenced_names import names_in
 from conclave.language.data.domains import Map, Set
@@ -21,19 +20,15 @@ from conclave.language.data.sizes import (
     open_sizes,
     resized,
 )
-from conclave.language.data.types import BagType, FifoType, IntType, MapType
+from conclave.language.data.types import BagType, FifoType, MapType
 from conclave.language.diagnostics.source_positions import exception_position, is_environment_file
-from conclave.language.model import Model, Rule, State
+from conclave.language.model import Model, State
 from conclave.language.steps import Step
-from conclave.runs.growth import numbers_of
 from conclave.runs.interpreter import Interpreter
-from conclave.runs.parties import node_type
-from conclave.runs.scope_text import belongs_to_environment
 
 _NUMBER_BITS = (16, 12, 10, 8, 6, 4, 3)
 """Widths of numbers that are tried in turn, since several may have to fit into one message."""
 _EXTRA_CAPACITY = 32
-_EXTRA_CHOICES = 8
 _EXTRA_VALUES = 32
 """What a range gains if the model enumerates it."""
 
@@ -89,28 +84,6 @@ def extensible_capacities(lifted: Model) -> dict[str, int]:
         if isinstance(typ, FifoType | BagType) and typ.bound is not None and not typ.bound.is_open:
             capacities[typ.bound.name] = (typ.capacity if isinstance(typ, FifoType) else typ.most) + _EXTRA_CAPACITY
     return capacities
-
-
-def runs_out_of_choices(lifted: Model, state: State, rules: Iterable[Rule]) -> bool:
-    """Return whether a rule would be enabled with a number beyond the range of its parameter, such as a new ballot."""
-    interpreter = Interpreter(lifted)
-    stored = {number + more for number in numbers_of(lifted, state) for more in (0, 1)}
-    own = [rule for rule in rules if not belongs_to_environment(rule)]
-    for step in interpreter.steps(state, own):
-        for k, argument in enumerate(step.arguments):
-            typ = argument.type
-            if type(typ) is not IntType or argument.value != typ.most or _is_node(lifted, typ):
-                continue
-            for number in {*range(typ.most + 1, typ.most + 1 + _EXTRA_CHOICES), *stored}:
-                arguments = (*step.arguments[:k], replace(argument, value=number), *step.arguments[k + 1 :])
-                if number > typ.most and type(interpreter.obstacle(state, Step(step.rule, arguments))) is not Disabled:
-                    return True
-    return False
-
-
-def _is_node(lifted: Model, typ: IntType) -> bool:
-    nodes = node_type(lifted)
-    return isinstance(nodes, IntType) and (nodes, nodes.size_name) == (typ, typ.size_name)
 
 
 def first_passed_bound(lifted: Model, steps: Iterable[tuple[State, Step]]) -> str | None:

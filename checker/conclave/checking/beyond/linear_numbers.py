@@ -10,16 +10,25 @@ import operator
 import sys
 from collections.abc import Callable
 from dataclasses import dataclass
+from types import FrameType
 from typing import Any, NoReturn
 
+from conclave.counterexamples import confirm
+from conclave.language.data import data_types, types
 from conclave.language.data.lifted_bounds import Ceiling
+from conclave.runs import interpreter
 
-_BOOKKEEPERS = ("conclave.language.data.types", "conclave.runs.interpreter", "conclave.counterexamples.confirm")
-"""The modules that may see a plain value, to sort messages and tell them apart. A proof compares these itself."""
+_BOOKKEEPERS = (confirm.__name__, interpreter.__name__)
+"""The modules that may hash a plain value, to tell messages apart. A proof compares these itself."""
+_TYPES = (types.__name__, data_types.__name__)
 
 
 class NotLinear(BaseException):
     """It is no ``Exception``, which the interpreter would take for a model error."""
+
+
+class MixedLines(NotLinear):
+    """Two numbers meet whose k are independent of each other."""
 
 
 @dataclass
@@ -45,6 +54,8 @@ class Linear:
         return linear(start, slope, self._validity)
 
     def __add__(self, other: Any) -> Any:
+        if type(other) is Linear and other._validity is not self._validity:
+            raise MixedLines
         start, slope = coefficients(other)
         return self._new(self.start + start, self.slope + slope)
 
@@ -111,11 +122,18 @@ class Linear:
         return self != 0
 
     def __int__(self) -> int:
-        if sys._getframe(1).f_globals.get("__name__") not in _BOOKKEEPERS:
+        """A type may ask for the rank of a number. That of a map's key is right for one round only."""
+        caller = sys._getframe(1)
+        if _module_of(caller) not in _TYPES:
             raise NotLinear
+        if not _is_sorting(caller):
+            self._validity.rounds = 1
         return self.start
 
-    __hash__ = __int__
+    def __hash__(self) -> int:
+        if _module_of(sys._getframe(1)) not in _BOOKKEEPERS:
+            raise NotLinear
+        return self.start
 
     def __deepcopy__(self, memo: object) -> Linear:
         return self
@@ -126,6 +144,19 @@ class Linear:
     __index__ = __pow__ = __rpow__ = __truediv__ = __rtruediv__ = __rfloordiv__ = __rmod__ = __invert__ = _refuse
     __and__ = __rand__ = __or__ = __ror__ = __xor__ = __rxor__ = __getattr__ = __rdivmod__ = __pos__ = _refuse
     __lshift__ = __rlshift__ = __rshift__ = __rrshift__ = __round__ = _refuse
+
+
+def _module_of(frame: FrameType) -> str:
+    return str(frame.f_globals.get("__name__"))
+
+
+def _is_sorting(frame: FrameType | None) -> bool:
+    """Return whether a type computes the key that orders a bag. A proof compares the numbers in bags itself."""
+    while frame is not None and _module_of(frame) in _TYPES:
+        if frame.f_code is types.Type.pack.__code__:
+            return True
+        frame = frame.f_back
+    return False
 
 
 def linear(start: int, slope: int, validity: Validity) -> Any:

@@ -3,10 +3,14 @@
 from collections.abc import Collection, Mapping
 from contextlib import suppress
 from dataclasses import replace
+from math import inf
 from random import Random
 
+from conclave.base.deadline import Cause
 from conclave.base.errors import ModelFault
-from conclave.checking.beyond.bad_states import BadStateSearch
+from conclave.checking.beyond.bad_prefixes import BadPrefixSearch
+from conclave.checking.beyond.bad_states import BadStateSearch, ViolationSearch
+from conclave.checking.beyond.counting import Counted, with_counted_verdicts
 from conclave.checking.beyond.findings import ESCAPE_NOTES, Findings
 from conclave.checking.beyond.lifting import extensible_capacities, extensible_ranges, first_passed_bound, lift, lift_by
 from conclave.checking.beyond.loops import LoopSearch
@@ -15,17 +19,21 @@ from conclave.checking.beyond.stepper import OutOfWork, Stepper, TypeTooSmall, W
 from conclave.language.formulas.formula import is_ctl
 from conclave.language.model import Model
 from conclave.language.properties import NO_MODEL_ERROR
+from conclave.liveness.horizon.formulas import has_eventuality, may_have_bad_prefix
 from conclave.liveness.resolve import resolve_atoms
 from conclave.runs.property_selection import select_properties
 from conclave.runs.random_states import random_initial_state
 from conclave.runs.step_properties import Refinement
+from conclave.runs.trace import Trace
 from conclave.runs.verdict import Run, Verdict
 from conclave.runs.widened_model import embed_state, has_within
 
 _WORK = 20_000
 """The steps that the search may execute."""
 _WORK_FOR_COUNTERS = 6_000
-"""Likewise if only spreads bound the model. The engine has then covered the runs in which counters grow together."""
+"""Likewise if only spreads bound the model or its counted copy. A search has then covered the runs in which counters
+grow together.
+"""
 _REPORT_WORK = 10_000
 """The steps for shortening a counterexample, and for finding a way out of its loop."""
 _RESERVE = 0.5
@@ -40,18 +48,30 @@ _MAX_WALKS = 400
 _WALK_LENGTHS = (15, 15, 30, 30, 60, 120)
 
 
-def look_beyond(result: Run, names: Collection[str]) -> Run:
-    """Return ``result`` with other verdicts for those of the named properties that fail beyond the horizon."""
-    work = Work(_WORK if has_within(result.model) else _WORK_FOR_COUNTERS)
-    ranges: dict[str, int] = {}
+def look_beyond(result: Run, names: Collection[str], counted: Counted | None = None) -> Run:
+    """Return ``result`` with other verdicts for those of the named properties that are decided beyond the horizon."""
+    counted = counted or Counted()
+    names = [name for name in names if name not in counted.proved]
+    if names:
+        result = _look_for_violations(result, names, counted)
+    return with_counted_verdicts(result, counted)
+
+
+def _look_for_violations(result: Run, names: Collection[str], counted: Counted) -> Run:
+    is_covered = {*names} <= {*counted.holding, *counted.counterexamples}
+    is_infinite = any(verdict.cause is Cause.UNBOUNDED for verdict in result.verdicts)
+    work = Work(_WORK if has_within(result.model) and not is_covered and not is_infinite else _WORK_FOR_COUNTERS)
+    ranges = dict(counted.ranges)
     lifted = lift(result.model, ranges)
     if lifted is None:
         return _untested(result, "its types have no room for larger numbers")
 
     extensible = extensible_ranges(lifted) | extensible_capacities(lifted)
+    extensible = {name: size for name, size in extensible.items() if name not in ranges}
     while True:
         try:
             search = _Search(result.model, Stepper(lifted, work, extensible), names)
+            search.adopt(counted.counterexamples)
             search.run()
         except OutOfWork:
             return _untested(result, "it has too many steps in one state")
@@ -90,12 +110,36 @@ class _Search:
         states = [p for p in selection.states if not p.is_witness and not isinstance(p.function, Refinement)]
         if selection.errors:
             states.append(NO_MODEL_ERROR)
-        self._safety = {prop.name: BadStateSearch(stepper, prop) for prop in states}
-        self._liveness = {
-            prop.name: LoopSearch(stepper, resolve_atoms(stepper.model, formula), self._random, prop.is_almost_sure)
-            for prop, formula in selection.temporal
-            if not is_ctl(formula)
-        }
+        self._safety: dict[str, ViolationSearch] = {prop.name: BadStateSearch(stepper, prop) for prop in states}
+        self._state_properties = {prop.name for prop in states} - {NO_MODEL_ERROR.name}
+        self._liveness: dict[str, LoopSearch] = {}
+        self._adopted: set[str] = set()
+        for prop, formula in selection.temporal:
+            if is_ctl(formula):
+                continue
+            resolved = resolve_atoms(stepper.model, formula)
+            if may_have_bad_prefix(resolved):
+                self._safety[prop.name] = BadPrefixSearch(stepper, resolved)
+            if has_eventuality(resolved):
+                self._liveness[prop.name] = LoopSearch(stepper, resolved, self._random, prop.is_almost_sure)
+
+    def adopt(self, counterexamples: Mapping[str, Trace]) -> None:
+        """Repeat and judge runs of the counted copy. That is not paid from the work of the search."""
+        work = self._stepper.work
+        remaining = work.steps
+        work.steps = inf
+        try:
+            for name, trace in counterexamples.items():
+                walk = self._stepper.imitate(trace)
+                for search in self._safety.values():
+                    if search.found is None:
+                        search.inspect(walk)
+                if name in self._liveness and trace.loop_start is not None and len(walk.edges) == len(trace):
+                    with suppress(ModelFault):
+                        self._liveness[name].examine(walk, trace.loop_start)
+                    self._adopted.add(name)
+        finally:
+            work.steps = remaining
 
     def run(self) -> None:
         work = self._stepper.work
@@ -120,7 +164,7 @@ class _Search:
     def run_compiled(self, ranges: Mapping[str, int]) -> None:
         """Go on in machine code, if the work has ended while the walks still met new states."""
         work = self._stepper.work
-        names = {name for name, search in self._safety.items() if search.found is None} - {NO_MODEL_ERROR.name}
+        names = {name for name in self._state_properties if self._safety[name].found is None}
         if not names or work.steps >= 0 or not has_within(self._model):
             return
         lifted = lift_by(self._model, ranges, room=_COMPILED_ROOM, extra_capacity=0)
@@ -189,7 +233,10 @@ class _Search:
         liveness = self._liveness.get(verdict.property)
         if liveness is None or liveness.found is None:
             return verdict
-        for improve in (liveness.avoid_faults, liveness.shorten, liveness.delete_steps):
+        improvements = [liveness.avoid_faults, liveness.shorten, liveness.delete_steps]
+        if verdict.property in self._adopted:  # Random walks rarely find a shorter loop than the explorer's.
+            improvements = [liveness.delete_steps]
+        for improve in improvements:
             improve()
             work.steps = _REPORT_WORK
         revised = findings.of_loop(liveness.found)

@@ -23,16 +23,21 @@ def _look_beyond(request: Request, result: Run) -> Run:
     if request.is_bounded or not subject_of(result.model).has_editable_rules:
         return result
     names = [verdict.property for verdict in result.verdicts if _ends_at_horizon(verdict)]
+    temporal = {prop.name for prop, _ in request.selection.temporal}
+    names += [v.property for v in result.verdicts if v.cause is Cause.UNBOUNDED and v.property in temporal]
     if not names:
         return result
 
+    from conclave.checking.beyond.counting import check_counted
     from conclave.checking.beyond.look import look_beyond
 
+    counted = call_on_large_stack(lambda: check_counted(request, result, names))
+    result = replace(result, interrupted=result.interrupted or counted.is_interrupted)
     remaining = 0.0 if result.interrupted else request.deadline.remaining
     limit = Deadline(None if remaining is None else remaining + _GRACE_SECONDS)
     try:
         with interruptible(limit):
-            return call_on_large_stack(lambda: look_beyond(result, names))
+            return call_on_large_stack(lambda: look_beyond(result, names, counted))
     except GaveUp as problem:
         reason = f"no violation up to the horizon, but the runs beyond it did not finish; {remedy_for(problem.cause)}"
         verdicts = tuple(

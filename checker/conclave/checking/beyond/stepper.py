@@ -15,7 +15,7 @@ from conclave.language.formulas.formula import Atom, Formula
 from conclave.language.model import Model, Rule, State
 from conclave.language.rules import RuleKind
 from conclave.language.steps import Argument, Step
-from conclave.runs.growth import outline_of
+from conclave.runs.growth import outline_of, shape_of
 from conclave.runs.interpreter import Interpreter
 from conclave.runs.replay import replay
 from conclave.runs.scope_text import belongs_to_environment
@@ -57,6 +57,11 @@ class Action:
     rule: Rule
     link: tuple[Plain, ...]
     choices: tuple[Argument, ...]
+
+    @property
+    def key(self) -> tuple[Plain, ...]:
+        """What it shares with the same action of a copy of the model."""
+        return self.rule.name, self.link, *(choice.value for choice in self.choices)
 
 
 class Move(NamedTuple):
@@ -240,6 +245,25 @@ class Stepper:
             if not same or not self.follow(walk, same[:1]):
                 break
         return walk
+
+    def imitate(self, trace: Trace) -> Walk:
+        """Like ``repeat``, for a copy whose numbers are shifted: each step takes the message at the same place."""
+        copy = Stepper(trace.model, self.work, ())
+        actions = {action.key: action for action in self.actions}
+        original = copy.repeat(trace)
+        walk = Walk([self.vertex(self._initial_like(embed_state(trace.model, self.model, trace.initial)))])
+        moves = [*original.moves(), *original.last.errors]
+        self.follow(walk, [Move(actions[move.action.key], move.rank) for move in moves])
+        return walk
+
+    def _initial_like(self, state: State) -> State:
+        """Return an initial state that differs at most in its numbers."""
+        model = self.model
+        if model.is_initial(state):
+            return state
+        shape = shape_of(model, state)
+        similar = (initial for initial in model.initial_states() if shape_of(model, initial) == shape)
+        return next(similar, next(model.initial_states()))
 
     def starves_an_action(self, walk: Walk, start: int) -> bool:
         """A quick test for the usual reason why a loop is unfair: a step is always enabled, and its rule idle."""

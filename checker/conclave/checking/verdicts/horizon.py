@@ -1,5 +1,7 @@
 """Withholds "holds" if a liveness property holds only because the horizon cuts off runs that make no progress.
 
+It is also withheld if no run shows the property, since all fair runs end at the horizon too early.
+
 The state graph yields candidates: states from which the goal may be unreachable (``liveness/horizon/no_progress.py``).
 Random walks continue beyond the horizon with wider bounds (``runs/widened_model.py``). A walk that reaches a goal
 clears the candidate and its ancestors. If no walk does, the property is neither proved nor refuted: it is unknown.
@@ -18,17 +20,32 @@ from conclave.base.deadline import Cause
 from conclave.base.errors import ModelFault
 from conclave.base.numerals import plural
 from conclave.counterexamples.confirm import atom_function
-from conclave.language.formulas.formula import Formula, Not, Or, StepAtom, atoms_of, is_ctl
+from conclave.language.formulas.formula import (
+    FALSE,
+    Eventually,
+    Formula,
+    Not,
+    Or,
+    StepAtom,
+    atoms_of,
+    is_ctl,
+    step,
+    steps_of,
+)
 from conclave.language.model import State
 from conclave.language.rules import RuleKind
 from conclave.language.steps import Step
+from conclave.liveness.decide import TemporalChecker
 from conclave.liveness.graph.csr import BoolArray
 from conclave.liveness.graph.step_names import parse_step_names
 from conclave.liveness.graph.valuation import Valuation
+from conclave.liveness.horizon.formulas import TO_SINK, before_horizon, has_eventuality
 from conclave.liveness.horizon.no_progress import NoProgressCandidates
 from conclave.liveness.horizon.obligations import progress_obligations
-from conclave.liveness.run_graph import RunGraph
+from conclave.liveness.run_graph import RunGraph, check_growing
 from conclave.runs.replay import replay
+from conclave.runs.scope_text import NO_FAULTS, describe_faults
+from conclave.runs.trace import Trace
 from conclave.runs.verdict import Outcome, Verdict
 
 MAX_CANDIDATES = 60
@@ -59,10 +76,44 @@ def downgrade_without_progress(runs: RunGraph, formula: Formula, valuation: Valu
             f"{cut_rules}; see this run, or widen the bounds if they are too narrow"
         )
 
-        position = trace.steps[-1].position if trace.steps else None
-        unknown = replace(verdict, outcome=Outcome.UNKNOWN, cause=Cause.HORIZON, reason=reason, vacuous=None)
-        return replace(unknown, trace=trace, position=position)
+        return _unknown(verdict, reason, trace)
     return verdict
+
+
+def downgrade_without_evidence(runs: RunGraph, formula: Formula, valuation: Valuation, verdict: Verdict) -> Verdict:
+    """Return "unknown" if all fair runs without faults end at the horizon, and one of them does so too early.
+
+    Runs with faults do not count: if enough nodes crash, any election ends, and owes no leader.
+    """
+    if is_ctl(formula) or not has_eventuality(formula):
+        return verdict
+
+    faults = [rule.name for rule in runs.exploration.model.rules if rule.kind is RuleKind.FAULT]
+    fault = step(*faults) if faults else FALSE
+    valuation = Valuation(valuation.atoms, {**valuation.steps, **{n: runs.step_mask(n) for n in steps_of(fault)}})
+    valuation = runs.extend_valuation(formula, valuation)
+    variant = runs.graph_for(formula)
+    checker = TemporalChecker(variant.graph, valuation, variant.fairness, runs.free_memory)
+
+    leaves = Eventually(fault | TO_SINK)
+    if not checker.holds(leaves) or check_growing(runs, variant, leaves, valuation):
+        return verdict
+    lasso = checker.counterexample(before_horizon(formula) | before_horizon(Eventually(fault)))
+    if lasso is None:
+        return verdict
+
+    initial, steps, _ = runs.lasso(lasso)
+    which = (
+        "every fair run without faults" if describe_faults(runs.exploration.model) != NO_FAULTS else "every fair run"
+    )
+    reason = f"{which} ends at the horizon, so nothing is known of what happens eventually; see this run"
+    return _unknown(verdict, reason, replay(runs.exploration.model, initial, steps))
+
+
+def _unknown(verdict: Verdict, reason: str, trace: Trace) -> Verdict:
+    position = trace.steps[-1].position if trace.steps else None
+    unknown = replace(verdict, outcome=Outcome.UNKNOWN, cause=Cause.HORIZON, reason=reason, vacuous=None)
+    return replace(unknown, trace=trace, position=position)
 
 
 def _describe_goals(goals: Sequence[Formula]) -> str:

@@ -23,7 +23,6 @@ from conclave.language.properties import TemporalProperty
 from conclave.language.timeouts.expansion import is_timed
 from conclave.liveness.decide import TemporalResult
 from conclave.liveness.graph.valuation import Valuation, initially_met_goal
-from conclave.liveness.horizon.formulas import has_eventuality
 from conclave.liveness.resolve import resolve_atoms
 from conclave.liveness.run_graph import RunGraph, check_growing
 from conclave.runs.interpreter import Interpreter
@@ -88,9 +87,13 @@ def _verdict(runs: RunGraph, prop: TemporalProperty, formula: Formula, builder: 
     if runs.sink is None:
         return verdict
 
-    from conclave.checking.verdicts.horizon import downgrade_without_progress
+    from conclave.checking.verdicts.horizon import downgrade_without_evidence, downgrade_without_progress
 
-    return downgrade_without_progress(runs, formula, valuation_of(runs, formula), verdict)
+    valuation = valuation_of(runs, formula)
+    verdict = downgrade_without_progress(runs, formula, valuation, verdict)
+    if verdict.outcome is Outcome.HOLDS:
+        return downgrade_without_evidence(runs, formula, valuation, verdict)
+    return verdict
 
 
 def _decide_almost_surely(
@@ -128,8 +131,6 @@ def _with_vacuity(
     met = initially_met_goal(runs.graph, formula, valuation_of(runs, formula))
     if met is not None:
         return met_initially(verdict, met)
-    if not is_ctl(formula) and has_eventuality(formula) and runs.all_end_at_horizon:
-        return replace(verdict, vacuous="every run gets to the horizon")
     return verdict
 
 

@@ -12,7 +12,7 @@ from conclave.base.errors import ModelMistake
 from conclave.language.data import types
 from conclave.language.data.domains import Bound, Domain, Map, as_domain, is_same_domain
 from conclave.language.data.expressions import evaluate
-from conclave.language.data.lifted_bounds import lifted_spread
+from conclave.language.data.lifted_bounds import absolute_limit, lifted_spread
 from conclave.language.data.types import CounterType, Plain, Type
 
 M = TypeVar("M")
@@ -26,12 +26,7 @@ ABSOLUTE_SPREAD = 1 << 12
 
 def has_absolute_counters(model: Any) -> bool:
     """Return whether the model stores counter values without normalizing them (see ``absolute_counters``)."""
-    return bool(_absolute_limit(model))
-
-
-def _absolute_limit(model: Any) -> int:
-    """Return the largest absolute counter value, or 0 if the model normalizes its counters."""
-    return getattr(type(model), "__counts_on__", 0)
+    return bool(absolute_limit(model))
 
 
 class Counter(Domain[int]):
@@ -64,7 +59,7 @@ class Counter(Domain[int]):
             kinds.append(self)
         kind = next(k for k, counter in enumerate(kinds) if counter is self)
         spread = lifted_spread(model, spread)
-        return CounterType(self.name or f"Counter at {self.position}", _absolute_limit(model) or spread, kind)
+        return CounterType(self.name or f"Counter at {self.position}", absolute_limit(model) or spread, kind)
 
     def _in_effect(self, model: type) -> Domain[Any]:
         """Return this counter's redeclaration in a subclass, or else the counter itself."""

@@ -20,7 +20,15 @@ from conclave.base.numerals import plural
 from conclave.language.data import data_types, types
 from conclave.language.data.data_types import annotations_of
 from conclave.language.data.expressions import Expression, evaluate
-from conclave.language.data.lifted_bounds import is_lifted, lifted_end, range_end, range_size_name
+from conclave.language.data.lifted_bounds import (
+    counter_instead,
+    in_slot,
+    is_counted,
+    is_lifted,
+    lifted_end,
+    range_end,
+    range_size_name,
+)
 from conclave.language.data.sizes import (
     INITIAL_SIZE,
     INT_SIZE,
@@ -221,6 +229,8 @@ Bool: Domain[bool] = _Bool()
 
 class _Integer(Domain[int]):
     def resolve(self, known: Mapping[str, Any], model: Any) -> types.Type:
+        if counter := counter_instead(model, known):
+            return counter
         least = -open_size(model, NEGATIVE_INT_SIZE, 0)
         most = open_size(model, INT_SIZE, INITIAL_SIZE) - 1
         return types.IntType(lifted_end(model, least), lifted_end(model, most), is_open=True)
@@ -297,6 +307,8 @@ class Range(Domain[int]):
             raise ModelMistake(f"Range({low}, {high}) is empty", "the upper bound is not included: make it larger")
         if max(abs(low), abs(high)) >= 2**31:
             raise ModelMistake(f"Range({low}, {high}) reaches past 2^31", "use smaller bounds")
+        if is_counted(model) and (name := range_size_name(model, self)):
+            return counter_instead(model, known, name) or types.IntType(low, high - 1)
         if is_lifted(model):
             name = range_size_name(model, self)
             most = range_end(model, name, high - 1)
@@ -332,7 +344,10 @@ class Record(Domain["Record"]):
         self.fields = {name: as_domain(spec) for name, spec in fields.items()}
 
     def resolve(self, known: Mapping[str, Any], model: Any) -> types.Type:
-        return types.RecordType(tuple((name, domain.resolve(known, model)) for name, domain in self.fields.items()))
+        return types.RecordType(self._resolve_fields(known, model))
+
+    def _resolve_fields(self, known: Mapping[str, Any], model: Any) -> tuple[tuple[str, types.Type], ...]:
+        return tuple((name, domain.resolve(in_slot(known, name), model)) for name, domain in self.fields.items())
 
     def __call__(self, **fields: Any) -> Record:
         """Create a value, in a step or for ``initial=``. Omitted fields take the first value of their type."""
@@ -363,8 +378,7 @@ class ClassRecord(Record):
         self.defaults = defaults
 
     def resolve(self, known: Mapping[str, Any], model: Any) -> data_types.ClassType:
-        fields = tuple((name, domain.resolve(known, model)) for name, domain in self.fields.items())
-        return data_types.ClassType(fields, self.cls)
+        return data_types.ClassType(self._resolve_fields(known, model), self.cls)
 
 
 def _class_record(cls: type) -> ClassRecord:
@@ -423,8 +437,9 @@ class Variants(Record):
                 self.fields[name] = _OptionalOf(domain)
 
     def resolve(self, known: Mapping[str, Any], model: Any) -> types.Type:
-        fields = tuple((name, domain.resolve(known, model)) for name, domain in self.fields.items())
-        unwrapped = [domain.resolve(known, model) for domain in self._unwrapped]
+        fields = self._resolve_fields(known, model)
+        named = zip(self.fields, self._unwrapped, strict=True)
+        unwrapped = [domain.resolve(in_slot(known, name), model) for name, domain in named]
         variants = tuple(
             data_types.ClassType(tuple(zip(variant.fields, (unwrapped[k] for k in places), strict=True)), variant.cls)
             for variant, places in zip(self.variants, self.field_indices, strict=True)

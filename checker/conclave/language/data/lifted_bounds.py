@@ -1,16 +1,26 @@
 """The sizes of a *lifted* model: one that ignores ``within``, and has room for the numbers beyond it.
 
-Its marks are sizes, so that copies and serialized traces keep them.
+Those of a *counted* model, in which some numbers are unbounded counters instead. It reads them in ``within`` as their
+distance from the lowest, so a bound limits their spread.
+
+These marks are sizes, so that copies and serialized traces keep them.
 """
 
+from collections.abc import Mapping
 from typing import Any
 
-from conclave.language.data.sizes import all_declarations, size_overrides
+from conclave.language.data.sizes import SIZES, all_declarations, size_overrides
+from conclave.language.data.types import CounterType
 
 LIFTED = "lifted bounds"
 """Name of the size that marks a lifted model. Its value is the room for a number without a bound."""
 UNBOUNDED = 0
 """As the size of a ``Range``: it has no upper end. Any other size is the number of values that it gains."""
+COUNTED = "spread of counted numbers"
+"""Name of the size that marks a counted model."""
+COUNTED_SLOT = "counted "
+"""Prefix of the size of a slot that holds a counter. Its value is the same for slots that exchange numbers."""
+_SLOT = "__slot__"
 
 
 class Ceiling(int):
@@ -43,3 +53,46 @@ def range_end(model: Any, size_name: str, end: int) -> int:
     if sizes.get(size_name) == UNBOUNDED:
         return Ceiling(end + sizes[LIFTED])
     return end + sizes.get(size_name, 0)
+
+
+def absolute_limit(model: Any) -> int:
+    """Return the largest absolute counter value, or 0 if the model normalizes its counters."""
+    return getattr(type(model), "__counts_on__", 0)
+
+
+def is_counted(model: Any) -> bool:
+    return hasattr(model, "parameters") and COUNTED in size_overrides(model)
+
+
+def ignores_bounds(model: Any) -> bool:
+    """Return whether ``within`` is ignored. In a counted model it limits distances, which absolute counters lack."""
+    return is_lifted(model) or (is_counted(model) and bool(absolute_limit(model)))
+
+
+def slot_name(outer: str, name: str) -> str:
+    """Return the name of a *slot*: a variable, a field of records, or a place in the tuples of the slot ``outer``."""
+    return f"{outer}[{name}]" if name.isdigit() else name.rpartition(".")[2]
+
+
+def in_slot(known: Mapping[str, Any], name: str) -> Mapping[str, Any]:
+    """Return the parameters with which the type of a variable or a field is resolved."""
+    if COUNTED not in known.get(SIZES, ()):
+        return known
+    return {**known, _SLOT: slot_name(known.get(_SLOT, ""), name)}
+
+
+def uncounted(known: Mapping[str, Any]) -> Mapping[str, Any]:
+    """Return the parameters with which a declaration of a counted model gets its declared type."""
+    return {**known, SIZES: {}}
+
+
+def counter_instead(model: Any, known: Mapping[str, Any], size_name: str = "") -> CounterType | None:
+    """Return the counter that replaces ``int`` in the slot at hand, or the ``Range`` with this size name."""
+    sizes = known.get(SIZES, {})
+    if COUNTED not in sizes:
+        return None
+    kind = sizes.get(COUNTED_SLOT + (size_name or known.get(_SLOT, "")))
+    if kind is None:
+        return None
+    first = next(name for name, value in sizes.items() if name.startswith(COUNTED_SLOT) and value == kind)
+    return CounterType(first.removeprefix(COUNTED_SLOT), absolute_limit(model) or sizes[COUNTED], -kind)

@@ -97,12 +97,6 @@ class QuotientGraph(RunGraph):
         vacuous = find_vacuity(formula, checker.holds) if lasso is None else None
         return TemporalResult(lasso is None, lasso, vacuous=vacuous)
 
-    @cached_property
-    def all_end_at_horizon(self) -> bool:
-        if self.sink is not None:
-            raise NeedsFullGraph
-        return False
-
     def holds_somewhere(self, formula: Formula, valuation: Valuation) -> bool:
         self.formulas.require_invariant(formula)
         return super().holds_somewhere(formula, valuation)

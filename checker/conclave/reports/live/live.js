@@ -231,12 +231,12 @@ async function check(seconds) {
 }
 const SIGNS = { holds: "✓", violated: "✗", unknown: "?", "model error": "!" };
 function chip(one) {
-  const isVacuous = one.reason.startsWith("vacuously");
-  const made = tool(`${SIGNS[one.outcome]} ${one.property}${isVacuous ? " (vacuously)" : ""}`, async () => {
+  const isVacuous = (one.qualifiers || "").endsWith("vacuously");
+  const made = tool(`${SIGNS[one.outcome]} ${one.property}${one.qualifiers ? ` (${one.qualifiers})` : ""}`, async () => {
     /* The counterexample of a program is shown as text, since this page may lack its steps. */
     Object.assign(document.querySelector(".counterexample"), { textContent: one.timeline || "", hidden: !one.timeline });
     if (one.steps) await goTo(one.initial, one.steps, one.steps.length);
-    say(`${one.property}: ${one.outcome}${isVacuous ? ", but" : "."} ${one.reason}`);
+    say(`${one.property}: ${one.outcome}${one.reason.startsWith("vacuously") ? ", but" : "."} ${one.reason}`);
   });
   made.className = `mark ${one.outcome.replace(" ", "-")}${isVacuous ? " vacuous" : ""}`;
   made.dataset.property = one.property;

@@ -112,6 +112,8 @@ class StepSimulator:
         reason = ", ".join(filter(None, [verdict.limit_qualifier.strip(), reason]))
 
         entry = {"property": printable(verdict.property), "outcome": verdict.outcome.value, "reason": printable(reason)}
+        if verdict.short_qualifier:
+            entry["qualifiers"] = printable(verdict.short_qualifier)
         if verdict.trace is not None and subject_of(self.model).has_timeline:
             entry["timeline"] = trace_text(verdict.trace)
             return entry | self._repeated_json(verdict.trace)

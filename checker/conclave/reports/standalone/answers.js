@@ -135,8 +135,9 @@ const work = {
     const isAll = found < 0 && search.next === search.count, extent = isAll ? "All" : "The nearest";
     const size = [search.count === 1 ? "1 state was explored" : `${extent} ${grouped(search.count)} states were explored`,
       ...(search.cut ? [`up to the horizon: ${about.horizon.join(", ")}`] : []), ...(about.more ? [`from the first ${about.initial.length} initial states`] : [])].join(", ");
+    const qualifiers = (scope) => isAll && !about.more ? [search.cut && "up to the horizon", !seen[scope] && "vacuously"].filter(Boolean).join(", ") : "";
     const verdicts = open.map(([property, scope, doc, k]) => first[k] >= 0 ? { property, outcome: "violated", reason: `A shortest counterexample to: ${doc}`, ...search.way(first[k]) }
-      : { property, outcome: isAll && !about.more ? "holds" : "unknown", reason: `${isAll ? vacuous(scope) : ""}${size}.` });
+      : { property, outcome: isAll && !about.more ? "holds" : "unknown", qualifiers: qualifiers(scope), reason: `${isAll ? vacuous(scope) : ""}${size}.` });
     if (search.fault !== undefined && !known.includes("no model error")) {
       const way = search.way(search.fault), bad = possible(search.stateOf(search.fault)).find((one) => !one.after);
       verdicts.unshift({ property: "no model error", outcome: "model error", reason: bad.name, ...way, steps: [...way.steps, bad.name] });

@@ -1,4 +1,4 @@
-"""Says what the engines beside the explorer have decided, and how to go on if something is unknown."""
+"""Says what the default engine has tried, and how to go on, if something is unknown."""
 
 import shlex
 from dataclasses import replace
@@ -7,29 +7,7 @@ from conclave.base.deadline import Cause
 from conclave.checking.engines.auto.race import Entrant, Race
 from conclave.language.properties import NO_MODEL_ERROR
 from conclave.runs.engine_names import EXPLORER, SIMULATE
-from conclave.runs.scope_text import Method
-from conclave.runs.verdict import Outcome, Run, Verdict
-
-
-def with_credits(result: Run) -> Run:
-    """Add a note for each engine that has decided something, with the scope of its proofs."""
-    by_credit: dict[str, list[str]] = {}
-    for verdict in result.verdicts:
-        if verdict.engine != EXPLORER:
-            by_credit.setdefault(_credit(verdict), []).append(verdict.property)
-    notes = (f"{', '.join(names)}: {credit}" for credit, names in by_credit.items())
-    return replace(result, notes=(*result.notes, *notes))
-
-
-def _credit(verdict: Verdict) -> str:
-    credit = f"decided by {verdict.engine}, which searched beside the explorer"
-    if verdict.outcome is not Outcome.HOLDS or verdict.has_witness:
-        return credit
-
-    details = [*verdict.extent.details, *verdict.extent.restrictions]
-    if verdict.extent.method is Method.EVERY_N:
-        details.insert(0, "for every n")
-    return f"{credit}: {', '.join(details)}"
+from conclave.runs.verdict import Run
 
 
 def with_next_step(result: Run, race: Race) -> Run:

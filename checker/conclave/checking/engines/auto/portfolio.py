@@ -18,7 +18,7 @@ from conclave.base.errors import ConclaveError, ModelMistake, UsageError
 from conclave.base.scheduler import Scheduler, Task
 from conclave.base.thresholds import has_low_thresholds, threshold
 from conclave.checking.engine import engines
-from conclave.checking.engines.auto.account import with_credits, with_next_step
+from conclave.checking.engines.auto.account import with_next_step
 from conclave.checking.engines.auto.race import HEAD_START_SECONDS, PATIENCE_SECONDS, Entrant, Race
 from conclave.checking.verdicts.unknown import WILL_NOT_FIT, all_unknown, out_of_time
 from conclave.language.properties import NO_MODEL_ERROR
@@ -274,7 +274,7 @@ class Portfolio:
 
     def _replay_answers(self) -> None:
         for answer in self._answers[len(self._verdicts) :]:
-            verdict = answer.verdict(self._request.model)
+            verdict = replace(answer.verdict(self._request.model), is_beside_explorer=True)
             self._verdicts.append(verdict)
             if verdict.outcome is Outcome.VIOLATED:
                 self._report(verdict)
@@ -295,7 +295,7 @@ class Portfolio:
         if all(verdict.outcome is Outcome.HOLDS for verdict in requested):
             # Nobody has asked about model errors, and each proof names those that it leaves open.
             verdicts = [verdict for verdict in verdicts if verdict.outcome is not Outcome.UNKNOWN]
-        return with_next_step(with_credits(replace(result, verdicts=tuple(verdicts))), self._race)
+        return with_next_step(replace(result, verdicts=tuple(verdicts)), self._race)
 
     def _with_reason(self, verdict: Verdict) -> Verdict:
         """Say why the search was cancelled. For too many states, the explorer's own reason has more advice."""

@@ -19,8 +19,10 @@ from conclave.language.formulas.final_conditions import final_condition
 from conclave.language.formulas.formula import TRUE, Atom, Formula, Implies, atoms_of, is_ctl
 from conclave.language.formulas.negation_normal_form import Literal, Nnf, NnfAnd, NnfConstant, NnfOr, to_nnf
 from conclave.language.properties import TemporalProperty
+from conclave.language.rules import RuleKind
 from conclave.liveness.decide import find_vacuity
 from conclave.liveness.graph.csr import BoolArray, Int64Array
+from conclave.liveness.graph.shortest_paths import paths_from
 from conclave.liveness.graph.stuttering import idle_states
 from conclave.liveness.graph.valuation import initially_met_goal
 from conclave.liveness.resolve import resolve_atoms
@@ -70,7 +72,8 @@ def _verdict(runs: RunGraph, prop: TemporalProperty, formula: Formula, builder: 
     else:
         ends = np.union1d(ends, idle_states(graph.offsets, graph.labels, runs.fairness.group_of_label))
         suspects = ends[~_values(runs, final_condition(to_nnf(formula)))[ends]]
-        is_proved = runs.is_acyclic and ends.size > 0 and not suspects.size and _is_symmetric(runs, formula)
+        is_proved = runs.is_acyclic and not suspects.size and _is_reached_without_faults(runs, ends)
+        is_proved = is_proved and _is_symmetric(runs, formula)
 
     # A suspect is a final state that does not satisfy the formula. The interpreter decides if its run refutes
     # it.
@@ -86,6 +89,15 @@ def _verdict(runs: RunGraph, prop: TemporalProperty, formula: Formula, builder: 
     if downgrade_without_progress(runs, formula, valuation, holds) is not holds:
         raise NeedsFullGraph
     return holds
+
+
+def _is_reached_without_faults(runs: RunGraph, ends: Int64Array) -> bool:
+    """If no run without faults ends before the horizon, none may show the property."""
+    if runs.sink is None:
+        return ends.size > 0
+    is_normal = np.array([rule.kind is not RuleKind.FAULT for rule in runs.exploration.system.rules])
+    graph = runs.graph.restricted(is_normal[runs.labels.rules()][runs.graph.labels])
+    return bool((paths_from(graph, graph.initial).depth[ends] >= 0).any())
 
 
 def _values(runs: RunGraph, condition: Nnf) -> BoolArray:

@@ -1,0 +1,87 @@
+"""Decides whether a step is disabled only because the range of its rule's parameter ends, as that of a ballot does.
+
+The interpreter executes the rule on a linear number, which stands for all values beyond the range.
+"""
+
+from collections.abc import Iterable, Iterator, Mapping
+from contextlib import suppress
+from dataclasses import replace
+from itertools import combinations
+
+from conclave.base.errors import Disabled
+from conclave.checking.beyond.linear_numbers import MixedLines, NotLinear, Validity, linear
+from conclave.language.data.types import IntType, Type
+from conclave.language.model import Model, Rule, State
+from conclave.language.steps import Step
+from conclave.runs.interpreter import Interpreter
+from conclave.runs.parties import node_type
+from conclave.runs.scope_text import belongs_to_environment
+
+_MAX_EXECUTIONS = 64
+"""A step whose guards have more cases than this may be enabled."""
+
+
+def runs_out_of_choices(lifted: Model, state: State, rules: Iterable[Rule]) -> bool:
+    """Return True unless there is a proof that no number beyond the range of a parameter enables one of the rules.
+
+    A step that its last value enables does not count: fairness owes it whatever it owes to the further values.
+    """
+    interpreter = Interpreter(lifted)
+    choices = _last_choices(interpreter, state, rules)
+    disabled = ((step, starts) for step, starts in choices if type(interpreter.obstacle(state, step)) is Disabled)
+    try:
+        return any(_is_ever_enabled(interpreter, state, step, starts) for step, starts in disabled)
+    except NotLinear:
+        return True
+
+
+def chooses_among_growing(lifted: Model, state: State, rules: Iterable[Rule]) -> bool:
+    """Return whether a rule relates a parameter to a linear number of ``state``, which will outgrow its range."""
+    interpreter = Interpreter(lifted)
+    for step, starts in _last_choices(interpreter, state, rules):
+        with suppress(NotLinear):
+            try:
+                _is_ever_enabled(interpreter, state, step, starts)
+            except MixedLines:
+                return True
+    return False
+
+
+def _last_choices(
+    interpreter: Interpreter, state: State, rules: Iterable[Rule]
+) -> Iterator[tuple[Step, dict[int, int]]]:
+    """Yield each step with each set of its arguments that end their ranges: their places, and their next values."""
+    for rule in rules:
+        numbers = {p.name: p.type for p in rule.parameters if _is_number(interpreter.model, p.type)}
+        if not numbers or belongs_to_environment(rule):
+            continue
+        for step in interpreter.steps(state, [rule]):
+            named = ((k, argument) for k, argument in enumerate(step.arguments) if argument.name in numbers)
+            last = [(k, a.value + 1) for k, a in named if not a.type.contains(a.value + 1)]
+            for count in range(1, len(last) + 1):
+                yield from ((step, dict(chosen)) for chosen in combinations(last, count))
+
+
+def _is_number(lifted: Model, typ: Type) -> bool:
+    if type(typ) is not IntType:
+        return False
+    nodes = node_type(lifted)
+    return not isinstance(nodes, IntType) or (nodes, nodes.size_name) != (typ, typ.size_name)
+
+
+def _is_ever_enabled(interpreter: Interpreter, state: State, step: Step, starts: Mapping[int, int]) -> bool:
+    """Try all values from ``starts`` on for the arguments at these places. Raise ``NotLinear`` if that fails."""
+    pending = [dict(starts)]
+    for corner in pending:  # The list grows during the loop.
+        if len(pending) > _MAX_EXECUTIONS:
+            raise NotLinear
+        validities = {place: Validity() for place in corner}
+        arguments = list(step.arguments)
+        for place, start in corner.items():
+            arguments[place] = replace(arguments[place], value=linear(start, 1, validities[place]))
+        if type(interpreter.obstacle(state, Step(step.rule, tuple(arguments)))) is not Disabled:
+            return True
+
+        further = ({**corner, k: corner[k] + v.rounds} for k, v in validities.items() if v.rounds is not None)
+        pending += [other for other in further if other not in pending]
+    return False

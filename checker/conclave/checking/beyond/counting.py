@@ -1,0 +1,180 @@
+"""Decides temporal properties on the *counted* copy of a model, in which its growing numbers are unbounded counters.
+
+That copy has the loops in which terms grow forever as cycles of a finite graph, so the explorer finds all of them, as
+long as the terms stay close to each other. The bounds of the model say how close.
+"""
+
+from collections.abc import Collection, Iterator, Sequence
+from contextlib import suppress
+from dataclasses import dataclass, field, replace
+from math import inf
+
+from conclave.base.deadline import Cause, GaveUp
+from conclave.base.errors import ModelMistake
+from conclave.checking.beyond.lifting import extensible_ranges, lift
+from conclave.checking.beyond.number_flow import Flow, countable_flows
+from conclave.checking.engine import engines
+from conclave.checking.sizes.sizing import check_with_sizing
+from conclave.language.data.domains import Integer
+from conclave.language.data.lifted_bounds import COUNTED, COUNTED_SLOT, UNBOUNDED, range_size_name
+from conclave.language.data.sizes import INITIAL_SIZE, all_declarations, resized
+from conclave.language.formulas.formula import is_ctl
+from conclave.language.model import Model
+from conclave.language.rules import RuleKind
+from conclave.runs.engine_names import EXPLORER
+from conclave.runs.forecast import Budget
+from conclave.runs.request import Request
+from conclave.runs.trace import Trace
+from conclave.runs.trace_text import join_with_and
+from conclave.runs.verdict import Outcome, Run, Verdict
+
+_FEW_STATES = 50_000
+"""If the bounded model has more states, the search begins with a spread of 1."""
+_MIN_STATES = 400_000
+_SHARE = 0.2
+"""A search that tests "holds" may explore this share of the states of the bounded model, or ``_MIN_STATES``."""
+_MAX_STATES = 20_000_000
+"""The limit of a search for a verdict that is still unknown."""
+
+
+@dataclass(frozen=True)
+class Counted:
+    """What the counted copy has shown. By default, nothing.
+
+    names: the variables that were counters.
+    temporal: the temporal properties for which the copy was made.
+    ranges: the sizes that extend the replaced ranges in a lifted model.
+    counterexamples: runs of the copy, by property. They count only once the lifted model has repeated them.
+    holding: the verdicts on the properties that hold in the copy.
+    """
+
+    names: str = ""
+    temporal: Collection[str] = ()
+    ranges: dict[str, int] = field(default_factory=dict)
+    counterexamples: dict[str, Trace] = field(default_factory=dict)
+    holding: dict[str, Verdict] = field(default_factory=dict)
+    is_interrupted: bool = False
+
+    @property
+    def proved(self) -> list[str]:
+        """The properties that hold in all runs, since none of the copy reaches a horizon."""
+        return [name for name, verdict in self.holding.items() if not verdict.horizon]
+
+
+def check_counted(request: Request, result: Run, names: Collection[str]) -> Counted:
+    """Check the named properties on the counted copy, if there is one and a temporal property may gain from it."""
+    model = result.model
+    unknown = {v.property for v in result.verdicts if v.property in names and v.outcome is Outcome.UNKNOWN}
+    temporal = [p.name for p, f in request.selection.temporal if p.name in unknown or not is_ctl(f)]
+    temporal = [name for name in temporal if name in names]
+    if not temporal or result.interrupted or request.deadline.remaining == 0:
+        return Counted()
+
+    lifted = lift(model, {})
+    ranges = {} if lifted is None else extensible_ranges(lifted)
+    flows = countable_flows(model, (name for name, size in ranges.items() if size == UNBOUNDED))
+    is_infinite = any(verdict.cause is Cause.UNBOUNDED for verdict in result.verdicts)
+    if not any(flow.is_bounded or is_infinite for flow in flows):
+        return Counted()
+
+    slots = {slot: kind for kind, flow in enumerate(flows, 1) for slot in flow.slots}
+    variables = [slot for slot in slots if slot not in ranges and slot not in model.networks]
+    replaced = {name: UNBOUNDED for name in ranges if name in slots}
+    found = Counted(join_with_and(variables or ["the bounded Range"]), temporal, replaced)
+    states = inf if result.figures is None else result.figures.states
+    own = _own_request(request, _MAX_STATES if unknown else _state_limit(states))
+    widest = INITIAL_SIZE - 1 if is_infinite else _largest_number(model, found.ranges)
+
+    for spread in _spreads(widest, states > _FEW_STATES and not is_infinite, bool(unknown)):
+        sizes = {COUNTED: spread, **{COUNTED_SLOT + slot: kind for slot, kind in slots.items()}}
+        run = _explore(own, model, sizes, [sorted(names), temporal])
+        if run is None:
+            break
+        run = _without_needless_faults(own, run)
+        found = _with_results(found, run, flows, is_widest=spread == widest)
+        if run.interrupted or any(v.cause not in (None, Cause.HORIZON) for v in run.verdicts):
+            break
+        if {*temporal} <= {*found.counterexamples, *found.proved}:
+            break
+    return found
+
+
+def _own_request(request: Request, max_states: int) -> Request:
+    """The interpreter must not explore in place of the compiler, which alone checks how counters are used."""
+    plain = Request(request.model, request.name, (), request.memory, request.deadline, request.threads)
+    return replace(plain, max_states=max_states, budget=Budget(has_many_states=True))
+
+
+def _state_limit(states: float) -> int:
+    return _MIN_STATES if states == inf else max(_MIN_STATES, int(_SHARE * states))
+
+
+def _largest_number(model: Model, ranges: Collection[str]) -> int:
+    """Return a number that no counted slot exceeds in the bounded model. As a spread, it leaves out no state of it."""
+    declarations = [d for _, d in all_declarations(type(model)) if d is Integer or range_size_name(model, d) in ranges]
+    return int(max(declaration.resolve(model.parameters, model).most for declaration in declarations))
+
+
+def _spreads(widest: int, is_large: bool, is_needed: bool) -> Iterator[int]:
+    if is_large and widest > 1:
+        yield 1
+        if not is_needed:
+            return
+    yield widest
+
+
+def _explore(request: Request, model: Model, sizes: dict[str, int], selections: Sequence[list[str]]) -> Run | None:
+    """Check the first selection that the compiler accepts: an invariant may compare a term with a constant."""
+    for properties in dict.fromkeys(map(tuple, selections)):
+        with suppress(ModelMistake, GaveUp):
+            return check_with_sizing(replace(request, model=resized(model, sizes), properties=properties), EXPLORER)
+    return None
+
+
+def _with_results(found: Counted, run: Run, flows: Sequence[Flow], is_widest: bool) -> Counted:
+    failed = (v for v in run.verdicts if v.outcome in (Outcome.VIOLATED, Outcome.MODEL_ERROR))
+    traces = {verdict.property: verdict.trace for verdict in failed if verdict.trace is not None}
+    holding = {v.property: v for v in run.verdicts if v.outcome is Outcome.HOLDS and (is_widest or not v.horizon)}
+    if any(flow.is_omitted for flow in flows):
+        holding = {}
+    return replace(
+        found, counterexamples=traces | found.counterexamples, holding=holding, is_interrupted=run.interrupted
+    )
+
+
+def _without_needless_faults(request: Request, run: Run) -> Run:
+    """Prefer loops without any fault. The shortest one often begins with a crash, as fewer nodes then take turns."""
+    lassos = {name: v.trace for name, v in run.violated.items() if v.trace and v.trace.loop_start is not None}
+    names = [name for name, trace in lassos.items() if any(step.rule.kind is RuleKind.FAULT for step in trace)]
+    if not names or run.interrupted:
+        return run
+
+    faultless = resized(run.model, {})
+    vars(faultless)["rules"] = tuple(rule for rule in faultless.rules if rule.kind is not RuleKind.FAULT)
+    with suppress(ModelMistake, GaveUp):  # a property may name a fault
+        other = engines()[EXPLORER].check(replace(request, model=faultless, properties=names))
+        verdicts = tuple(other.violated.get(verdict.property, verdict) for verdict in run.verdicts)
+        return replace(run, verdicts=verdicts, interrupted=other.interrupted)
+    return run
+
+
+def with_counted_verdicts(result: Run, counted: Counted) -> Run:
+    """Return ``result`` with "holds" for what it leaves unknown, if that holds in the counted copy."""
+    verdicts = tuple(_with_counted_verdict(verdict, counted) for verdict in result.verdicts)
+    unknown = {verdict.property for verdict in result.verdicts if verdict.outcome is Outcome.UNKNOWN}
+    holding = [v.property for v in verdicts if v.outcome is Outcome.HOLDS and v.property in counted.temporal]
+    notes = list(result.notes)
+    if proved := [name for name in holding if name in counted.proved]:
+        notes.append(f"{', '.join(proved)}: proved beyond the horizon, too, with {counted.names} as a Counter")
+    if partly := [name for name in holding if name in unknown and name not in proved]:
+        notes.append(f"{', '.join(partly)}: checked with {counted.names} as a Counter, up to a spread")
+    return replace(result, verdicts=verdicts, notes=tuple(notes))
+
+
+def _with_counted_verdict(verdict: Verdict, counted: Counted) -> Verdict:
+    holding = counted.holding.get(verdict.property)
+    if holding is None or verdict.outcome is not Outcome.UNKNOWN or verdict.beyond:
+        return verdict
+    if verdict.cause is Cause.UNBOUNDED:
+        return holding
+    return replace(holding, extent=verdict.extent, scope=verdict.scope)
