@@ -21,3 +21,12 @@ def test_live_runs_come_first_only_for_the_last_turn_of_their_row(outcome, comes
     refuted = replace(unknown, outcome=outcome, violations=(Violation("uniqueness", outcome, 9, "9 steps", "", ""),))
     trial.take(runs, Report(row=refuted, swept="a pause at 1 place"))
     assert (runs.rank < Job("runs of another row", SWEEP_SHARE).rank) == comes_first
+
+
+def test_a_row_that_holds_has_its_answer_while_it_waits_for_its_sweep():
+    search = Job("search")
+    trial = Trial(NO_FAULT, [Job("runs", engine=SIMULATE), search], FaultRow("no fault", {}, {}, Outcome.UNKNOWN, ""))
+    assert not trial.has_answer
+
+    trial.take(search, Report(row=replace(trial.row, outcome=Outcome.HOLDS), is_last=True))
+    assert trial.has_answer and not trial.is_decided
