@@ -11,6 +11,7 @@ If links stay broken, a node that cannot hear the leader need not follow it (see
 
 from __future__ import annotations
 
+from collections.abc import Callable
 from functools import reduce
 from operator import or_
 
@@ -21,6 +22,7 @@ from conclave.language.election import (
     claims_every_topology,
     has_ended,
     has_lasting_cuts,
+    leads_over_links,
     takes_turns,
 )
 from conclave.language.formulas.formula import (
@@ -119,11 +121,20 @@ def settled(m: Election) -> bool:
 
 
 def settled_on(m: Election, leader: int) -> bool:
+    """Node ``leader`` is live and leads, and all live nodes follow it, or at least those that can hear it."""
+    return agreed_on(m, leader) or established_on(m, leader)
+
+
+def established(m: Election) -> bool:
+    return any(established_on(m, leader) for leader in m.Node)
+
+
+def established_on(m: Election, leader: int) -> bool:
     """Node ``leader`` is live and leads, and the live nodes that can hear it follow it.
 
     A leader that is left with a minority does not count if another node could lead a majority.
     """
-    return agreed_on(m, leader) or (
+    return (
         leads(m, leader)
         and all(follows(m, i, leader) for i in m.Node if m.is_alive(i) and can_hear(m, i, leader))
         and (is_heard_by_majority(m, leader) or not any(is_heard_by_majority(m, i) for i in m.Node))
@@ -182,7 +193,7 @@ def recovery(m: Election) -> Formula | LeftOut:
     """
     if takes_turns(m):
         return after_last_fault(m, LEADS_AGAIN)
-    goal = settled_on if has_lasting_cuts(m) else agreed_on
+    goal, _ = goals_of_recovery(m)
     lasting = [eventually_always(atom(goal, arguments=(i,)) | ~CAN_ELECT) for i in m.Node]
     return after_last_fault(m, reduce(or_, lasting))
 
@@ -194,15 +205,24 @@ def recovery_if_runs_end(m: Election) -> Formula | LeftOut:
     """``recovery`` without naming a node. In a run that ends, the leader of the last state leads permanently."""
     if takes_turns(m):
         return after_last_fault(m, LEADS_AGAIN)
-    goal = settled if has_lasting_cuts(m) else agreed
+    _, goal = goals_of_recovery(m)
     return after_last_fault(m, eventually_always(atom(goal) | ~CAN_ELECT))
+
+
+def goals_of_recovery(m: Election) -> tuple[Callable[..., bool], Callable[..., bool]]:
+    """Return what has to last, as a predicate of one leader and as that of any."""
+    if not has_lasting_cuts(m):
+        return agreed_on, agreed
+    if leads_over_links(m):  # followers that merely remember a leader which they cannot hear are no majority
+        return established_on, established
+    return settled_on, settled
 
 
 def describe_missing_recovery(m: Election) -> str:
     if takes_turns(m):
         return "no node leads again"
     if has_lasting_cuts(m):
-        return "the nodes that can hear each other do not agree on one live leader permanently"
+        return "no node permanently leads those that can hear it (a majority, if any node has one in reach)"
     return "the live nodes do not agree on one live leader permanently"
 
 

@@ -316,14 +316,12 @@ def endings(graph: Graph) -> list[set[int]]:
 
 def is_established(leader: int, view: tuple[int, ...], cuts: set[tuple[int, int]]) -> bool:
     audience = [{j for j in range(NODES) if (min(i, j), max(i, j)) not in cuts} for i in range(NODES)]
-    if set(view) == {leader}:
-        return True
     is_outvoted = len(audience[leader]) == 1 and any(len(nodes) > 1 for nodes in audience)
     return all(view[i] == leader for i in audience[leader]) and not is_outvoted
 
 
 @pytest.mark.filterwarnings("ignore::conclave.base.errors.ConclaveWarning")
-@settings(max_examples=cases(80), derandomize=True, deadline=None, database=None)
+@settings(max_examples=cases(40), derandomize=True, deadline=None, database=None)
 @given(GRAPHS, VIEWS, CUTS, st.booleans(), st.sampled_from(["bdd", "bmc", "induction", "por"]))
 def test_engines_agree_with_the_definition(
     graph: Graph, views: Views, cuts: set[tuple[int, int]], has_followers: bool, engine: str

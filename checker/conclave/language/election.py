@@ -173,3 +173,11 @@ def has_lasting_cuts(m: Election) -> bool:
 def claims_every_topology(m: Election) -> bool:
     """Return whether the model is checked on every topology, and does not say that it needs certain links."""
     return m.links == Topology.ANY and not m.__needs_links__()
+
+
+def leads_over_links(m: Election) -> bool:
+    """Return whether a leader needs its own links to its followers: no store and no other node speaks for it."""
+    if m.declared_parties or claims_every_topology(m):
+        return False
+    notices_cuts = not names_in_user_code(type(m)).isdisjoint(("suspects", "reaches"))
+    return notices_cuts or m.__breaks_links__ or m.__needs_links__()

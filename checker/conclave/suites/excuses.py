@@ -153,14 +153,15 @@ def _recovery_after_every_fault(difference: _Difference) -> _Excuse | None:
 
 
 def _cut_off_nodes(difference: _Difference) -> _Excuse | None:
-    """The property holds, or its counterexample is another one."""
+    """The property holds, or has another counterexample. Recovery may also fail for a leader of a minority."""
     verdict = difference.verdict
     model = difference.run.model
     if verdict is None or verdict.property not in _ABOUT_HEARING or not isinstance(model, Election):
         return None
-    if difference.expected is Outcome.HOLDS or not has_lasting_cuts(model):
+    was_too_strict = difference.expected is not Outcome.HOLDS
+    if not has_lasting_cuts(model) or not (was_too_strict or verdict.property == "recovery"):
         return None
-    text = "since version 0.8.0, a node that cannot hear the leader need not follow it"
+    text = "version 0.8.0 corrects what is required if links stay broken"
     return _Excuse(text, is_evident=_has_recorded_sizes(difference))
 
 
