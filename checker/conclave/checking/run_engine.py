@@ -8,6 +8,7 @@ from conclave.base.stack import call_on_large_stack
 from conclave.checking.beyond.revision import revise_beyond_horizon
 from conclave.checking.engine import engines
 from conclave.checking.hints.recovery import recovery_notes
+from conclave.checking.hints.timing import with_timing_notes
 from conclave.checking.quantitative.claim_hint import probability_claim_hint
 from conclave.checking.verdicts.credits import with_credits
 from conclave.checking.verdicts.unknown import all_unknown, stop_with_remedy
@@ -52,6 +53,7 @@ def run_engine(request: Request, name: str = EXPLORER) -> Run:
     result = with_credits(result)
     result = _name_limit_of_duplicates(result)
     result = replace(result, notes=(*result.notes, *recovery_notes(result)), unchecked=_unchecked(request, result))
+    result = with_timing_notes(_name_limit_of_duplicates(result))
     return replace(result, warnings=sorted_warnings([*result.warnings, *warnings_of(request.model, result.model)]))
 
 

@@ -11,6 +11,7 @@ from typing import NamedTuple
 
 from conclave.counterexamples.counterfactual import Counterfactual, Intervention
 from conclave.counterexamples.why_temporal import describe_parties, describe_random_choices, describe_zeno
+from conclave.language.classes.bound_rules import Expiry
 from conclave.language.data.data_types import ClassType, UnionType
 from conclave.language.data.types import MapType, Plain
 from conclave.language.model import RuleAction, State
@@ -323,7 +324,10 @@ class BlameAnalysis:
             yield _Hypothesis(faults.describe_pause(step.actor, number), (without,))
 
         yield from (_Hypothesis(text, (without,)) for text in faults.describe_new_faults(step, step.before))
-        if step.rule.network is None:
+        if step.rule.expiry is Expiry.EARLY and step.actor is not None:
+            text = f"{faults.name(step.actor)} times out early {faults.wording.during(number)}"
+            yield _Hypothesis(text, (without,))
+        elif step.rule.network is None:
             yield _Hypothesis(f"{faults.wording.during(number)}, {step.step} happens", (without,))
 
     def _crash_hypotheses(self, crash: TraceStep, party: Plain, lost: Sequence[Arrow]) -> Iterator[_Hypothesis]:

@@ -56,9 +56,9 @@ class Clairvoyant(Lowest):
 
 
 def notes(model: type[Election], **parameters: int | str) -> list[str]:
-    """Without those about rules, faults and majorities."""
+    """Without those about rules, faults, majorities and timing."""
     all_notes = check(model, n=2, **parameters).notes
-    return [note for note in all_notes if "never enabled" not in note and "can_elect" not in note]
+    return [note for note in all_notes if not any(word in note for word in ("never enabled", "can_elect", "assumed: "))]
 
 
 def test_a_guard_that_is_an_if() -> None:

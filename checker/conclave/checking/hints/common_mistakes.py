@@ -3,9 +3,9 @@
 import ast
 import linecache
 import re
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from dataclasses import replace
-from itertools import pairwise
+from itertools import islice, pairwise
 from traceback import walk_tb
 from types import FrameType, TracebackType
 from typing import Any, NamedTuple
@@ -38,6 +38,8 @@ from conclave.specs import election
 _PROGRESS_PROPERTIES = ("no stuck state", "agreement", "termination", "recovery", "no dead end")
 _TERM_NAME = re.compile(r"term|epoch|ballot|round|view|generation|era\b|token|version", re.IGNORECASE)
 _NOBODY_LEADS = "no node leads in any reachable state"
+_TERM_SAMPLES = 60
+"""Number of states in whose steps the interpreter looks whether a number behaves like a term."""
 _LEADER_SAMPLES = 30
 """Number of states in which the interpreter looks for a leader before compiled code scans all states."""
 
@@ -129,13 +131,14 @@ def _suggest_term_of(trace: Trace) -> Iterator[str]:
     model.load(trace.states[-1])
     leaders = [i for i in model.Node if model.is_alive(i) and model.is_leader(i)]
 
+    clocks = _moving_under_leaders(trace)
     candidates = []
-    for place, value_type, rows in _per_node_numbers(trace):
+    for place, value_type, rows in _per_node_numbers(trace, trace.states):
         values = [rows[-1][i] for i in leaders]
         is_named = isinstance(value_type, CounterType) or _TERM_NAME.search(place) is not None
         histories = [[row[i] for row in rows] for i in leaders]
         grows = values != leaders and all(h == sorted(h) and h[0] < h[-1] for h in histories)
-        if len(set(values)) == len(values) and (is_named or grows):
+        if len(set(values)) == len(values) and (is_named or grows) and place not in clocks:
             candidates.append((not is_named, place, values))
 
     if candidates:
@@ -143,19 +146,40 @@ def _suggest_term_of(trace: Trace) -> Iterator[str]:
         _, place, values = min(candidates, key=lambda entry: entry[0])
         yield (
             f"the leaders that violate uniqueness differ in {place} ({' and '.join(map(str, values))}). If "
-            f"leaders of different terms may coexist, write def term_of(self, i): return self.{place}"
+            f"leaders of different terms may coexist, write def term_of(self, i): return self.{place}; uniqueness "
+            "then accepts this run, so something else has to stop the older leader"
         )
 
 
-def _per_node_numbers(trace: Trace) -> Iterator[tuple[str, Type, list[Any]]]:
-    """Yield each per-node number of a trace: its expression, its type, and its values by state and node."""
+def _moving_under_leaders(trace: Trace) -> set[str]:
+    """Return the numbers that change while their node goes on leading, near the end of a run.
+
+    A leader keeps its term, but a logical clock goes on.
+    """
+    model: Any = trace.model
+    interpreter = Interpreter(model)
+    states = list(reversed(trace.states))
+    moving = set()
+    for state in islice(states, _TERM_SAMPLES):  # the list grows during the loop
+        for successor in filter(None, (outcome.state for outcome in interpreter.outcomes(state))):
+            if successor not in states:
+                states.append(successor)
+            pair = (state, successor)
+            leaders = [i for i in model.Node if all(trace.view(one, "is_leader", i) for one in pair)]
+            numbers = _per_node_numbers(trace, pair)
+            moving |= {place for place, _, (old, new) in numbers if any(old[i] != new[i] for i in leaders)}
+    return moving
+
+
+def _per_node_numbers(trace: Trace, states: Sequence[State]) -> Iterator[tuple[str, Type, list[Any]]]:
+    """Yield each per-node number of a model: its expression, its type, and its values by state and node."""
     for k, (name, var) in enumerate(trace.model.variables.items()):
         if not isinstance(var, MapType) or var.keys != trace.nodes:
             continue
-        parts = [(f"{name}[i]", var.element_type, [state[k] for state in trace.states])]
+        parts = [(f"{name}[i]", var.element_type, [state[k] for state in states])]
         if isinstance(var.element_type, RecordType):
             parts = [
-                (f"{name}[i].{field}", part, [[record[j] for record in state[k]] for state in trace.states])
+                (f"{name}[i].{field}", part, [[record[j] for record in state[k]] for state in states])
                 for j, (field, part) in enumerate(var.element_type.fields)
             ]
         for place, part, rows in parts:

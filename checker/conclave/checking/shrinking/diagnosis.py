@@ -18,7 +18,7 @@ class Diagnosis:
     needless: the faults of a shortest run that a longer one does without, by step number.
     alternative: describes that longer run.
     contrast: says with which lower budgets the property holds.
-    hint: names the fairness that ends the loop.
+    hint: names the fairness or the urgency that ends the loop.
     timing: says how many early timeouts the violation needs.
     model: the model of the new run, if that is another binding.
     """

@@ -1,5 +1,6 @@
 """Says what fairness has to do with a loop, and whether ``fair="strong"`` ends it."""
 
+from conclave.checking.hints.timing import guard_reads_network
 from conclave.checking.shrinking.variants import Variant, VariantSearch
 from conclave.counterexamples.confirm import rules_owed_by_strong_fairness
 from conclave.runs.scope_text import belongs_to_environment
@@ -15,7 +16,7 @@ def strong_fairness_hint(verdict: Verdict, search: VariantSearch) -> str:
     if trace is None or not subject_of(trace.model).has_editable_rules:
         return ""
     strong = _starved_rules(trace)
-    if not strong:
+    if not strong or _are_timeouts(trace, strong):
         return ""
 
     while (found := search.verdict(Variant(strong=strong), verdict.property)) is not None:
@@ -26,6 +27,12 @@ def strong_fairness_hint(verdict: Verdict, search: VariantSearch) -> str:
             return ""
         strong += further
     return f'Weak fairness lets the loop starve a step; fair="strong" on {join_with_and(strong)} would end this loop.'
+
+
+def _are_timeouts(trace: Trace, names: tuple[str, ...]) -> bool:
+    """A rule that waits for the network by a guard needs ``@timeout``, which a note proposes, and not more fairness."""
+    rules = (rule for rule in trace.model.rules if rule.name in names)
+    return all(rule.network is None and guard_reads_network(trace.model, rule) for rule in rules)
 
 
 def _starved_rules(trace: Trace) -> tuple[str, ...]:

@@ -1,9 +1,14 @@
 """Says what timing has to do with a counterexample."""
 
 from conclave.base.numerals import plural
+from conclave.checking.hints.timing import is_users
 from conclave.checking.shrinking.fault_counts import count_faults
 from conclave.checking.shrinking.variants import Variant, VariantSearch
+from conclave.counterexamples.confirm import Observer
+from conclave.language.rules import Timing
 from conclave.language.timeouts.budget import EARLY_TIMEOUTS, budget_of
+from conclave.runs.subject import subject_of
+from conclave.runs.trace_text import join_with_or
 from conclave.runs.verdict import Outcome, Verdict
 
 
@@ -21,3 +26,22 @@ def describe_early_timeouts(verdict: Verdict, search: VariantSearch) -> str:
         return ""
     holds = f"holds{fewer.limit_qualifier} with {EARLY_TIMEOUTS}={needed - 1}"
     return f"The violation needs {plural(needed, 'early timeout')}; the property {holds}."
+
+
+def describe_late_steps(verdict: Verdict) -> str:
+    """Name the user's steps that wait in the loop of a run while time passes."""
+    trace = verdict.trace
+    if trace is None or trace.loop_start is None or not subject_of(trace.model).has_editable_rules:
+        return ""
+
+    may_be_late = [rule for rule in trace.model.rules if rule.is_fair and rule.timing is Timing.LATE and is_users(rule)]
+    observer = Observer(trace.model)
+    ticks = (step for step in trace.steps[trace.loop_start :] if step.rule.timing is Timing.TICK)
+    waiting = {step.rule for tick in ticks for step in observer.enabled(tick.before)}
+    late = list(dict.fromkeys(rule.method for rule in may_be_late if rule.name in waiting))
+    if not late:
+        return ""
+    return (
+        f"Time passes in the loop while {join_with_or(late)} is enabled; prompt=True would assume that such a step is "
+        "never late, and so remove these runs from every check."
+    )

@@ -19,14 +19,18 @@ from conclave.base.numerals import plural
 from conclave.checking.sizes.own_limits import is_limited
 from conclave.checking.verdicts.unknown import SMALLER
 from conclave.frontend.source import source_of
+from conclave.language.classes.bound_rules import Expiry
 from conclave.language.data.sizes import NEGATIVE_INT_SIZE
 from conclave.language.data.types import BagType, FifoType, IntType, Plain, Type
 from conclave.language.model import Model, Rule, RuleAction, State
 from conclave.language.parameter_text import instantiate
+from conclave.language.rules import RuleKind, Timing
 from conclave.runs.forecast import Forecast
 from conclave.runs.progress import Progress
 from conclave.runs.pumping import Increase, Pump, parts_of
+from conclave.runs.scope_text import belongs_to_environment
 from conclave.runs.subject import subject_of
+from conclave.runs.trace_text import join_with_or
 
 if TYPE_CHECKING:
     from conclave.search.exploration import Exploration
@@ -61,7 +65,7 @@ def describe_growth(pump: Pump, model: Model) -> str:
     name = pump.size.name
     if name in model.networks:
         source, target = place.removeprefix(name)[1:-1].split("][")
-        place, remedy = subject_of(model).describe_growing_link(name, source, target, _link_remedy(name, pump.rule))
+        place, remedy = subject_of(model).describe_growing_link(name, source, target, _link_remedy(model, name, pump))
     else:
         remedy = _variable_remedy(pump)
         holder = re.split(r"[.\[]", place.removeprefix(ELEMENT_PREFIX))[0]
@@ -73,7 +77,8 @@ def describe_growth(pump: Pump, model: Model) -> str:
     return f"{place} grows without bound: {prefix}{_format_steps(pump.loop)} can be repeated forever. {remedy}"
 
 
-def _link_remedy(network: str, rule: Rule) -> str:
+def _link_remedy(model: Model, network: str, pump: Pump) -> str:
+    rule = pump.rule
     if rule.action is RuleAction.DUPLICATE or rule.function is None:
         return "Give duplicates= a number, or the network a capacity="
 
@@ -84,13 +89,21 @@ def _link_remedy(network: str, rule: Rule) -> str:
         if isinstance(node, ast.Call) and ast.unparse(node.func).endswith(f".{network}.send") and len(node.args) > 1
     ]
 
-    send = f"each send of {rule.name}"
+    send = f"each send of {rule.method}"
     ends = "source, target"
     if len(sends) == 1:
-        send = f"the send in {rule.name} (line {source.position(sends[0]).line})"
+        send = f"the send in {rule.method} (line {source.position(sends[0]).line})"
         ends = ", ".join(map(ast.unparse, sends[0].args[:2]))
-    count = f"self.{network}.count({ends})"
-    return f"Before {send}, write when({count} == 0) to let the sender wait, or within({count} < 2) to bound the model"
+    bound = f"write within(self.{network}.count({ends}) < 2) before {send}"
+    # A guard that lets the sender wait would remove runs, and on a ring makes each node wait for the next.
+    repeated = [other for other in model.rules if any(step.rule == other.name for step in pump.loop)]
+    if any(other.expiry is Expiry.EARLY for other in repeated):
+        return f"Give early_timeouts= a number, or {bound}"
+    plain = [other for other in repeated if other.kind is RuleKind.RULE and other.expiry is None]
+    if timers := [other.name for other in plain if other.timing is Timing.LATE and not belongs_to_environment(other)]:
+        remedy = f"If a timer drives {join_with_or(timers)}, write @timeout in place of @rule"
+        return f"{remedy}. Or, to bound the model, {bound}"
+    return f"To bound the model, {bound}"
 
 
 def _variable_remedy(pump: Pump) -> str:
@@ -101,11 +114,11 @@ def _variable_remedy(pump: Pump) -> str:
         names = [*rule.message_names, *names]
     node = "i" if rule.actor is None else names[rule.actor]
     var = _expression_for(place, node)
-    advice = f"To bound the model, begin {rule.name} with"
+    advice = f"To bound the model, begin {rule.method} with"
 
     if pump.increases:
         first, *rest = pump.increases
-        is_plain = not rest and not rule.network and (first.function, first.number) == (rule.name, var)
+        is_plain = not rest and not rule.network and (first.function, first.number) == (rule.method, var)
         if is_plain and _is_unconditional(first, rule):
             remedy = f"{advice} {_suggest_bound(first)}"
         else:
@@ -116,7 +129,7 @@ def _variable_remedy(pump: Pump) -> str:
         return f"{remedy}. {_USE_COUNTER}"
 
     if place.startswith(ELEMENT_PREFIX):
-        return f"To bound the model, write within(x < 3) in {rule.name}, where x is the number that it increases"
+        return f"To bound the model, write within(x < 3) in {rule.method}, where x is the number that it increases"
     if pump.size.keyword:
         return f"{advice} within(len({var}) < 3)"
     if pump.size.name == NEGATIVE_INT_SIZE:

@@ -16,6 +16,7 @@ from conclave.runs.trace_text import join_with_and
 from conclave.runs.verdict import Outcome, Run, Verdict
 
 RELIES_ON_TIMING = "no timeout expires early, so the verdicts rely on timing; leave early_timeouts=0 out to drop that"
+SAMPLED = "any timing has too many states, so runs with more early timeouts were sampled; early_timeouts= covers more"
 
 
 def name_timing(request: Request, result: Run, covered: Mapping[str, int]) -> Run:
@@ -52,9 +53,8 @@ def name_timing(request: Request, result: Run, covered: Mapping[str, int]) -> Ru
         assumptions.append(f"{join_with_and(random)} expires together with others only finitely often (random=True)")
     result = result.assuming(assumptions)
 
-    if sampled := [name for name in timed if covered.get(name, UNLIMITED) != UNLIMITED]:
-        note = f"runs with more early timeouts were only sampled for {join_with_and(sampled)}; raise early_timeouts="
-        result = replace(result, notes=(*result.notes, note))
+    if any(covered.get(name, UNLIMITED) != UNLIMITED for name in timed):
+        result = replace(result, notes=(*result.notes, SAMPLED))
     return result
 
 

@@ -113,6 +113,7 @@ def _shrink_all(
 
     from conclave.checking.shrinking.fairness_hint import strong_fairness_hint
     from conclave.checking.shrinking.smallest import shrink
+    from conclave.checking.shrinking.timing_hints import describe_late_steps
     from conclave.checking.shrinking.variants import VariantSearch
 
     limit = _time_limit(result, deadline)
@@ -124,7 +125,8 @@ def _shrink_all(
         with _attempt(result.model, None if deadline is None else limit):
             verdicts[name], diagnoses[name] = shrink(verdicts[name], search)
             if name in explained:
-                diagnoses[name] = replace(diagnoses[name], hint=strong_fairness_hint(verdicts[name], search))
+                hint = describe_late_steps(verdicts[name]) or strong_fairness_hint(verdicts[name], search)
+                diagnoses[name] = replace(diagnoses[name], hint=hint)
 
     interrupted = result.interrupted or limit.is_interrupted or search.deadline.is_interrupted
     notes = (*result.notes, *_notes_on_replaced_ends(todo, verdicts))

@@ -1,31 +1,29 @@
 """Election on a complete network: each node calls all others, and the highest leads.
 
-Describe the algorithm here, for a reader who does not know it. This one is a starting point: a node calls all others,
-waits until it has heard from each of them or suspects it, and follows the highest node that is left.
+Describe the algorithm here, for a reader who does not know it. This one is a starting point: a node calls the others
+until each has answered or is suspected, and then follows the highest node that is left.
 
-It assumes that no message is lost, and that the failure detector never suspects a live node. Messages may be reordered,
-and nodes may crash. Then
+It assumes that the failure detector never suspects a live node. Messages may be lost or reordered, timeouts may expire
+early, and nodes may crash. Then
 
 * there is at most one leader;
 * all live nodes eventually follow the highest live node.
 
-It fails after
-
-* a wrong suspicion: a node that suspects the highest one leads beside it;
-* a lost message: its receiver waits forever.
+It fails after a wrong suspicion: a node that suspects the highest one leads beside it.
 """
 
 from __future__ import annotations
 
 from enum import Enum
 
-from conclave import Election, Map, Network, Optional, Set, receive, rule, when
+from conclave import Election, Map, Network, Optional, Set, receive, rule, timeout, when
 
 
 class Kind(Enum):
     """The kinds of messages."""
 
     CALL = 0
+    ANSWER = 1
 
 
 class MyElection(Election):
@@ -35,27 +33,32 @@ class MyElection(Election):
     leader = Map(Election.Node, Optional(Election.Node))
     net = Network(Election.Node, carries=Kind)
 
-    @rule(i=Election.Node)
+    @timeout(i=Election.Node)
     def call(self, i: int) -> None:
-        """A node calls all others, once."""
-        when(i not in self.heard[i])
-        self.heard[i].add(i)
+        """A node calls each node that it has not heard from, again and again."""
+        when(any(self.misses(i, j) for j in self.Node))
         for j in self.Node:
-            if j != i:
+            if self.misses(i, j):
                 self.net.send(i, j, Kind.CALL)
 
     @receive(net)
-    def on_call(self, i: int, sender: int, message: Kind) -> None:
-        """The call of another node arrives."""
+    def on_message(self, i: int, sender: int, message: Kind) -> None:
+        """A node notes whom it has heard from, and answers a call."""
         self.heard[i].add(sender)
+        if message == Kind.CALL:
+            self.net.send(i, sender, Kind.ANSWER)
 
     @rule(i=Election.Node)
     def follow(self, i: int) -> None:
-        """When no call is missing, the highest node leads; if it crashes, the next one."""
-        when(all(j in self.heard[i] or self.suspects(i, j) for j in self.Node))
+        """When no node is missing, the highest node leads; if it crashes, the next one."""
+        when(not any(self.misses(i, j) for j in self.Node))
         highest = max(j for j in self.Node if not self.suspects(i, j))
         when(self.leader[i] != highest)
         self.leader[i] = highest
+
+    def misses(self, i: int, j: int) -> bool:
+        """Whether node ``i`` still waits to hear from node ``j``."""
+        return j != i and j not in self.heard[i] and not self.suspects(i, j)
 
     def is_leader(self, i: int) -> bool:
         """Whether the node follows itself."""

@@ -13,7 +13,7 @@ def test_all_agree_on_the_highest() -> None:
 
 
 def test_a_crash_is_tolerated() -> None:
-    assert_holds(MyElection, "uniqueness", "agreement", n=3, crashes=1)
+    assert_holds(MyElection, "uniqueness", "termination", "recovery", n=3, crashes=1, early_timeouts=1)
 
 
 def test_a_wrong_suspicion_leads_to_two_leaders() -> None:
