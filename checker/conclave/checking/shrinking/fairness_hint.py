@@ -16,7 +16,7 @@ def strong_fairness_hint(verdict: Verdict, search: VariantSearch) -> str:
     if trace is None or not subject_of(trace.model).has_editable_rules:
         return ""
     strong = _starved_rules(trace)
-    if not strong or _are_timeouts(trace, strong):
+    if not strong:
         return ""
 
     while (found := search.verdict(Variant(strong=strong), verdict.property)) is not None:
@@ -26,11 +26,13 @@ def strong_fairness_hint(verdict: Verdict, search: VariantSearch) -> str:
         if not further:
             return ""
         strong += further
-    return f'Weak fairness lets the loop starve a step; fair="strong" on {join_with_and(strong)} would end this loop.'
+    remedy = f'fair="strong" on {join_with_and(strong)} would end this loop'
+    if _wait_for_the_network(trace, strong):
+        remedy = f"for a timeout, write @timeout in place of its guard on the network. Otherwise, {remedy}"
+    return f"Weak fairness lets the loop starve a step; {remedy}."
 
 
-def _are_timeouts(trace: Trace, names: tuple[str, ...]) -> bool:
-    """A rule that waits for the network by a guard needs ``@timeout``, which a note proposes, and not more fairness."""
+def _wait_for_the_network(trace: Trace, names: tuple[str, ...]) -> bool:
     rules = (rule for rule in trace.model.rules if rule.name in names)
     return all(rule.network is None and guard_reads_network(trace.model, rule) for rule in rules)
 
