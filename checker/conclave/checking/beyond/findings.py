@@ -25,7 +25,7 @@ from conclave.runs.trace_text import join_with_and
 from conclave.runs.verdict import Outcome, Verdict, VerdictBuilder
 from conclave.runs.widened_model import embed_state, with_own_bounds_raised
 
-ESCAPE_NOTES = ("some run escapes from the loop of {}, as after a split vote, but nothing in the model forces that",)
+ESCAPE_NOTE = "some run escapes from the loop of {}, but nothing in the model forces that"
 
 _ANY_SIZE = "of the sizes that were searched"
 """What a run passes in a model that grows without a bound of its own."""

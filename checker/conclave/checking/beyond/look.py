@@ -11,7 +11,7 @@ from conclave.base.errors import ModelFault
 from conclave.checking.beyond.bad_prefixes import BadPrefixSearch
 from conclave.checking.beyond.bad_states import BadStateSearch, ViolationSearch
 from conclave.checking.beyond.counting import Counted, with_counted_verdicts
-from conclave.checking.beyond.findings import ESCAPE_NOTES, Findings
+from conclave.checking.beyond.findings import ESCAPE_NOTE, Findings
 from conclave.checking.beyond.lifting import extensible_capacities, extensible_ranges, first_passed_bound, lift, lift_by
 from conclave.checking.beyond.loops import LoopSearch
 from conclave.checking.beyond.schedules import Scheduler
@@ -243,5 +243,5 @@ class _Search:
         work.steps = _REPORT_WORK
         has_loop = revised.beyond and revised.trace and revised.trace.loop_start not in (None, len(revised.trace))
         if has_loop and not self.notes and liveness.can_escape(liveness.found):
-            self.notes = tuple(note.format(verdict.property) for note in ESCAPE_NOTES)
+            self.notes = (ESCAPE_NOTE.format(verdict.property),)
         return revised
