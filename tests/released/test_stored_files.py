@@ -132,11 +132,13 @@ def test_a_suite_that_is_true_only_within_its_bound_passes_with_a_warning(
 ) -> None:
     suite = kept / "outbid.toml"
     recorded = suite.read_text()
+    (kept / "outbid.py").touch()
     assert main(["check", "outbid.toml"]) == EXIT_FAILED  # nothing shows that the model of a copy is unchanged
 
     def write_later(text: str) -> None:
+        suite.unlink()
+        time.sleep(0.3)
         suite.write_text(text)
-        os.utime(suite, (time.time() + 10,) * 2)
 
     write_later(recorded)
     assert main(["check", "outbid.toml"]) == EXIT_OK

@@ -171,7 +171,7 @@ def test_a_saved_model_error_is_replayed_whatever_only_names(check):
     recorded()
     edit_model("self.beats < 2", "self.beats < 3")
     main(["run", "first.py", "--property", "no model error", "--save", "bug.json"])
-    check(0)
+    assert "saved run" not in check(1)
     SUITE.write_text(SUITE.read_text() + 'replay = ["bug.json"]\n')
     assert "no model error: expected holds, found model error" in check(1)
     write_model()

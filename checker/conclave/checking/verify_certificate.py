@@ -1,11 +1,13 @@
 """Verifies a certificate file against the model that it names."""
 
+import re
 from dataclasses import replace
 from importlib.util import find_spec
 from pathlib import Path
 
 from conclave.base.deadline import Deadline
 from conclave.base.errors import UsageError
+from conclave.base.is_file import is_file
 from conclave.bdd.proof import TITLE as DIAGRAMS
 from conclave.checking.engines.bdd.engine import require_bdd_library
 from conclave.checking.engines.symbolic.lemma_verdicts import check_lemma_certificate
@@ -46,7 +48,7 @@ def check_certificate(
 ) -> tuple[CertificateSubject, CertificateCheck]:
     """Return the origin of a certificate and whether it is accepted.
 
-    name: where to find the model; by default, the name in the certificate.
+    name: where to find the model; by default, the name in the certificate, from its folder or from here.
     seconds: the time limit of the solvers.
     solver: "z3" for Z3 alone, or "cvc5" for Z3 and then cvc5; by default, cvc5 is asked if it is installed.
 
@@ -65,7 +67,8 @@ def check_certificate(
     titles = (TITLE, FORM_2_TITLE, TERMINATION_TITLE, DIAGRAMS, SIGNALS)
     title = next((title for title in titles if text.startswith(title)), INVARIANT)
     origin = parse_subject(text, title)
-    model = _rebuild_model(origin, name or origin.model)
+    origin = replace(origin, model=name or _locate_model(origin.model, path))
+    model = _rebuild_model(origin)
 
     budget = Limits(seconds, needs_cvc5=needs_cvc5)
     check = _check_proof(text, title, origin, model, budget)
@@ -118,8 +121,23 @@ def _require_coverage(check: CertificateCheck, model: Model, name: str, budget: 
     return replace(check, reason="; ".join(parts))
 
 
-def _rebuild_model(origin: CertificateSubject, name: str) -> Model:
-    cls = find_model(name)
+def _locate_model(name: str, certificate: Path) -> str:
+    """A certificate names its model's file from the folder in which it was written, which is often its own."""
+    match = re.fullmatch(r"(.*\.py)(:[^/]*)?", name)
+    if match is None:
+        return name
+
+    file = Path(match[1])
+    folder = certificate.parent
+    above = [parent / file for parent in folder.resolve().parents]
+    for candidate in (folder / file, file, *above, folder / file.name):
+        if is_file(candidate):
+            return name if candidate == file else f"{candidate}{match[2] or ''}"
+    raise UsageError(f"there is no file {file}, neither here nor beside {certificate}; name the model with --model")
+
+
+def _rebuild_model(origin: CertificateSubject) -> Model:
+    cls = find_model(origin.model)
     parameters = [arg for arg in origin.parameters if not arg.startswith(SIZE_PREFIX)]
     model = instantiate(cls, parse_parameters(cls, parameters))
 

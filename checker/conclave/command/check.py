@@ -21,6 +21,7 @@ from conclave.command.write_reports import add_outputs, announce_report, check_t
 from conclave.runs.engine_names import EXPLORER
 
 if TYPE_CHECKING:
+    from conclave.command.show_suites import LeftOut
     from conclave.suites.check_suites import SuiteOptions
     from conclave.suites.result import SuiteResult
     from conclave.suites.suite import Configuration
@@ -161,33 +162,31 @@ def _report_changes_first(checks: Iterator[SuiteResult], previous: PreviousCheck
         yield from results
 
 
-def _select_configurations(args: argparse.Namespace) -> tuple[list[Configuration], int]:
-    """Return the configurations to check and the number of large ones skipped. Raise ``UsageError`` if none is left."""
+def _select_configurations(args: argparse.Namespace) -> tuple[list[Configuration], LeftOut]:
+    """Return the configurations to check, and count the others. Raise ``UsageError`` if none is left."""
+    from conclave.command.show_suites import LeftOut
     from conclave.suites.check_suites import selected_properties
     from conclave.suites.suite import read_suite, select_suites
 
-    configurations: list[Configuration] = []
-    left_out = 0
-    for file in select_suites(args.suites):
-        for config in read_suite(file).configurations:
-            if args.only and args.only.lower() not in f"{config.model} {config.name}".lower():
-                continue
-            if args.property and not selected_properties(config, args.property):
-                continue
-            if config.large and not args.large:
-                left_out += 1
-                continue
-            configurations.append(config)
+    listed = [config for file in select_suites(args.suites) for config in read_suite(file).configurations]
+    chosen = [config for config in listed if (args.only or "").lower() in f"{config.model} {config.name}".lower()]
+    if args.property:
+        chosen = [config for config in chosen if selected_properties(config, args.property)]
+    configurations = [config for config in chosen if args.large or not config.large]
+    left_out = LeftOut(large=len(chosen) - len(configurations), unchosen=len(listed) - len(chosen))
 
     if not configurations:
         hint = ""
-        if left_out:
+        if left_out.large:
             hint = " (see --large)"
         elif args.only:
             hint = f": the name of none contains {args.only!r}"
         elif args.property:
             hint = f": the key only of each leaves out {', '.join(args.property)}"
         raise UsageError(f"nothing to check: no configuration is chosen{hint}")
+    for name in args.property:
+        if not any(selected_properties(config, [name]) for config in configurations):
+            raise UsageError(f"{name} would not be checked: the key only of each configuration leaves it out")
     return configurations, left_out
 
 

@@ -6,6 +6,7 @@ import argparse
 import re
 from collections.abc import Iterator, Sequence
 from contextlib import ExitStack, suppress
+from dataclasses import replace
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
@@ -17,7 +18,8 @@ if TYPE_CHECKING:
     from conclave.comparing.changed_models import NotCompared
     from conclave.comparing.difference import VersionChange
     from conclave.comparing.old_tree import ModelVersion
-    from conclave.suites.suite import Suite
+    from conclave.runs.request import Request
+    from conclave.suites.suite import Configuration, Suite
 
 
 def add_to(commands: Subcommands) -> None:
@@ -53,6 +55,7 @@ def add_to(commands: Subcommands) -> None:
         help="what counts as visible: messages, properties, names of variables (default: messages,properties)",
     )
     command.add_argument("--seconds", type=float, metavar="S", help="time limit in seconds for each configuration")
+    command.add_argument("--large", action="store_true", help="also compare the large configurations of the suite")
     command.add_argument("--all", action="store_true", help="draw all runs, in every configuration that has changed")
     command.add_argument("--summary", metavar="FILE.md", help="write the result in Markdown, for a pull request")
     command.set_defaults(action=run)
@@ -92,7 +95,7 @@ def run(args: argparse.Namespace) -> int:
         if args.summary:
             write_file(args.summary, change_markdown(changes, skipped))
 
-    _print_totals(changes)
+    _print_totals(changes, skipped)
 
     reasons = {item.reason for item in skipped}
     if SkipReason.MISTAKE in reasons:
@@ -129,18 +132,23 @@ def _print_changed(changes: Sequence[VersionChange]) -> None:
         print(change_text(change, Detail.LINE if k else Detail.SCREEN), flush=True)
 
 
-def _print_totals(changes: Sequence[VersionChange]) -> None:
-    if len(changes) <= 1:
+def _print_totals(changes: Sequence[VersionChange], skipped: Sequence[NotCompared]) -> None:
+    from conclave.comparing.changed_models import SkipReason
+
+    left_out = sum(item.reason is SkipReason.LEFT_OUT for item in skipped)
+    if not changes or len(changes) + left_out == 1:
         return
 
     same = sum(change.is_none for change in changes)
     unknown = sum(change.is_unknown for change in changes)
     changed = len(changes) - same - unknown
     suffix = f", {unknown} unknown" if unknown else ""
+    if left_out:
+        suffix += f"; {left_out} left out"
     print(f"\n{plural(len(changes), 'configuration')}: {same} the same, {changed} changed{suffix}")
 
 
-def _compare_named(args: argparse.Namespace, stack: ExitStack) -> Iterator[VersionChange]:
+def _compare_named(args: argparse.Namespace, stack: ExitStack) -> Iterator[VersionChange | NotCompared]:
     from conclave.comparing.changed_models import suites_of_repository
     from conclave.comparing.old_tree import load_version, root_of_repository
 
@@ -166,7 +174,8 @@ def _compare_since(args: argparse.Namespace, stack: ExitStack) -> Iterator[Versi
         try:
             yield from _compare_pair(args, old, new, models.suites)
         except ConclaveError as mistake:
-            parameters = _configurations([new, old], models.suites)[0][1]
+            listed = _configurations([new, old], models.suites)
+            parameters = listed[0].parameters if listed else {}
             was_valid = _compiles(old, parameters)
             is_valid = _compiles(new, parameters)
             if is_valid and not was_valid:
@@ -193,47 +202,87 @@ def _compiles(version: ModelVersion, parameters: dict[str, Any]) -> bool:
 
 def _compare_pair(
     args: argparse.Namespace, old: ModelVersion, new: ModelVersion, suites: Sequence[Suite]
-) -> Iterator[VersionChange]:
+) -> Iterator[VersionChange | NotCompared]:
     from conclave.base.deadline import Deadline
-    from conclave.comparing.versions import compare_versions
+    from conclave.comparing.changed_models import NotCompared, SkipReason
     from conclave.language.parameter_text import parse_parameters, shown_parameters
     from conclave.runs.request import Request
 
-    configurations = [("", args.parameters)] if args.parameters else _configurations([new, old], suites)
     sides = ((old, args.old_settings), (new, args.new_settings))
     pair = " → ".join(" ".join([version.name, *settings]) for version, settings in sides)
     for version, settings in sides:  # a mistake in these is not one of a configuration
         with version.entered():
             parse_parameters(version.model, settings)
 
+    listed = [] if args.parameters else _configurations([new, old], suites)
+    large = [config for config in listed if config.large and not args.large]
+    chosen: Sequence[Configuration | None] = [config for config in listed if config not in large] or [None]
     is_compared = False
-    for title, parameters in configurations:
+    for config in chosen:
+        title = config.name if config else ""
+        parameters = config.parameters if config else args.parameters
         deadline = Deadline(args.seconds)
         try:
             before, after = (Request(v.instantiate(parameters, own), v.name, deadline=deadline) for v, own in sides)
         except UsageError as mistake:
-            if len(configurations) == 1:
+            if len(chosen) == 1:
                 raise
             first_line = str(mistake).partition("\n")[0]
-            print(f"  left out  {pair}: {title}: {first_line}")
+            yield NotCompared(SkipReason.LEFT_OUT, f"{pair}: {title}: {first_line}")
             continue
 
         is_compared = True
         own = {setting.partition("=")[0] for setting in args.new_settings}
         shown = " ".join(f"{name}={text}" for name, text in shown_parameters(after.model).items() if name not in own)
         heading = ": ".join(filter(None, (pair, title or shown)))
-        yield compare_versions(
-            heading, old=before, new=after, visible=args.seen.split(","), in_old=old.entered, in_new=new.entered
-        )
+        yield _compare(heading, (old, before), (new, after), args.seen.split(","), config)
         if deadline.is_interrupted:
             raise KeyboardInterrupt
 
     if not is_compared:
         raise UsageError(f"{old.name} and {new.name} have no configuration in common: give one, such as n=3")
+    for config in large:
+        yield NotCompared(SkipReason.LEFT_OUT, f"{pair}: {config.name}: it is large, and not compared without --large")
 
 
-def _configurations(versions: Sequence[ModelVersion], suites: Sequence[Suite]) -> list[tuple[str, dict[str, Any]]]:
-    """Return (name, parameters) from the suites of the first version that has any, or else the defaults."""
+def _compare(
+    title: str,
+    old: tuple[ModelVersion, Request],
+    new: tuple[ModelVersion, Request],
+    visible: Sequence[str],
+    config: Configuration | None,
+) -> VersionChange:
+    """Compare all that the configuration asks about, as well as all that the versions claim."""
+    from conclave.comparing.every_n import with_proofs
+    from conclave.comparing.versions import compare_versions
+    from conclave.runs.engine_names import EVERY_N
+    from conclave.suites.suite import UNTIL
+
+    only = config.only if config else ()
+    until = (config.chances or {}).get(UNTIL, "") if config else ""
+    before = _asking_also(*old, only)
+    after = _asking_also(*new, only)
+    change = compare_versions(title, before, after, visible, old[0].entered, new[0].entered, until)
+    if config is None or config.engine != EVERY_N:
+        return change
+    return with_proofs(change, before, after, only, config.options)
+
+
+def _asking_also(version: ModelVersion, request: Request, names: Sequence[str]) -> Request:
+    """Add those of the properties that the version has, but does not claim."""
+    from conclave.language.lemmas import needs_history
+    from conclave.runs.property_selection import existing_properties
+
+    model = request.model
+    with version.entered():
+        claimed = request.selection.names
+        about_the_past = [name.replace("_", " ") for name in model.lemma_names if needs_history(model, name)]
+        added = existing_properties(model, names) - {*claimed, *about_the_past}
+    return replace(request, properties=sorted(claimed | added)) if added else request
+
+
+def _configurations(versions: Sequence[ModelVersion], suites: Sequence[Suite]) -> list[Configuration]:
+    """Return those of the suites of the first version that has any."""
     from conclave.suites.model_suites import smallest_first, suites_for
 
     selected: list[Suite] = []
@@ -241,4 +290,4 @@ def _configurations(versions: Sequence[ModelVersion], suites: Sequence[Suite]) -
         selected = suites_for(version.model, suites)
         if selected:
             break
-    return [(config.name, config.parameters) for config in smallest_first(selected)] or [("", {})]
+    return smallest_first(selected, with_large=True)

@@ -39,10 +39,11 @@ if hasattr(pytest, "version_tuple"):  # pytest before version 7 rejects this hoo
 def _looks_like_suite(path: Path) -> bool:
     """Return whether a file has the keys of a suite. An unreadable file counts, so that its error is reported."""
     from conclave.base.errors import UsageError
+    from conclave.suites.suite import is_suite
     from conclave.suites.toml_values import read_toml
 
     try:
-        return not {"model", "configuration"}.isdisjoint(read_toml(path))
+        return not {"model", "configuration"}.isdisjoint(read_toml(path)) or is_suite(path)
     except UsageError:
         return True
 

@@ -6,7 +6,7 @@ from collections.abc import Sequence
 from dataclasses import asdict, replace
 from pathlib import Path
 from textwrap import fill, indent
-from typing import Any
+from typing import Any, NamedTuple
 
 from conclave.base.numerals import format_count, plural
 from conclave.checking.saved.saved_run import has_counterexample
@@ -20,11 +20,18 @@ from conclave.runs.engine_names import AUTO, EXPLORER, REPLAY
 from conclave.runs.verdict import Outcome, Run, Verdict
 from conclave.suites.comparison_files import ComparisonResult
 from conclave.suites.evidence import is_unrefuted
-from conclave.suites.ledger import Status, Topic
+from conclave.suites.ledger import Entry, Status, Topic
 from conclave.suites.result import SuiteResult
 from conclave.suites.suite import NO_VIOLATION_FOUND, Configuration, suite_files
 
 _SIGNS = {"less": "<", "equal": "=", "more": ">", "unknown": "?"}
+
+
+class LeftOut(NamedTuple):
+    """The numbers of configurations that are not checked: large ones, and those that the options do not choose."""
+
+    large: int
+    unchosen: int
 
 
 class SuiteTable:
@@ -77,7 +84,7 @@ class SuiteTable:
         return not checked.as_expected
 
     def print_summary(
-        self, results: Sequence[SuiteResult], comparisons: Sequence[ComparisonResult], skipped: int, seconds: float
+        self, results: Sequence[SuiteResult], comparisons: Sequence[ComparisonResult], left_out: LeftOut, seconds: float
     ) -> None:
         """Print the comparisons, the totals, the failures, and what to do about them."""
         _show_comparisons(comparisons)
@@ -85,14 +92,17 @@ class SuiteTable:
         failed = list(filter(self._fails, results))
         _show_totals(results, seconds)
         _show_unrecorded(results, self._is_recording)
-        if skipped:
-            print(f"large configurations skipped: {skipped}; add --large to check them")
         self._print_warnings(results)
 
+        rest = _not_checked(results, left_out)
         if failed:
-            self._print_failures(failed)
+            self._print_failures(failed, rest)
+        elif wrong := sum(not comparison.as_expected for comparison in comparisons):
+            print(colorize(f"{plural(wrong, 'comparison')} not as expected", Outcome.VIOLATED) + rest)
         elif all(r.as_expected for r in results):
-            print(colorize("all as expected", Outcome.HOLDS))
+            print(colorize("all as expected", Outcome.HOLDS) + rest)
+        elif rest:
+            print(rest.removeprefix("; "))
 
     def _print_warnings(self, results: Sequence[SuiteResult]) -> None:
         warnings = sorted_warnings(warning for r in results for warning in r.warnings)
@@ -102,8 +112,8 @@ class SuiteTable:
             if warning not in self._warned:  # --watch leaves out the rows that have not changed
                 print(warning_text(warning))
 
-    def _print_failures(self, failed: Sequence[SuiteResult]) -> None:
-        print(colorize(f"{len(failed)} not as expected", Outcome.VIOLATED))
+    def _print_failures(self, failed: Sequence[SuiteResult], rest: str) -> None:
+        print(colorize(f"{len(failed)} not as expected", Outcome.VIOLATED) + rest)
         for result in failed:
             print(f"  {result.configuration.suite.stem}: {result.configuration.name}")
             if result.run is not None:
@@ -173,6 +183,28 @@ def _show_totals(results: Sequence[SuiteResult], seconds: float) -> None:
         f"{plural(len(verdicts), 'verdict')} ({plural(refuted, 'refutation')}), "
         f"{plural(states, 'state')}, {seconds:.1f} s"
     )
+
+
+def _not_checked(results: Sequence[SuiteResult], left_out: LeftOut) -> str:
+    """Count all that the outcome is not about: "; skipped: 2 large configurations (add --large); excused: ..."."""
+    entries = [entry for result in results for entry in result.ledger]
+    statuses = Counter(entry.status for entry in entries)
+    runs = sum(entry.topic is Topic.REPLAY for entry in entries)
+    skipped = [
+        (left_out.large, f"{plural(left_out.large, 'large configuration')} (add --large)"),
+        (left_out.unchosen, plural(left_out.unchosen, "other configuration")),
+        (statuses[Status.SKIPPED] - runs, plural(statuses[Status.SKIPPED] - runs, "verdict")),
+        (runs, plural(runs, "saved run")),
+    ]
+
+    parts = []
+    if texts := [text for count, text in skipped if count]:
+        parts.append(f"skipped: {', '.join(texts)}")
+    if statuses[Status.EXCUSED]:
+        parts.append(f"excused: {plural(statuses[Status.EXCUSED], 'difference')}")
+    if statuses[Status.UNRECORDED]:
+        parts.append(f"not covered by the suite: {plural(statuses[Status.UNRECORDED], 'verdict')}")
+    return "".join(f"; {part}" for part in parts)
 
 
 def _show_unrecorded(results: Sequence[SuiteResult], is_recording: bool) -> None:
@@ -336,6 +368,10 @@ def _cross_check_as_dict(verdict: Verdict) -> dict[str, Any]:
     return extra | verdict_as_dict(verdict)
 
 
+def _entry_as_dict(entry: Entry) -> dict[str, str]:
+    return {"subject": entry.subject, "expected": entry.expected, "found": entry.actual, "status": entry.status.value}
+
+
 def result_as_dict(checked: SuiteResult) -> dict[str, Any]:
     data: dict[str, Any] = {
         "suite": checked.configuration.suite.stem,
@@ -346,6 +382,7 @@ def result_as_dict(checked: SuiteResult) -> dict[str, Any]:
         "expect": {name: outcome.value for name, outcome in checked.configuration.expect.items()},
     }
     data["expect"] |= dict.fromkeys(checked.configuration.unrefuted, NO_VIOLATION_FOUND)
+    data["ledger"] = [_entry_as_dict(entry) for entry in checked.ledger]
     if checked.remarks:
         data["remarks"] = list(checked.remarks)
     if checked.mistake:
@@ -353,5 +390,5 @@ def result_as_dict(checked: SuiteResult) -> dict[str, Any]:
     if checked.cross_checks:
         data["opinions"] = [_cross_check_as_dict(verdict) for verdict in checked.cross_checks]
     if checked.run is not None:
-        data |= run_as_dict(simplify_traces(checked.run))
+        data |= run_as_dict(simplify_traces(replace(checked.run, warnings=checked.warnings)))
     return data

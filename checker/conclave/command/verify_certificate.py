@@ -17,7 +17,9 @@ def add_to(commands: Subcommands) -> None:
     )
     command.add_argument("file", help="what conclave run ... --certificate has written")
     command.add_argument(
-        "--model", metavar="MODEL", help="where the model is now (default: where the certificate says)"
+        "--model",
+        metavar="MODEL",
+        help="where the model is now (default: where the certificate says, seen from its folder)",
     )
     command.add_argument("--seconds", type=float, metavar="S", help="time limit in seconds for the solvers")
     command.add_argument(
@@ -32,7 +34,7 @@ def run(args: argparse.Namespace) -> int:
     from conclave.checking.verify_certificate import check_certificate
 
     origin, result = check_certificate(Path(args.file), args.model, args.seconds, args.solver)
-    print(" ".join([args.model or origin.model, *origin.parameters]) + f": {origin.property}")
+    print(" ".join([origin.model, *origin.parameters]) + f": {origin.property}")
     status = "✓ accepted" if result.accepted else "✗ refused"
     print(f"  {status}: {result.reason}")
     return EXIT_OK if result.accepted else EXIT_FAILED

@@ -6,6 +6,7 @@ import argparse
 import os
 import sys
 from collections.abc import Sequence
+from dataclasses import replace
 from pathlib import Path
 from typing import TYPE_CHECKING
 
@@ -102,7 +103,7 @@ def row_of(checked: SuiteResult) -> SuiteRow:
         name=configuration.name,
         environment=setting,
         expected=configuration.expect,
-        run=result,
+        run=None if result is None else replace(result, warnings=checked.warnings),
         differences=tuple(RowDifference(one.subject, str(one), one.about) for one in checked.differences),
         mistake=checked.mistake,
         because=configuration.because,

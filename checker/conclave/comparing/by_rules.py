@@ -40,18 +40,27 @@ class _Side(NamedTuple):
 class RuleComparison:
     """Each method adds to what is known, and may raise ``GaveUp``. A proof is about the sizes of the given models."""
 
-    def __init__(self, old: Model, new: Model, observed: Sequence[str], in_old: EnterTree, in_new: EnterTree) -> None:
+    def __init__(
+        self,
+        old: Model,
+        new: Model,
+        observed: Sequence[str],
+        in_old: EnterTree,
+        in_new: EnterTree,
+        properties: tuple[Sequence[str], Sequence[str]] = ((), ()),
+    ) -> None:
+        """``properties``: those of the old version and of the new one, unless they are what each claims."""
         self._in_old = in_old
         self._in_new = in_new
         terms = Terms()
         with in_old():
-            self._old = CompiledVersion(old, terms)
+            self._old = CompiledVersion(old, terms, properties[0])
             shared = temporal_titles(old)
         self.size = terms.size
         """The number of expressions of the old version."""
         self.horizon = self._old.system.horizon
         with in_new():
-            self._new = CompiledVersion(new, terms)
+            self._new = CompiledVersion(new, terms, properties[1])
             shared &= temporal_titles(new)
 
         self.has_open_sizes = any(map(open_sizes, (old, new, self._old.system.model, self._new.system.model)))

@@ -49,8 +49,8 @@ class CompiledVersion:
     predicates: by the name of a part and their own.
     """
 
-    def __init__(self, model: Model, terms: Terms) -> None:
-        selection = select_properties(model)
+    def __init__(self, model: Model, terms: Terms, properties: Sequence[str] = ()) -> None:
+        selection = select_properties(model, properties)
         self.system = compile_model(model, list(selection.states), terms)
         self.forms: dict[str, object] = {}
         self.predicates: dict[tuple[str, str], Predicate] = {}

@@ -25,9 +25,11 @@ from conclave.comparing.beyond_horizon import violations_beyond, with_runs_of
 from conclave.comparing.by_rules import RuleComparison
 from conclave.comparing.difference import BehaviorDifference, EnterTree, VersionChange, behavior_difference
 from conclave.comparing.observations import check_observed
+from conclave.comparing.probabilities import chances_of, changed_chances, changed_distributions, has_random_choices
 from conclave.compiler.size_limits import too_many_initial
 from conclave.language.data.sizes import describe_sizes, open_sizes, resized, size_overrides
 from conclave.language.model import Model
+from conclave.runs.election_properties import inapplicable_properties
 from conclave.runs.engine_names import AUTO, SIMULATE
 from conclave.runs.limits import ROOM_FOR_DUPLICATES, Limit, describe_bounds
 from conclave.runs.request import Request
@@ -54,23 +56,40 @@ _GLANCE_SECONDS = 6.0
 
 
 def compare_versions(
-    title: str, old: Request, new: Request, visible: Sequence[str], in_old: EnterTree, in_new: EnterTree
+    title: str,
+    old: Request,
+    new: Request,
+    visible: Sequence[str],
+    in_old: EnterTree,
+    in_new: EnterTree,
+    until: str = "",
 ) -> VersionChange:
-    """Compare verdicts and ``visible`` behavior. Raises ``ModelMistake`` and ``UsageError``, like the explorer."""
+    """Compare verdicts and ``visible`` behavior. Raises ``ModelMistake`` and ``UsageError``, like the explorer.
+
+    until: the goal whose probability is compared; by default, agreement on a leader.
+    """
     for request in (old, new):
         check_observed(request.model, visible)
-    return _Comparison(title, old, new, visible, in_old, in_new).decide()
+    return _Comparison(title, old, new, visible, in_old, in_new, until).decide()
 
 
 class _Comparison:
     def __init__(
-        self, title: str, old: Request, new: Request, visible: Sequence[str], in_old: EnterTree, in_new: EnterTree
+        self,
+        title: str,
+        old: Request,
+        new: Request,
+        visible: Sequence[str],
+        in_old: EnterTree,
+        in_new: EnterTree,
+        until: str,
     ) -> None:
         self._old = old
         self._new = new
         self._visible = visible
         self._in_old = in_old
         self._in_new = in_new
+        self._until = until
         self._deadline = old.deadline
         self._change = partial(VersionChange, title, in_old=in_old, in_new=in_new)
         self._rules: RuleComparison | None = None
@@ -108,7 +127,8 @@ class _Comparison:
         return self._by_states(*results)
 
     def _explore(self, request: Request, entered: EnterTree) -> Run:
-        return self._check(replace(request, options={"exhaustive": True, "bounds": True}), entered)
+        has_goal = not inapplicable_properties(type(request.model))  # costs are counted until the nodes agree
+        return self._check(replace(request, options={"exhaustive": True, "bounds": has_goal}), entered)
 
     def _check(self, request: Request, entered: EnterTree, engine: str = AUTO) -> Run:
         with entered():
@@ -131,7 +151,35 @@ class _Comparison:
                 difference = replace(self._found or difference, unknown="; ".join(filter(None, reasons)))
             difference = self._rules.with_lines(difference)
         states = _count_states(before, after)
-        return self._change(before, after, difference, evidence=_limited(f"by {plural(states, 'state')}", limits))
+        change = self._change(before, after, difference, evidence=_limited(f"by {plural(states, 'state')}", limits))
+        if change.is_none and (undecided := change.undecided()):
+            reason = f"the runs are the same, but their fairness may differ: {', '.join(undecided)} is not decided"
+            return replace(change, difference=BehaviorDifference(unknown=reason))
+        return self._with_probabilities(change, old, new)
+
+    def _with_probabilities(self, change: VersionChange, old: Request, new: Request) -> VersionChange:
+        """Only a proof that the rules agree shows that all probabilities do."""
+        models = (old.model, new.model)
+        if not any(subject_of(model).has_compiled_steps and has_random_choices(model) for model in models):
+            return change
+        change = replace(change, probabilities=tuple(changed_distributions(*models)))
+        if change.is_none:
+            self._resize(old.model)
+            self._sizes_suffice = True
+        if not change.difference.is_none or (change.is_none and self._proof):
+            return change
+
+        before = chances_of(old, self._until, self._in_old)
+        after = chances_of(new, self._until, self._in_new)
+        if before is not None and after is not None:
+            evidence = f"{change.evidence}; the goal has the same probability and expected costs"
+            figures = (*changed_chances(before, after), *change.probabilities)
+            return replace(change, probabilities=figures, evidence=evidence)
+        if not change.is_none:
+            return change
+        remedy = 'name a goal in the suite, as in chances = { until = "elects" }'
+        reason = f"the runs are the same, but their probabilities may differ; {remedy}"
+        return replace(change, difference=BehaviorDifference(unknown=reason))
 
     # By rules.
 
@@ -246,7 +294,8 @@ class _Comparison:
             self._attempt(RuleComparison.prove, _PROOF_SECONDS)
 
     def _compile(self, old: Model, new: Model) -> None:
-        compare = partial(RuleComparison, old, new, self._visible, self._in_old, self._in_new)
+        properties = (self._old.properties, self._new.properties)
+        compare = partial(RuleComparison, old, new, self._visible, self._in_old, self._in_new, properties)
         limit = self._processor_limit(_PROOF_SECONDS, 2 / 3)
         # If a version is invalid, the explorer says so. It also checks some models that do not compile in this way.
         with suppress(GaveUp, ModelMistake, UsageError), interruptible(self._deadline), interruptible(limit):

@@ -2,6 +2,7 @@
 
 import difflib
 from collections.abc import Mapping, Sequence
+from contextlib import suppress
 from dataclasses import dataclass, replace
 from typing import TypeVar
 
@@ -82,6 +83,15 @@ def select_properties(model: Model, names: Sequence[str] = ()) -> PropertySelect
         errors=NO_MODEL_ERROR.name in selected,
         left_out=left_out,
     )
+
+
+def existing_properties(model: Model, names: Sequence[str]) -> set[str]:
+    """Return those of the names that can be checked in this model."""
+    existing: set[str] = set()
+    for name in names:
+        with suppress(UsageError):
+            existing |= select_properties(model, [name]).names
+    return existing
 
 
 def _select_names(model: Model, valid: Sequence[str], names: Sequence[str]) -> tuple[list[str], dict[str, str]]:

@@ -1,94 +1,230 @@
-"""What the names in the condition of a ``within`` stand for. A bound can change while its text stays the same."""
+"""All that the condition of a ``within`` depends on. A bound can change while its text stays the same."""
 
 import ast
 import hashlib
-from collections.abc import Iterator
+import re
+from collections.abc import Iterator, Mapping, Set
 from contextlib import suppress
+from dataclasses import dataclass, field, fields, is_dataclass
+from enum import Enum
+from fractions import Fraction
+from functools import reduce
+from pathlib import Path
+from types import FunctionType
 
 from conclave.base.errors import ModelMistake
 from conclave.frontend.source import FunctionSource, Origin, source_of
 from conclave.language.classes.bytecode import functions_of
+from conclave.language.data.types import CounterType, IntType, Type
 from conclave.language.diagnostics.source_positions import is_environment_file
 from conclave.language.model import Model
+from conclave.runs.subject import subject_of
 
-_MAX_LENGTH = 40
-"""Longer definitions are recorded as a digest."""
-
-
-def with_definitions(model: Model, condition: str) -> str:
-    """Add the constants, local names and helpers on which a bound depends: "x < TOP, where TOP = 40"."""
-    text = "; ".join(sorted(set(_Definitions(model).of_bound(condition))))
-    if len(text) > _MAX_LENGTH or "\n" in text:
-        return f"{condition}, with definitions {hashlib.sha256(text.encode()).hexdigest()[:8]}"
-    return f"{condition}, where {text}" if text else condition
+_MAX_SHOWN = 20
+"""Longer values count only in the digest."""
+_IGNORED_FIELDS = ("ctx", "kind", "type_comment", "annotation", "returns")
 
 
-class _Definitions:
-    """Follows names through the source of a model. Functions are found by name, so overridden ones count, too."""
+@dataclass
+class BoundDefinition:
+    """A bound, in a form that depends neither on the layout of its source nor on the version of Python.
+
+    label: the condition as the author wrote it.
+    values: the parameters, types and constants that it reads, by name.
+    code: its condition and the statements that compute what that reads.
+    """
+
+    label: str
+    values: dict[str, str] = field(default_factory=dict)
+    code: set[str] = field(default_factory=set)
+
+    @property
+    def digest(self) -> str:
+        parts = [*sorted(self.code), *(f"{name}={value}" for name, value in sorted(self.values.items()))]
+        return hashlib.sha256("\n".join(parts).encode()).hexdigest()[:8]
+
+    def __str__(self) -> str:
+        shown = [f"{name} = {value}" for name, value in sorted(self.values.items()) if len(value) <= _MAX_SHOWN]
+        return ", ".join([self.label, *shown])
+
+
+class BoundFinder:
+    """Follows names through the source of a model. Methods are found by name, so overridden ones count, too."""
 
     def __init__(self, model: Model) -> None:
         self._model = model
-        self._shown = {name: param.show(model.parameters[name]) for name, param in model.declared_parameters.items()}
+        self._classes = [*dict.fromkeys([type(model), *subject_of(model).source_classes()])]
+        self.shown = {name: param.show(model.parameters[name]) for name, param in model.declared_parameters.items()}
+        self.sources: list[FunctionSource] = []
+        for function in functions_of(base for cls in self._classes for base in cls.__mro__[:-1]):
+            self._add_source(function)
+        self._bound = BoundDefinition("")
         self._visited: set[ast.AST] = set()
-        self._sources: list[FunctionSource] = []
-        for function in functions_of(type(model).__mro__[:-1]):
-            if not is_environment_file(function.__code__.co_filename):
-                with suppress(ModelMistake):
-                    self._sources.append(source_of(function))
 
-    def of_bound(self, text: str) -> Iterator[str]:
-        for source, call in self._calls("within"):
-            if call.args and Origin(call.args[0], source.file).simplified_text(self._shown) == text:
-                # The text has the values of these parameters.
-                nodes = [node for node in ast.walk(call.args[0]) if getattr(node, "attr", "") not in self._shown]
-                for node in nodes:
-                    yield from self._of_name(source, node)
+    def _add_source(self, function: FunctionType) -> None:
+        if is_environment_file(function.__code__.co_filename) or any(s.function is function for s in self.sources):
+            return
+        with suppress(ModelMistake):
+            self.sources.append(source_of(function))
 
-    def _calls(self, name: str) -> Iterator[tuple[FunctionSource, ast.Call]]:
-        for source in self._sources:
+    def calls(self, name: str) -> Iterator[tuple[FunctionSource, ast.Call]]:
+        for source in list(self.sources):
             calls = (node for node in source.nodes if isinstance(node, ast.Call))
-            yield from ((source, call) for call in calls if ast.unparse(call.func).rpartition(".")[2] == name)
+            yield from ((source, call) for call in calls if _last_name(call.func) == name)
 
-    def _of_code(self, source: FunctionSource, code: ast.AST) -> Iterator[str]:
+    def bounds(self, text: str) -> Iterator[tuple[FunctionSource, ast.Call]]:
+        """Yield the calls of ``within`` that an engine describes as ``text``."""
+        for source, call in self.calls("within"):
+            if call.args and Origin(call.args[0], source.file).simplified_text(self.shown) == text:
+                yield source, call
+
+    def define(self, text: str, with_branches: bool = True) -> BoundDefinition:
+        """``with_branches``: the conditions under which the bound applies count, too."""
+        self._bound = BoundDefinition(text)
+        self._visited = set()
+        for source, call in self.bounds(text):
+            self._bound.label = _label(source, call.args[0]) or text
+            self._add_code(source, call.args[0])
+            for condition in _enclosing_conditions(source, call) if with_branches else ():
+                self._add_code(source, condition)
+        if not self._bound.code:  # the source is not available
+            self._bound.code.add(text)
+        self._add_method(text)  # the bound of actors is the name of their method
+        return self._bound
+
+    def _add_code(self, source: FunctionSource, code: ast.AST) -> None:
         if code in self._visited:
             return
         self._visited.add(code)
-        if not isinstance(code, ast.Name):
-            yield ast.unparse(code)
+        self._bound.code.add(_syntax(code))
         for node in ast.walk(code):
-            yield from self._of_name(source, node)
-
-    def _of_name(self, source: FunctionSource, node: ast.AST) -> Iterator[str]:
-        match node:
-            case ast.Attribute(ast.Name("self"), name) if name not in self._model.variables:
-                yield from self._of_value(name, self._shown.get(name, getattr(type(self._model), name, None)))
-            case ast.Attribute(ast.Name(owner), name) if owner not in source.local_names:
+            if isinstance(node, ast.Attribute):
+                self._add_attribute(source, node)
+            elif isinstance(node, ast.Name) and node.id in source.local_names:
+                self._add_local(source, node.id)
+            elif isinstance(node, ast.Name):
                 with suppress(KeyError):
-                    yield from self._of_value(name, getattr(source.outer(owner), name, None))
-            case ast.Name(name) if name not in source.local_names:
-                with suppress(KeyError):
-                    yield from self._of_value(name, source.outer(name))
-            case ast.Name(name) if name != "self":
-                yield from self._of_local(source, name)
+                    self._add_value(node.id, source.outer(node.id))
 
-    def _of_value(self, name: str, value: object) -> Iterator[str]:
-        if isinstance(value, int | float | str | tuple | list | dict | range):
-            yield f"{name} = {value}"
-        for source in (source for source in self._sources if source.function.__name__ == name):
-            for statement in source.body[source.function.__doc__ is not None :]:
-                yield from self._of_code(source, statement)
+    def _add_attribute(self, source: FunctionSource, node: ast.Attribute) -> None:
+        root, *path = _dotted(node) or [""]
+        self._add_method(node.attr)
+        if not path or path[0] in self._model.variables:
+            return
 
-    def _of_local(self, source: FunctionSource, name: str) -> Iterator[str]:
+        owners: list[object] = [self._model, *self._classes[1:]]
+        if root not in source.local_names:
+            with suppress(KeyError):
+                owners = [source.outer(root)]
+        for owner in owners:
+            if not isinstance(getattr(type(owner), path[0], None), property):  # that may read the state
+                with suppress(AttributeError):
+                    self._add_value(".".join(path), reduce(getattr, path, owner))
+
+    def _add_method(self, name: str) -> None:
+        for source in [source for source in self.sources if source.function.__name__ == name]:
+            self._add_body(source)
+
+    def _add_body(self, source: FunctionSource) -> None:
+        for statement in source.body[source.function.__doc__ is not None :]:
+            self._add_code(source, statement)
+
+    def _add_value(self, name: str, value: object) -> None:
+        if isinstance(value, FunctionType):
+            self._add_source(value)
+            for source in [source for source in self.sources if source.function is value]:
+                self._add_body(source)
+        elif (text := _value_text(value)) is not None:
+            key = name if self._bound.values.get(name, text) == text else f"{name} ({text})"
+            self._bound.values[key] = text
+
+    def _add_local(self, source: FunctionSource, name: str) -> None:
         for node in source.nodes:
-            if isinstance(node, ast.Assign | ast.AnnAssign | ast.AugAssign) and name in _assigned_names(node):
-                yield from self._of_code(source, node)
+            if isinstance(node, ast.Assign | ast.AnnAssign | ast.AugAssign | ast.NamedExpr) and name in assigned(node):
+                self._add_code(source, node)
+                for condition in _enclosing_conditions(source, node):
+                    self._add_code(source, condition)
+            elif isinstance(node, ast.For) and name in assigned(node.target):
+                self._add_code(source, node.iter)
 
+        function = source.function
+        defaults = dict(zip(reversed(source.parameters), reversed(function.__defaults__ or ()), strict=False))
+        self._add_value(name, (defaults | (function.__kwdefaults__ or {})).get(name, NotImplemented))
+        for caller, argument in self.arguments(source, name):
+            self._add_code(caller, argument)
+
+    def arguments(self, source: FunctionSource, name: str) -> Iterator[tuple[FunctionSource, ast.expr]]:
+        """Yield what the callers of a function pass for its parameter ``name``."""
         parameters = [parameter for parameter in source.parameters if parameter != "self"]
-        for caller, call in self._calls(source.function.__name__):
+        for caller, call in self.calls(source.function.__name__):
             arguments = dict(zip(parameters, call.args, strict=False)) | {k.arg: k.value for k in call.keywords}
             if name in arguments:
-                yield from self._of_code(caller, arguments[name])
+                yield caller, arguments[name]
 
 
-def _assigned_names(statement: ast.stmt) -> set[str]:
-    return {node.id for node in ast.walk(statement) if isinstance(node, ast.Name) and isinstance(node.ctx, ast.Store)}
+def assigned(code: ast.AST) -> set[str]:
+    return {node.id for node in ast.walk(code) if isinstance(node, ast.Name) and isinstance(node.ctx, ast.Store)}
+
+
+def _last_name(node: ast.expr) -> str:
+    return getattr(node, "attr", None) or getattr(node, "id", "")
+
+
+def _dotted(node: ast.expr) -> list[str]:
+    """Return the parts of ``a.b.c``; none for any other expression."""
+    if isinstance(node, ast.Attribute) and (owner := _dotted(node.value)):
+        return [*owner, node.attr]
+    return [node.id] if isinstance(node, ast.Name) else []
+
+
+def _enclosing_conditions(source: FunctionSource, inner: ast.AST) -> list[ast.expr]:
+    branches = [node for node in source.nodes if isinstance(node, ast.If | ast.While)]
+    return [branch.test for branch in branches if any(node is inner for node in ast.walk(branch))]
+
+
+def _label(source: FunctionSource, condition: ast.expr) -> str:
+    with suppress(OSError, UnicodeError, IndexError):
+        text = ast.get_source_segment(Path(source.file).read_text("utf-8"), condition) or ""
+        return " ".join(re.sub(r"\bself\.|#.*", "", text).split())
+    return ""
+
+
+def _syntax(node: object) -> str:
+    """Like ``ast.dump``, whose output changes between versions of Python."""
+    if isinstance(node, list):
+        return f"[{' '.join(map(_syntax, node))}]"
+    if not isinstance(node, ast.AST):
+        return repr(node)
+    parts = [(name, part) for name, part in ast.iter_fields(node) if name not in _IGNORED_FIELDS]
+    texts = [f"{name}={_syntax(part)}" for name, part in sorted(parts) if part is not None and part != []]
+    return f"{type(node).__name__}({' '.join(texts)})"
+
+
+def _value_text(value: object) -> str | None:
+    """Return None for what is no data, such as a module."""
+    match value:
+        case Enum():
+            return f"{value.name}:{_value_text(value.value)}"
+        case None | int() | float() | str() | Fraction():
+            return str(value)
+        case IntType(is_open=True):
+            return "int"
+        case IntType():
+            return f"{value.least}..{value.most}"
+        case CounterType():
+            return f"spread {value.spread}"
+        case Type():
+            return f"{value.size} values"
+        case range():
+            return _value_text((value.start, value.stop, value.step))
+        case Mapping():
+            return _value_text({*map(_value_text, value.items())})
+        case Set():
+            return _value_text(sorted(str(_value_text(item)) for item in value))
+        case tuple() | list():
+            return f"({', '.join(str(_value_text(item)) for item in value)})"
+        case type() if issubclass(value, Enum):
+            return _value_text(list(value))
+        case _ if is_dataclass(value) and not isinstance(value, type):
+            return _value_text([getattr(value, part.name) for part in fields(value)])
+    return None

@@ -92,6 +92,7 @@ def check_one(configuration: Configuration, options: SuiteOptions) -> SuiteResul
 
 def judge(configuration: Configuration, result: Run, options: SuiteOptions) -> SuiteResult:
     """Write the ledger of a result, whether that is fresh or cached. Recording needs no excuses."""
+    _require_only(configuration, result.model)
     checked = compare(configuration, result, options.properties)
     return checked if options.is_recording else with_excuses(checked)
 

@@ -5,6 +5,7 @@ from dataclasses import replace
 
 from conclave.base.errors import UsageError
 from conclave.base.numerals import plural
+from conclave.checking.saved.saved_run import read_saved_run
 from conclave.language.coordination import Coordination
 from conclave.language.election import Election, takes_turns
 from conclave.language.properties import NO_MODEL_ERROR
@@ -15,8 +16,9 @@ from conclave.runs.property_selection import select_properties
 from conclave.runs.subject import subject_of
 from conclave.runs.verdict import Bound, Outcome, Run, Verdict
 from conclave.suites.dead_rules import dead_rules, expects_live_rules
-from conclave.suites.evidence import NOT_SEARCHED, gained_limits, is_unrefuted, skipped_properties
+from conclave.suites.evidence import NOT_SEARCHED, is_unrefuted, skipped_properties
 from conclave.suites.ledger import Entry, Ledger, Status, Topic, compared, unchecked
+from conclave.suites.limits import gained_limits
 from conclave.suites.result import SuiteResult
 from conclave.suites.suite import NO_VIOLATION_FOUND, SIZES, UNTIL, Configuration
 
@@ -32,6 +34,8 @@ def compare(configuration: Configuration, result: Run, selected: Sequence[str] =
     """
     entries = [
         *_PropertyEntries(configuration, result, selected),
+        *_default_entries(configuration, result),
+        *_skipped_runs(configuration, result),
         *_size_entries(configuration, result),
         *_rule_entries(configuration, result),
         *_cost_entries(configuration, result),
@@ -103,7 +107,7 @@ class _PropertyEntries:
             yield replace(outcome, status=Status.UNRECORDED)  # only --property asks for it
         else:
             yield outcome
-            if outcome.status is Status.MET and not is_unrefuted(verdict):
+            if outcome.status is Status.MET:
                 yield from _detail_entries(self._config, self._result, verdict)
 
     def _is_new(self, name: str) -> bool:
@@ -138,7 +142,7 @@ def _detail_entries(configuration: Configuration, result: Run, verdict: Verdict)
         yield compared(Topic.LIMITS, name, "the recorded proof", actual, name)
 
     # Recording leaves an empty reason for the user to fill in.
-    if verdict.outcome is not Outcome.HOLDS and configuration.because.get(name) == "":
+    if verdict.outcome is not Outcome.HOLDS and not is_unrefuted(verdict) and configuration.because.get(name) == "":
         place = f"{configuration.suite}:{configuration.line_of('because')}"
         remedy = f'none: say why in because, between the quotes of {name.replace(" ", "_")} = "" ({place})'
         yield compared(Topic.REASON, name, "a reason", remedy, name)
@@ -188,6 +192,23 @@ def _summarize(verdict: Verdict) -> str:
     if verdict.trace is not None:
         text += f" in {plural(len(verdict.trace), 'step')}"
     return text
+
+
+def _default_entries(configuration: Configuration, result: Run) -> Iterator[Entry]:
+    """A proof covers less if the model lowers a default, such as its number of crashes."""
+    declared = result.model.declared_parameters
+    for name, expected in configuration.defaults.items():
+        if name not in configuration.parameters:
+            actual = declared[name].show(result.model.parameters[name]) if name in declared else "no such parameter"
+            yield compared(Topic.COVERAGE, f"the default of {name}", expected, actual)
+
+
+def _skipped_runs(configuration: Configuration, result: Run) -> Iterator[Entry]:
+    checked = {NO_MODEL_ERROR.name, *(verdict.property for verdict in result.verdicts)}
+    for file in configuration.replay:
+        name = read_saved_run(configuration.suite.parent / file).property
+        if name not in checked:
+            yield Entry(Topic.REPLAY, file, "to be replayed", f"that {name} is not checked", Status.SKIPPED)
 
 
 def _size_entries(configuration: Configuration, result: Run) -> Iterator[Entry]:

@@ -17,6 +17,7 @@ from conclave.runs.request import Request
 from conclave.runs.subject import subject_of
 from conclave.runs.verdict import Outcome, Run, Verdict
 from conclave.smt.effort import INDUCTION
+from conclave.suites.empty_proofs import with_empty_proofs_marked
 from conclave.suites.evidence import NOT_SEARCHED, is_unrefuted, simulation_options
 from conclave.suites.saved_runs import replay_listed
 from conclave.suites.suite import Configuration
@@ -42,7 +43,7 @@ def decide(request: Request, configuration: Configuration, is_recording: bool = 
         decision.ask_all_engines()
     else:
         decision.ask_named_engine()
-    return decision.result(), decision.remarks
+    return with_empty_proofs_marked(request, decision.result(), configuration.engine), decision.remarks
 
 
 class _Decision:

@@ -3,17 +3,15 @@
 from typing import Any
 
 from conclave.base.deadline import Cause
+from conclave.language.classes.bytecode import is_user_class
 from conclave.language.model import Model
-from conclave.language.properties import NO_MODEL_ERROR
-from conclave.runs.engine_names import AUTO, BDD, EXPLORER
-from conclave.runs.limits import WITHOUT_MODEL_ERRORS, LimitKind
+from conclave.runs.engine_names import AUTO, BDD, EVERY_N, EXPLORER
 from conclave.runs.property_selection import select_properties
 from conclave.runs.scope_text import Method
 from conclave.runs.simulation_options import DEFAULT_RUNS, RUNS, SEED
 from conclave.runs.subject import subject_of
-from conclave.runs.verdict import Outcome, Run, Verdict
+from conclave.runs.verdict import Run, Verdict
 from conclave.smt.effort import BOUNDED
-from conclave.suites.bound_definitions import with_definitions
 from conclave.suites.suite import Configuration
 
 NOT_SEARCHED = "a saved run has failed first"
@@ -36,12 +34,17 @@ def simulation_options(configuration: Configuration, model: Model) -> dict[str, 
     return {RUNS.name: runs, SEED.name: SEED.default, **configuration.options}
 
 
-def limits_of(verdict: Verdict, model: Model) -> list[str]:
-    """Return what a proof leaves out; nothing for any other verdict."""
-    if verdict.outcome is not Outcome.HOLDS or verdict.has_witness:
-        return []
-    bounds = {with_definitions(model, limit.text) for limit in verdict.limits if limit.kind is LimitKind.WITHIN}
-    return sorted(bounds | {limit.text for limit in verdict.limits if limit.kind is not LimitKind.WITHIN})
+def defaults_of(configuration: Configuration, model: Model) -> dict[str, str]:
+    """Return the parameters that the suite leaves to the model's author. Without sizes, nothing else guards them."""
+    if configuration.engine == EXPLORER:
+        return {}
+    classes = [*dict.fromkeys([*type(model).__mro__, *subject_of(model).source_classes()])]
+    own = {name for cls in classes if is_user_class(cls) for name in vars(cls)}
+    names = (own | {"n"}) - configuration.parameters.keys()
+    if configuration.engine == EVERY_N:
+        names.discard("n")
+    declared = model.declared_parameters
+    return {name: declared[name].show(model.parameters[name]) for name in declared if name in names}
 
 
 def skipped_properties(configuration: Configuration, result: Run) -> list[str]:
@@ -49,15 +52,3 @@ def skipped_properties(configuration: Configuration, result: Run) -> list[str]:
     if configuration.only or configuration.engine in (AUTO, BDD, EXPLORER):
         return []
     return sorted(result.left_out.keys() & select_properties(result.model).names)
-
-
-def gained_limits(configuration: Configuration, result: Run, verdict: Verdict) -> list[str]:
-    """Return the limits that make a proof weaker than the recorded one."""
-    if configuration.limits is None:
-        return []
-    allowed = set(configuration.limits.get(verdict.property, ()))
-    errors = [v for v in result.verdicts if v.property == NO_MODEL_ERROR.name]
-    has_no_errors = any(v.outcome is Outcome.HOLDS and not v.extent.excludes_errors for v in errors)
-    if has_no_errors or WITHOUT_MODEL_ERRORS.text in allowed:
-        allowed |= {limit.text for limit in verdict.limits if limit.excludes_errors}
-    return [text for text in limits_of(verdict, result.model) if text not in allowed]

@@ -11,11 +11,13 @@ from conclave.base.deadline import Cause
 from conclave.language.election import Election, has_lasting_cuts, takes_turns
 from conclave.language.params import UNLIMITED
 from conclave.language.properties import NO_MODEL_ERROR
+from conclave.runs.engine_names import EXPLORER
 from conclave.runs.property_selection import temporal_properties
 from conclave.runs.subject import subject_class, subject_of
 from conclave.runs.verdict import Outcome, Run, Verdict
 from conclave.suites.history import History, history_of
 from conclave.suites.ledger import Entry, Ledger, Status, Topic
+from conclave.suites.limits import gained_limits
 from conclave.suites.result import SuiteResult
 from conclave.suites.suite import Configuration
 
@@ -75,6 +77,8 @@ def _excused(entry: Entry, excuse: _Excuse | None, history: History) -> Entry:
 
 
 def _find_excuse(difference: _Difference) -> _Excuse | None:
+    if difference.entry.topic is Topic.REASON:
+        return None
     for version, explain in _CORRECTIONS:
         if difference.configuration.may_predate(version) and (excuse := explain(difference)):
             return excuse
@@ -171,6 +175,26 @@ def _has_recorded_sizes(difference: _Difference) -> bool:
     return figures is not None and bool(sizes) and all(getattr(figures, name) == size for name, size in sizes.items())
 
 
+def _empty_proof(difference: _Difference) -> _Excuse | None:
+    verdict = difference.verdict
+    if verdict is None or difference.configuration.engine == EXPLORER:
+        return None
+    if verdict.vacuous and difference.entry.topic is Topic.VACUITY:
+        return _Excuse("versions before 0.8.0 did not test whether a proof is vacuous")
+    if verdict.outcome is Outcome.MODEL_ERROR and verdict.engine == EXPLORER and difference.expected is Outcome.HOLDS:
+        return _Excuse("versions before 0.8.0 did not look for the model errors that a proof leaves out")
+    return None
+
+
+def _incomplete_limits(difference: _Difference) -> _Excuse | None:
+    verdict = difference.verdict
+    if verdict is None or difference.entry.topic is not Topic.LIMITS:
+        return None
+    if gained_limits(difference.configuration, difference.run, verdict, is_unchanged=True):
+        return None
+    return _Excuse("version 0.7.0 did not record all that a bound depends on")
+
+
 def _is_due_to_horizon(verdict: Verdict) -> bool:
     return bool(verdict.beyond) or verdict.cause is Cause.HORIZON
 
@@ -179,6 +203,8 @@ _CORRECTIONS: tuple[tuple[str, Callable[[_Difference], _Excuse | None]], ...] = 
     ("0.8.0", _liveness_at_horizon),
     ("0.8.0", _recovery_after_every_fault),
     ("0.8.0", _cut_off_nodes),
+    ("0.8.0", _empty_proof),
+    ("0.8.0", _incomplete_limits),
     ("0.8.0", _other_sizes),
     ("0.7.0", _false_alarm),
     ("0.7.0", _missed_vacuity),

@@ -1,5 +1,7 @@
 """Finds out whether a model was edited after its suite was recorded, from git and from the times of the files."""
 
+import subprocess
+from contextlib import suppress
 from enum import Enum, auto
 from pathlib import Path
 
@@ -9,6 +11,7 @@ from conclave.checking.loading.dependencies import dependencies_of
 from conclave.language.diagnostics.source_positions import SHIPPED_DIRS
 from conclave.language.model import Model
 from conclave.runs.subject import subject_of
+from conclave.suites.suite import read_suite
 
 _COPYING_SECONDS = 0.2
 """Files that are copied together are at most this far apart. Recording takes longer."""
@@ -29,8 +32,10 @@ def history_of(model: Model, suite: Path) -> History:
         return History.UNCHANGED if files else History.UNKNOWN
 
     try:
+        if any(config.recorded_with for config in read_suite(suite).configurations):
+            return History.UNKNOWN  # the file shows when those were recorded, and not when the older ones were
         return _from_git(own, suite.resolve()) or _from_times(own, suite)
-    except OSError:  # a file is gone
+    except (OSError, UsageError):  # a file has changed during the check
         return History.UNKNOWN
 
 
@@ -45,7 +50,8 @@ def _from_git(files: list[Path], suite: Path) -> History | None:
         if not last:
             return None
         git(folder, "ls-files", "--error-unmatch", "--", *names)
-        if git(folder, "diff", "--name-only", last[0], "--", *names):
+        has_other_parameters = git(folder, "diff", "--name-only", "-G", "^parameters", last[0], "--", suite.name)
+        if has_other_parameters or git(folder, "diff", "--name-only", last[0], "--", *names):
             return History.CHANGED
         is_shallow = git(folder, "rev-parse", "--is-shallow-repository").strip() == "true"
     except UsageError:
@@ -55,15 +61,26 @@ def _from_git(files: list[Path], suite: Path) -> History | None:
     if is_shallow and not parents:  # the first commit of such a clone seems to add every file
         return History.UNKNOWN
     edited = max(file.stat().st_mtime for file in files)
-    was_edited_before_commit = suite.stat().st_mtime + _COPYING_SECONDS < edited < int(committed) + 1
+    was_edited_before_commit = _recording_time(suite) + _COPYING_SECONDS < edited < int(committed) + 1
     return History.CHANGED if was_edited_before_commit else History.UNCHANGED
 
 
 def _from_times(files: list[Path], suite: Path) -> History:
     """A copy may keep the time of modification, but not that of the change of status."""
-    recorded = suite.stat().st_mtime
+    recorded = _recording_time(suite)
     if max(file.stat().st_ctime for file in files) + _COPYING_SECONDS < recorded:
         return History.UNCHANGED
     if max(file.stat().st_mtime for file in files) > recorded + _COPYING_SECONDS:
         return History.CHANGED
     return History.UNKNOWN
+
+
+def _recording_time(suite: Path) -> float:
+    """Recording creates the file anew, while most editors write into it. On Linux, only stat(1) tells its birth."""
+    status = suite.stat()
+    birth = float(getattr(status, "st_birthtime", 0))
+    if not birth:
+        with suppress(OSError, ValueError):
+            output = subprocess.run(["stat", "-L", "-c", "%.3W", "--", suite], capture_output=True, check=False).stdout
+            birth = float(output.replace(b",", b"."))
+    return min(birth or status.st_mtime, status.st_mtime)

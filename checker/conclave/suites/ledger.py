@@ -18,6 +18,7 @@ class Topic(Enum):
     SIZE = auto()
     """A number of states or steps, or a rule that is never enabled."""
     COST = auto()
+    REPLAY = auto()
 
 
 class Status(Enum):

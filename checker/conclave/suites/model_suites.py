@@ -35,7 +35,7 @@ def _refers_to(suite: Suite, file: Path, model: type[Model]) -> bool:
     return Path(path).resolve() == file and class_name in ("", model.__name__, name_of(model))
 
 
-def smallest_first(suites: list[Suite]) -> list[Configuration]:
-    """Return the configurations that are not marked as large, by number of states; those without one come last."""
-    small = [config for suite in suites for config in suite.configurations if not config.large]
-    return sorted(small, key=lambda config: (config.engine != EXPLORER, config.sizes.get("states", 0)))
+def smallest_first(suites: list[Suite], with_large: bool = False) -> list[Configuration]:
+    """Return the configurations by number of states; those without one come last."""
+    chosen = [config for suite in suites for config in suite.configurations if with_large or not config.large]
+    return sorted(chosen, key=lambda config: (config.large, config.engine != EXPLORER, config.sizes.get("states", 0)))

@@ -17,6 +17,7 @@ from conclave.runs.election_properties import normalize_property_name
 from conclave.runs.engine_names import AUTO, BDD, EXPLORER, REPLAY, SIMULATE
 from conclave.runs.subject import subject_class
 from conclave.runs.verdict import Outcome, Run
+from conclave.suites.comments import with_comments_of
 from conclave.suites.compare import (
     bounds_entry,
     chances_entry,
@@ -25,7 +26,8 @@ from conclave.suites.compare import (
     sizes_entry,
 )
 from conclave.suites.dead_rules import dead_rules
-from conclave.suites.evidence import is_unrefuted, limits_of, simulation_options, skipped_properties
+from conclave.suites.evidence import defaults_of, is_unrefuted, simulation_options, skipped_properties
+from conclave.suites.limits import limits_of
 from conclave.suites.result import SuiteResult
 from conclave.suites.suite import NO_VIOLATION_FOUND, RULES_VERSION, UNTIL, Configuration, read_suite
 
@@ -188,9 +190,10 @@ def _record_in(path: Path, checked: Sequence[SuiteResult]) -> list[str]:
             # The document is edited with plain newlines, and gets the file's own line ends back.
             text = before.decode("utf-8-sig")
             line_end = next((end for end in ("\r\n", "\n", "\r") if end in text), "\n")
-            document = tomlkit.parse(re.sub("\r\n?", "\n", text))
+            text = re.sub("\r\n?", "\n", text)
+            document = tomlkit.parse(text)
             _update_document(document, current, latest.values())
-            after = tomlkit.dumps(document).replace("\n", line_end).encode()
+            after = with_comments_of(text, tomlkit.dumps(document)).replace("\n", line_end).encode()
 
             if path.read_bytes() != before:  # an editor, which ignores the lock, has saved the file
                 continue
@@ -342,6 +345,7 @@ def _with_evidence(configuration: Configuration, result: Run) -> Configuration:
     return replace(
         configuration,
         decided_by=decided_by,
+        defaults=defaults_of(configuration, result.model),
         limits={name: texts for name, texts in limits.items() if texts} if has_limits else None,
         options=simulation_options(configuration, result.model) if has_runs else configuration.options,
     )
@@ -355,7 +359,7 @@ def _entries(config: Configuration) -> dict[KeyPath, Any]:
 
     expect = {path: outcome.value for path, outcome in table("expect").items() if outcome is not Outcome.HOLDS}
     expect |= {("expect", name): NO_VIOLATION_FOUND for name in config.unrefuted}
-    evidence = table("options") | table("decided_by") | table("limits")
+    evidence = table("defaults") | table("options") | table("decided_by") | table("limits")
     if config.limits == {}:
         evidence[_LIMITS] = {}
     if config.replay:

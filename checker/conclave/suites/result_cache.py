@@ -90,6 +90,7 @@ def _entry_path(configuration: Configuration, options: SuiteOptions) -> Path | N
         None if is_plain else (replace(configuration, because={}), saved_runs, options.is_recording),
         configuration.only,
         configuration.options,
+        configuration.seconds,
         bool(configuration.bounded),
         configuration.model,
         sorted(configuration.parameters.items()),

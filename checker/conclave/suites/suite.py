@@ -19,6 +19,7 @@ A suite is a TOML file::
     replay = ["bug.json"]                 # saved runs, which are tried before any search
     decided_by = { uniqueness = "bdd" }   # with "auto", the engine that is asked first
     limits = { uniqueness = ["…"] }       # what each proof leaves out; a further limit is a difference
+    defaults = { n = "3" }                # parameters that were left to the model when a proof was recorded
     bounded = true                        # asks about the bounded model alone
     properties = ["uniqueness"]           # the checked properties; dropping one is a difference
     skipped = ["no dead end"]             # those that the engine cannot decide; a further one is a difference
@@ -36,6 +37,7 @@ from collections import Counter
 from collections.abc import Callable, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, field
+from difflib import get_close_matches
 from functools import lru_cache, partial
 from pathlib import Path
 from typing import Any
@@ -61,9 +63,10 @@ NO_VIOLATION_FOUND = "no violation found"
 RULES_VERSION = "0.8.0"
 """The last version that changed what a suite records or expects. Later ones write this, so files stay as they are."""
 
+_TOP_KEYS = {"model", "configuration", "vacuous"}
 _KEYS = {
     "name", "parameters", "expect", "because", "never", "properties", "large", "vacuous", "counterexamples",
-    "bounds", "chances", "machine", "bounded", "skipped", "recorded_with", *SIZES, *ENGINE_KEYS,
+    "bounds", "chances", "machine", "bounded", "skipped", "recorded_with", "defaults", *SIZES, *ENGINE_KEYS,
 }  # fmt: skip
 
 
@@ -104,6 +107,8 @@ class Configuration:
     skipped: tuple[str, ...] = ()
     unrefuted: tuple[str, ...] = ()
     """The properties with the expectation ``NO_VIOLATION_FOUND``."""
+    defaults: dict[str, str] = field(default_factory=dict)
+    """The recorded values of parameters that the configuration does not give, as on the command line."""
     recorded_with: str = ""
     """The version under whose rules the results were recorded. Versions before 0.8.0 wrote none."""
 
@@ -186,14 +191,24 @@ def suite_files() -> list[Path]:
 
 
 def suites_in(folder: Path) -> list[Path]:
-    return list(filter(is_suite, sorted(folder.glob("*.toml"))))
+    return list(filter(is_suite, sorted(filter(is_file, folder.glob("*.[tT][oO][mM][lL]")))))
 
 
 def is_suite(file: Path) -> bool:
-    return bool(_SUITE_PATTERN.search(file.read_text("utf-8-sig", "replace")))
+    """Return whether a TOML file is meant as a suite. One with a typo counts, so that reading it reports that."""
+    text = file.read_bytes().replace(b"\0", b"").decode("ascii", "ignore").lower()  # also reads UTF-16
+    top = re.split(r"(?m)^\s*\[", text)[0]
+    keys = _KEY.findall(text)
+    signs = [
+        get_close_matches("model", _KEY.findall(top), cutoff=0.75),
+        get_close_matches("configuration", keys, cutoff=0.8),
+        re.search(r"""(?m)^[^#]*=\s*["'].*\.py(:[\w-]+)?["']""", top),
+        re.search(r"(?m)^\s*\[\[[^.]*\]\]", text) and not _KEYS.isdisjoint({*keys} - {"name"}),
+    ]
+    return sum(map(bool, signs)) >= 2
 
 
-_SUITE_PATTERN = re.compile(r"^\s*model\s*=.*^\s*(\[\[\s*configuration\s*\]\]|configuration\s*=)", re.S | re.M)
+_KEY = re.compile(r"""(?m)^[ \t\["']*([\w-]+)["']?[ \t]*[=\]]""")
 
 
 def find_suite(name: str) -> Path:
@@ -241,9 +256,11 @@ def read_suite(path: Path) -> Suite:
         model = str(path.parent / model)
 
     entries = table.get("configuration")
-    unknown = set(table) - {"model", "configuration", "vacuous"}
+    unknown = set(table) - _TOP_KEYS
     if unknown or not isinstance(entries, list) or not entries:
-        extra = f"{', '.join(sorted(unknown))} means nothing here; " if unknown else ""
+        extra = ""
+        if unknown:
+            extra = f"{', '.join(sorted(unknown))} means nothing here{suggestion(min(unknown), _TOP_KEYS)}; "
         raise UsageError(f"{path}: {extra}a suite has a model and one or more [[configuration]] tables")
 
     vacuous = get_names(table, "vacuous", str(path))
@@ -277,6 +294,7 @@ def _parse_configuration(path: Path, index: int, model: str, entry: Any, vacuous
     if not name.strip() or "\n" in name or printable(name) != name:
         raise UsageError(f"{place}: name = {name!r}; a name is one line of printable characters")
 
+    _require_distinct_properties(entry, place_of)
     expect = _parse_expectations(entry, place, place_of)
 
     def by_property(key: str, parse: Callable[[Any, str, str], Any]) -> dict[str, Any]:
@@ -305,9 +323,19 @@ def _parse_configuration(path: Path, index: int, model: str, entry: Any, vacuous
         machine=as_int(entry["machine"], "machine", place) if "machine" in entry else None,
         bounded=get_flag(entry, "bounded", place) if "bounded" in entry else None,
         unrefuted=tuple(name for name, text in by_property("expect", as_text).items() if text == NO_VIOLATION_FOUND),
+        defaults={key: as_text(text, key, place) for key, text in get_table(entry, "defaults", place).items()},
         recorded_with=_parse_version(entry, place_of),
         **how,
     )
+
+
+def _require_distinct_properties(entry: dict[str, Any], place_of: Callable[[str], str]) -> None:
+    """``no_dead_end`` and ``"no dead end"`` are two keys for TOML, of which only one would be checked."""
+    for key in ("expect", "counterexamples", "limits"):
+        names = Counter(map(normalize_property_name, get_table(entry, key, place_of(key)))) if key in entry else {}
+        for name, count in names.items():
+            if count > 1:
+                raise UsageError(f"{place_of(key)}: {key} names {name} twice; remove one")
 
 
 def _parse_version(entry: dict[str, Any], place_of: Callable[[str], str]) -> str:

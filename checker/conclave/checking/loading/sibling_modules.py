@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import os
+import re
 import sys
 from collections.abc import Collection, Iterator
 from contextlib import contextmanager, suppress
@@ -13,6 +14,7 @@ from importlib.machinery import (
     SOURCE_SUFFIXES,
     ExtensionFileLoader,
     FileFinder,
+    PathFinder,
     SourceFileLoader,
     SourcelessFileLoader,
 )
@@ -116,10 +118,11 @@ def sibling_imports(folder: Path, home: Path) -> Iterator[None]:
         if other_folder != folder:
             for name in [name for name, module in modules.items() if sys.modules.get(name) is module]:
                 del sys.modules[name]
+    places = list(dict.fromkeys([folder, home]))
+    namesakes = {name: sys.modules.pop(name) for name in _namesakes(places)}
     sys.modules.update(_siblings.get(folder, {}))
 
     before = set(sys.modules)
-    places = list(dict.fromkeys([folder, home]))
     sys.path[:0] = map(str, places)
     try:
         with _read_from_source(places):
@@ -132,6 +135,28 @@ def sibling_imports(folder: Path, home: Path) -> Iterator[None]:
         new = set(sys.modules) - before
         siblings = {name: sys.modules[name] for name in new if _folder(name.partition(".")[0]) in places}
         _siblings.setdefault(folder, {}).update(siblings)
+        sys.modules.update(namesakes)
+
+
+def _namesakes(places: list[Path]) -> list[str]:
+    """Return the user's modules that something else, such as a test, has imported under the name of a sibling."""
+    tops = {name for name in sys.modules if "." not in name} - {"__main__", "conclave"}
+    tops &= {entry.name.partition(".")[0] for place in places for entry in place.glob("*")}
+    hidden = {name for name in tops if _is_from_elsewhere(name, places)}
+    names = [name for name in sys.modules if name.partition(".")[0] in hidden]
+    # The file of the model has its name already.
+    return [name for name in names if not re.search(r"\.model_[0-9a-f]{16}$", name)]
+
+
+def _is_from_elsewhere(name: str, places: list[Path]) -> bool:
+    module = sys.modules[name]
+    sibling = PathFinder.find_spec(name, [str(place) for place in places])
+    if sibling is None or module is None or not is_user_module(module):
+        return False
+    file = getattr(module, "__file__", None)
+    if sibling.origin is None:  # a folder without __init__.py hides no module, but comes first among its like
+        return file is None and Path(next(iter(module.__path__))).resolve().parent not in places
+    return file is None or Path(file).resolve() != Path(sibling.origin).resolve()
 
 
 def resolve_lazy_imports(known: Collection[str]) -> None:
@@ -172,8 +197,9 @@ def sibling_files(folder: Path) -> list[Path]:
 
 def unload_siblings(folder: Path) -> None:
     """Unload the siblings of the models in ``folder``, so that they are imported afresh."""
-    for name in _siblings.pop(folder, {}):
-        sys.modules.pop(name, None)
+    for name, module in _siblings.pop(folder, {}).items():
+        if sys.modules.get(name) is module:
+            del sys.modules[name]
 
 
 def forget_folders_under(top: Path) -> None:

@@ -30,7 +30,7 @@ def small_counterexamples(request: Request, names: Sequence[str]) -> dict[str, V
 
         try:
             small = type(request.model)(**{**request.model.parameters, "n": n})
-            verdicts = _search(request, small, remaining)
+            verdicts = search_instance(request, small, remaining)
         except AuditError:
             raise
         except GaveUp:
@@ -45,7 +45,7 @@ def small_counterexamples(request: Request, names: Sequence[str]) -> dict[str, V
     return found
 
 
-def _search(request: Request, small: Model, names: Sequence[str]) -> list[Verdict]:
+def search_instance(request: Request, small: Model, names: Sequence[str]) -> list[Verdict]:
     """Return the explorer's verdicts, skipping properties that it cannot check, such as lemmas with ``ever``."""
     search = Request(
         model=small,
@@ -62,7 +62,7 @@ def _search(request: Request, small: Model, names: Sequence[str]) -> list[Verdic
         if len(names) <= 1:
             return []
         # One such property spoils the whole search, so each gets its own.
-        return [verdict for name in names for verdict in _search(request, small, [name])]
+        return [verdict for name in names for verdict in search_instance(request, small, [name])]
 
 
 def small_violations(model: Model, names: Sequence[str]) -> dict[str, int]:

@@ -1,0 +1,104 @@
+"""Reads the limits that version 0.7.0 recorded, which are the words of its reports."""
+
+import ast
+import hashlib
+import re
+from collections.abc import Iterator
+from contextlib import suppress
+
+from conclave.frontend.source import FunctionSource
+from conclave.language.model import Model
+from conclave.runs.limits import LimitKind
+from conclave.suites.bound_definitions import BoundFinder, assigned
+
+_MAX_LENGTH = 40
+"""Longer definitions were recorded as a digest."""
+
+_FORMS = {
+    r"runs without a model error": LimitKind.MODEL_ERRORS.value,
+    r"runs without a model error, with .*": LimitKind.OPEN_SIZE.value,
+    r"runs without a full link( or queue)?": LimitKind.CAPACITY.value,
+    r"runs without a duplicate on a full link": LimitKind.DUPLICATES.value,
+    r"last_tick": LimitKind.LAST_TICK.value,
+    r"(.+) is at most (\d+) ahead of the lowest": rf"{LimitKind.SPREAD.value} \1 \2",
+}
+
+
+def present_form(text: str) -> str:
+    """Translate any limit but a ``within``."""
+    for pattern, form in _FORMS.items():
+        if match := re.fullmatch(pattern, text):
+            return match.expand(form)
+    return text
+
+
+def earlier_form(model: Model, condition: str) -> str:
+    """Such as "x < TOP, where TOP = 40"."""
+    text = "; ".join(sorted(set(_Definitions(model).of_bound(condition))))
+    if len(text) > _MAX_LENGTH or "\n" in text:
+        return f"{condition}, with definitions {hashlib.sha256(text.encode()).hexdigest()[:8]}"
+    return f"{condition}, where {text}" if text else condition
+
+
+def is_earlier_form_complete(model: Model, condition: str) -> bool:
+    """Return whether that form has every number that the bound reads. It lacks types and derived values."""
+    definitions = _Definitions(model)
+    list(definitions.of_bound(condition))
+    values = BoundFinder(model).define(condition, with_branches=False).values
+    numbers = {name for name, text in values.items() if ":" not in text}  # the others are of enums
+    return numbers <= {*definitions.names, "Node"}  # the suite gives the number of nodes
+
+
+class _Definitions:
+    """The constants, local names and helpers that were recorded with a bound. ``names``: those with a known value."""
+
+    def __init__(self, model: Model) -> None:
+        self._model = model
+        self._finder = BoundFinder(model)
+        self._shown = self._finder.shown
+        self._visited: set[ast.AST] = set()
+        self.names = set(self._shown)
+
+    def of_bound(self, text: str) -> Iterator[str]:
+        for source, call in self._finder.bounds(text):
+            # The text has the values of these parameters.
+            nodes = [node for node in ast.walk(call.args[0]) if getattr(node, "attr", "") not in self._shown]
+            for node in nodes:
+                yield from self._of_name(source, node)
+
+    def _of_code(self, source: FunctionSource, code: ast.AST) -> Iterator[str]:
+        if code in self._visited:
+            return
+        self._visited.add(code)
+        if not isinstance(code, ast.Name):
+            yield ast.unparse(code)
+        for node in ast.walk(code):
+            yield from self._of_name(source, node)
+
+    def _of_name(self, source: FunctionSource, node: ast.AST) -> Iterator[str]:
+        match node:
+            case ast.Attribute(ast.Name("self"), name) if name not in self._model.variables:
+                yield from self._of_value(name, self._shown.get(name, getattr(type(self._model), name, None)))
+            case ast.Attribute(ast.Name(owner), name) if owner not in source.local_names:
+                with suppress(KeyError):
+                    yield from self._of_value(name, getattr(source.outer(owner), name, None))
+            case ast.Name(name) if name not in source.local_names:
+                with suppress(KeyError):
+                    yield from self._of_value(name, source.outer(name))
+            case ast.Name(name) if name != "self":
+                yield from self._of_local(source, name)
+
+    def _of_value(self, name: str, value: object) -> Iterator[str]:
+        if isinstance(value, int | float | str | tuple | list | dict | range):
+            self.names.add(name)
+            yield f"{name} = {value}"
+        for source in (source for source in self._finder.sources if source.function.__name__ == name):
+            for statement in source.body[source.function.__doc__ is not None :]:
+                yield from self._of_code(source, statement)
+
+    def _of_local(self, source: FunctionSource, name: str) -> Iterator[str]:
+        for node in source.nodes:
+            if isinstance(node, ast.Assign | ast.AnnAssign | ast.AugAssign) and name in assigned(node):
+                yield from self._of_code(source, node)
+        for caller, argument in self._finder.arguments(source, name):
+            yield from self._of_code(caller, argument)

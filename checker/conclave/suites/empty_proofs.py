@@ -1,0 +1,125 @@
+"""Tests that a proof is not empty. Provers leave out runs with a model error, and most do not notice vacuity."""
+
+from collections.abc import Iterator, Sequence
+from contextlib import suppress
+from dataclasses import replace
+from itertools import islice
+from random import Random
+
+from conclave.base.deadline import GaveUp, check_deadlines, interruptible
+from conclave.base.errors import ModelFault, ModelMistake, UsageError
+from conclave.base.stack import call_on_large_stack
+from conclave.checking.engines.every_n.small_instances import MAX_NODES, search_instance
+from conclave.language.data.sizes import with_large_sizes
+from conclave.language.election import Election
+from conclave.language.model import Model
+from conclave.language.properties import NO_MODEL_ERROR
+from conclave.runs.engine_names import EVERY_N, EXPLORER
+from conclave.runs.interpreter import Interpreter
+from conclave.runs.random_states import random_initial_state
+from conclave.runs.request import Request
+from conclave.runs.subject import subject_of
+from conclave.runs.swarm import random_run
+from conclave.runs.verdict import Outcome, Run, Stop, Verdict, withheld
+from conclave.specs.election import elected
+from conclave.suites.evidence import is_unrefuted
+
+_RUNS = 100
+_STEPS = 200
+_UNIQUENESS = "uniqueness"
+
+
+def with_empty_proofs_marked(request: Request, result: Run, engine: str) -> Run:
+    """Add the model errors and the vacuity that a short search shows. ``engine`` is that of the configuration."""
+    claims = [v for v in result.verdicts if v.engine != EXPLORER and _is_claim(v)]
+    if not claims or result.interrupted or not subject_of(request.model).has_compiled_steps:
+        return result
+
+    test = _Test(request, [verdict.property for verdict in claims], is_every_n=engine == EVERY_N)
+    try:
+        with interruptible(request.deadline):
+            call_on_large_stack(test.run)
+    except GaveUp as problem:
+        stop = Stop(problem.cause, f"the test whether the proof is empty did not finish: {problem}")
+        result = withheld(result, stop, lambda verdict: any(verdict is claim for claim in claims))
+        return replace(result, interrupted=request.deadline.is_interrupted)
+
+    verdicts = {verdict.property: verdict for verdict in result.verdicts}
+    for claim in claims:
+        if not claim.vacuous and (vacuous := test.vacuous.get(claim.property)):
+            verdicts[claim.property] = replace(claim, vacuous=vacuous)
+    for error in test.errors:
+        if error.property not in verdicts or verdicts[error.property].outcome is not Outcome.MODEL_ERROR:
+            verdicts[error.property] = error
+    left_out = {name: reason for name, reason in result.left_out.items() if name not in verdicts}
+    return replace(result, verdicts=tuple(verdicts.values()), left_out=left_out)
+
+
+def _is_claim(verdict: Verdict) -> bool:
+    return (verdict.outcome is Outcome.HOLDS and not verdict.has_witness) or is_unrefuted(verdict)
+
+
+class _Test:
+    """``vacuous``: the reason for each property that is vacuous in all instances that could be searched."""
+
+    def __init__(self, request: Request, names: Sequence[str], is_every_n: bool) -> None:
+        self._request = request
+        self._names = [*dict.fromkeys([NO_MODEL_ERROR.name, *names])]
+        self._is_every_n = is_every_n and "n" in request.model.parameters
+        self.errors: list[Verdict] = []
+        self.vacuous: dict[str, str] = {}
+
+    def run(self) -> None:
+        reasons: dict[str, list[str | None]] = {}
+        for model in self._instances():
+            verdicts = search_instance(self._request, model, self._names)
+            self._request.deadline.check_time()
+            self.errors = [verdict for verdict in verdicts if verdict.outcome is Outcome.MODEL_ERROR]
+            if self.errors:
+                return
+
+            for verdict in verdicts:
+                if verdict.outcome is Outcome.HOLDS:
+                    reasons.setdefault(verdict.property, []).append(verdict.vacuous)
+            if not any(v.property == NO_MODEL_ERROR.name and v.outcome is Outcome.HOLDS for v in verdicts):
+                self._after_incomplete_search(model, reasons)
+                return
+        self._conclude(reasons)
+
+    def _instances(self) -> Iterator[Model]:
+        model = self._request.model
+        if not self._is_every_n:
+            yield subject_of(model).fresh()
+            return
+        for n in range(2, MAX_NODES + 1):
+            instance = None
+            with suppress(UsageError, ModelMistake):  # the model may reject this number of nodes
+                instance = type(model)(**{**model.parameters, "n": n})
+            if instance is not None:
+                yield instance
+
+    def _conclude(self, reasons: dict[str, list[str | None]]) -> None:
+        place = " in the smallest instances" if self._is_every_n else ""
+        self.vacuous = {name: f"{texts[-1]}{place}" for name, texts in reasons.items() if all(texts)}
+
+    def _after_incomplete_search(self, model: Model, reasons: dict[str, list[str | None]]) -> None:
+        """Two nodes alone say little: they have no majority after a crash. But a leader has to be seen somewhere."""
+        self._conclude({name: texts for name, texts in reasons.items() if len(texts) > 1})
+        self.vacuous.pop(_UNIQUENESS, None)
+        is_in_doubt = _UNIQUENESS in self._names and all(reasons.get(_UNIQUENESS, ()))
+        if not is_in_doubt or not isinstance(model, Election):
+            return
+        if not any(map(_has_leader_in_random_runs, dict.fromkeys([model, self._request.model]))):
+            self.vacuous[_UNIQUENESS] = f"no node leads in {_RUNS} random runs of up to {_STEPS} steps"
+
+
+def _has_leader_in_random_runs(model: Model) -> bool:
+    interpreter = Interpreter(with_large_sizes(model))
+    random = Random(0)
+    for _ in range(_RUNS):
+        run = random_run(interpreter, random_initial_state(interpreter.model, random), random, interpreter.perform)
+        with suppress(ModelFault):
+            if any(interpreter.evaluate(elected, state) for state, _ in islice(run, _STEPS)):
+                return True
+        check_deadlines()
+    return False

@@ -1,0 +1,60 @@
+"""What a proof leaves out, as a suite records it: the kind of each limit, and for a bound a digest of its meaning."""
+
+from conclave.compiler.conversion import describe_spread
+from conclave.language.data.counters import counter_types
+from conclave.language.model import Model
+from conclave.language.properties import NO_MODEL_ERROR
+from conclave.runs.limits import Limit, LimitKind
+from conclave.runs.verdict import Outcome, Run, Verdict
+from conclave.suites.bound_definitions import BoundFinder
+from conclave.suites.earlier_limits import earlier_form, is_earlier_form_complete, present_form
+from conclave.suites.suite import Configuration
+
+
+def limits_of(verdict: Verdict, model: Model) -> list[str]:
+    """Return what a proof leaves out; nothing for any other verdict."""
+    return sorted({_recorded_form(limit, model) for limit in _limits_of_proof(verdict)})
+
+
+def gained_limits(configuration: Configuration, result: Run, verdict: Verdict, is_unchanged: bool = False) -> list[str]:
+    """Describe the limits that make a proof weaker than the recorded one. ``is_unchanged``: so is the model."""
+    if configuration.limits is None:
+        return []
+    recorded = configuration.limits.get(verdict.property, [])
+    allowed = {_identity(present_form(text)) for text in recorded}
+    errors = [v for v in result.verdicts if v.property == NO_MODEL_ERROR.name]
+    has_no_errors = any(v.outcome is Outcome.HOLDS and not v.extent.excludes_errors for v in errors)
+
+    gained = []
+    for limit in _limits_of_proof(verdict):
+        form = _recorded_form(limit, result.model)
+        if _identity(form) in allowed:
+            continue
+        if limit.kind is LimitKind.WITHIN:
+            is_listed = earlier_form(result.model, limit.text) in recorded
+            if not is_listed or not (is_unchanged or is_earlier_form_complete(result.model, limit.text)):
+                gained.append(form.partition(": ")[2])
+        elif not limit.excludes_errors or not (has_no_errors or LimitKind.MODEL_ERRORS.value in allowed):
+            gained.append(limit.text)
+    return sorted({*gained})
+
+
+def _limits_of_proof(verdict: Verdict) -> tuple[Limit, ...]:
+    return verdict.limits if verdict.outcome is Outcome.HOLDS and not verdict.has_witness else ()
+
+
+def _recorded_form(limit: Limit, model: Model) -> str:
+    """Such as "model errors", "spread Term 2", or "within 5e8c0a1f: term < last, last = 7"."""
+    kind = limit.kind.value
+    if limit.kind is LimitKind.WITHIN:
+        bound = BoundFinder(model).define(limit.text)
+        return f"{kind} {bound.digest}: {bound}"
+    if limit.kind is LimitKind.SPREAD:
+        counters = [counter for counter in counter_types(model) if describe_spread(counter) == limit.text]
+        return f"{kind} {counters[0].name} {counters[0].spread}" if counters else f"{kind} {limit.text}"
+    return kind
+
+
+def _identity(form: str) -> str:
+    """What follows the colon is for the reader."""
+    return form.partition(": ")[0]

@@ -1,0 +1,307 @@
+"""What a suite says is checked, or counted as skipped; and only an old suite of an unchanged model is excused."""
+
+from __future__ import annotations
+
+import os
+import re
+import subprocess
+import sys
+import time
+import tomllib
+from dataclasses import replace
+from pathlib import Path
+
+import pytest
+from hypothesis import given, settings
+from hypothesis import strategies as st
+
+from conclave.checking.engines.every_n import small_instances
+from conclave.checking.loading.find_model import find_model, unload_edited
+from conclave.frontend.source import Origin
+from conclave.suites.bound_definitions import BoundFinder
+from conclave.suites.check_suites import SuiteOptions, check_one
+from conclave.suites.history import History, history_of
+from conclave.suites.record import record
+from conclave.suites.suite import is_suite, read_suite
+from tests.random_cases import middle
+from tests.suites.seats import BOUNDS, Seat
+from tests.suites.test_false_passes import conclave
+
+MODEL = Path("seat.py")
+SUITE = Path("seat.toml")
+SAFE = Seat(claims=("uniqueness",))
+
+
+@pytest.fixture(autouse=True)
+def _folder(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.chdir(tmp_path)
+
+
+def write(seat: Seat, *lines: str) -> None:
+    seat.write(MODEL)
+    SUITE.write_text("\n".join(['model = "seat.py"', "[[configuration]]", 'name = "one"', *lines, ""]))
+
+
+def check(status: int, *words: str) -> str:
+    found, output = conclave("check", str(SUITE), *words)
+    assert found == status, output
+    return output
+
+
+def as_if_just_recorded() -> None:
+    """Create the suite anew, later than a copy of the folder would."""
+    text = SUITE.read_text()
+    SUITE.unlink()
+    time.sleep(0.3)
+    SUITE.write_text(text)
+
+
+def make_old() -> None:
+    SUITE.write_text(re.sub(r"(?m)^recorded_with.*\n", "", SUITE.read_text()))
+
+
+def test_a_property_that_is_asked_for_and_left_out_fails() -> None:
+    write(SAFE)
+    assert "agreement: expected to be checked" in check(1, "--property", "agreement")
+    write(SAFE, 'only = ["uniqueness", "agreement"]')
+    assert "agreement: expected to be checked" in check(1)
+    write(SAFE, 'only = ["uniqueness"]')
+    check(2, "--property", "uniqueness", "--property", "termination")
+
+
+def test_the_last_line_counts_what_is_skipped() -> None:
+    others = '[[configuration]]\nname = "one more"\nlarge = true\n[[configuration]]\nname = "two"'
+    write(Seat(), 'properties = ["uniqueness", "termination"]', others)
+    last = check(0, "--only", "one", "--property", "uniqueness").splitlines()[-1]
+    assert last == "all as expected; skipped: 1 large configuration (add --large), 1 other configuration, 1 verdict"
+
+
+def test_sizes_that_no_search_has_counted_fail() -> None:
+    expect = 'expect = { no_model_error = "model error", uniqueness = "unknown" }'
+    write(replace(SAFE, has_error=True), expect)
+    check(0)
+    write(replace(SAFE, has_error=True), expect, "states = 5")
+    assert "states: expected 5, found nothing, since the search is incomplete" in check(1)
+
+
+@pytest.mark.parametrize("engine", ["explorer", middle("auto")])
+def test_a_saved_run_of_a_dropped_claim_does_not_end_the_check(engine: str) -> None:
+    replace(SAFE, guard="any time").write(MODEL)
+    conclave("run", "seat.py", "--property", "uniqueness", "--save", "bug.json")
+    write(Seat(), f'engine = "{engine}"', 'replay = ["bug.json"]')
+    check(0, "--record")
+    Seat(claims=("termination",), guard="any time", is_fair=False).write(MODEL)
+    output = check(1)
+    assert "differs: uniqueness" in output and "differs: termination" in output
+
+
+def test_recovery_is_reported_beside_a_suite_that_never_covered_it() -> None:
+    write(Seat(claims=("uniqueness", "recovery"), is_fair=False), 'properties = ["uniqueness"]')
+    output = check(0)
+    assert "recovery: violated; the suite does not cover it" in output and "check seat.toml --record" in output
+    check(1, "--property", "recovery")
+    SUITE.write_text(SUITE.read_text() + 'recorded_with = "0.8.0"\n')
+    check(1)
+
+
+@pytest.mark.parametrize(
+    ("engine", "seat"),
+    [
+        ("explorer", replace(SAFE, can_lead=False)),
+        middle("explorer", replace(SAFE, guard="late terms", bound="literal")),
+        middle("every-n", replace(SAFE, can_lead=False)),
+    ],
+)
+def test_only_an_old_suite_of_an_unchanged_model_is_excused(engine: str, seat: Seat) -> None:
+    write(replace(SAFE, bound=seat.bound), f'engine = "{engine}"')
+    check(0, "--record")
+    seat.write(MODEL)
+    as_if_just_recorded()
+    check(1)
+    make_old()
+    assert check(0).endswith("; excused: 1 difference\n")
+    seat.write(MODEL)
+    check(1)
+
+
+def test_git_tells_whether_the_model_has_changed() -> None:
+    def git(*words: str) -> None:
+        subprocess.run(["git", "-c", "user.name=A", "-c", "user.email=a@example.org", *words], check=True)
+
+    def history(folder: str = ".") -> History:
+        unload_edited()
+        return history_of(find_model(f"{folder}/seat.py")(), folder / SUITE)
+
+    write(SAFE, "states = 12")
+    os.utime(SUITE, (MODEL.stat().st_mtime,) * 2)
+    assert history() is History.UNKNOWN
+    git("init", "-q")
+    git("add", ".")
+    git("commit", "-qm", "Record")
+    assert history() is History.UNCHANGED
+    write(replace(SAFE, can_lead=False), "states = 12", "# a remark")
+    assert history() is History.CHANGED
+    git("commit", "-qam", "Change both")
+    assert history() is History.CHANGED
+    git("clone", "-q", "--depth=1", Path.cwd().as_uri(), "shallow")
+    assert history("shallow") is History.UNKNOWN
+
+
+@pytest.mark.parametrize("bound", BOUNDS)
+def test_the_digest_of_a_bound_follows_its_meaning_and_not_its_layout(bound: str) -> None:
+    def digest(top: int, spaces: str = " ") -> str:
+        replace(SAFE, bound=bound, top=top).write(MODEL)
+        MODEL.write_text(MODEL.read_text().replace("within(self.term ", f"within(self.term{spaces}"))
+        unload_edited()
+        finder = BoundFinder(find_model("seat.py")())
+        (text,) = {
+            Origin(call.args[0], source.file).simplified_text(finder.shown) for source, call in finder.calls("within")
+        }
+        return finder.define(text).digest
+
+    assert digest(3) == digest(3, "   ") != digest(1)
+
+
+@pytest.mark.quick
+def test_the_digest_of_a_bound_is_the_same_in_every_python() -> None:
+    """Suites keep it, so it must never change."""
+    replace(SAFE, bound="imported").write(MODEL)
+    bound = BoundFinder(find_model("seat.py")()).define("term < top()")
+    assert (bound.digest, str(bound)) == ("63af5975", "term < top()")
+
+
+@pytest.mark.parametrize(
+    ("bound", "recorded", "is_complete"),
+    [
+        ("derived", "term < last", False),
+        middle("constant", "term < TOP, where TOP = 3", True),
+        middle("parameter", "term < 3", True),
+        middle("type", "term < len(Term)", False),
+    ],
+)
+def test_the_limits_of_version_0_7_open(bound: str, recorded: str, is_complete: bool) -> None:
+    lines = ['engine = "auto"', 'only = ["uniqueness"]', 'properties = ["uniqueness"]']
+    write(replace(SAFE, bound=bound), *lines, f'limits = {{ uniqueness = ["{recorded}"] }}')
+    MODEL.touch()
+    check(0 if is_complete else 1)
+    as_if_just_recorded()
+    check(0)
+    replace(SAFE, bound=bound, top=1).write(MODEL)
+    assert "a weaker one" in check(1)
+
+
+@pytest.mark.parametrize("engine", ["induction", *map(middle, ["every-n", "bdd", "por", "simulate"])])
+def test_an_empty_proof_fails(engine: str) -> None:
+    write(replace(SAFE, crashes=1), f'engine = "{engine}"', 'only = ["uniqueness"]')
+    check(0, "--record")
+    replace(SAFE, crashes=1, can_lead=False).write(MODEL)
+    assert "holds only vacuously" in check(1)
+    replace(SAFE, crashes=1, has_error=True).write(MODEL)
+    assert "found model error" in check(1)
+    SAFE.write(MODEL)
+    assert "the default of crashes: expected 1, found 0" in check(1)
+
+
+@pytest.mark.middle
+def test_a_leader_is_looked_for_if_the_states_are_too_many(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(small_instances, "MAX_STATES", 1)
+    many = replace(SAFE, nodes=12, crashes=12)
+    write(many, 'engine = "simulate"', 'only = ["uniqueness"]', "options = { runs = 10 }")
+    check(0, "--record")
+    replace(many, can_lead=False).write(MODEL)
+    assert "no node leads in 100 random runs" in check(1)
+
+
+@pytest.mark.parametrize(
+    ("text", "is_meant"),
+    [
+        ('model = "bully"\n[[configurations]]', True),
+        ('modle = "bully"\n[[configuration]]', True),
+        ('Model = "bully"\n[Configuration]', True),
+        ('model = "a.py"', True),
+        ('model = "bully"\n[[case]]\nparameters = { n = 2 }', True),
+        ('[[configuration]]\nname = "two"\nstates = 3', True),
+        ('model = "gpt"\n[training]\nsteps = 3', False),
+        ('[project]\nname = "x"\n[tool.conclave]\nsuites = ["a.toml"]\n[[tool.mypy.overrides]]\nseconds = 1', False),
+    ],
+)
+def test_a_file_that_is_meant_as_a_suite_is_not_passed_over(text: str, is_meant: bool) -> None:
+    for encoding in ("utf-8", "utf-16"):
+        SUITE.write_text(text, encoding)
+        assert is_suite(SUITE) == is_meant
+
+
+def test_recording_keeps_every_comment() -> None:
+    SAFE.write(MODEL)
+    lines = """model = "seat.py"
+vacuous = [
+  "uniqueness",
+]
+[[configuration]]
+name = "a # in a name"
+never = [
+  "take",
+]
+states = 1
+properties = [
+  "uniqueness",
+  "termination",
+]
+[configuration.expect]
+uniqueness = "violated"
+[configuration.because]
+uniqueness = "it's fixed"
+[configuration.counterexamples]
+uniqueness = 2
+[[configuration]]
+name = "next"
+[configuration.expect]
+uniqueness = "violated"
+""".splitlines()
+    SUITE.write_text("\n".join(lines))
+    results = [check_one(config, SuiteOptions(1 << 28)) for config in read_suite(SUITE).configurations]
+    record(results)
+    expected = tomllib.loads(SUITE.read_text())
+
+    @settings(max_examples=40, derandomize=True, database=None)
+    @given(st.lists(st.sampled_from(["", "  # {}", "\n# {}", "\n\n# {}\n"]), min_size=len(lines), max_size=len(lines)))
+    def keeps(forms: list[str]) -> None:
+        text = "\n".join(line + form.format(f"<{k}>") for k, (line, form) in enumerate(zip(lines, forms, strict=True)))
+        SUITE.write_text(text)
+        record(results)
+        assert tomllib.loads(SUITE.read_text()) == expected
+        for old, new in zip(text.split("[[conf"), SUITE.read_text().split("[[conf"), strict=True):
+            assert sorted(re.findall(r"# <\d+>", new)) == sorted(re.findall(r"# <\d+>", old))
+
+    keeps()
+
+
+@pytest.mark.parametrize("module", ["limit", middle("shared.limit")])
+def test_a_model_gets_its_own_neighbor_whatever_else_is_imported(module: str) -> None:
+    for folder, top in (("a", 1), ("b", 3)):
+        Path(folder, "shared").mkdir(parents=True)
+        Path(folder, *module.split(".")).with_suffix(".py").write_text(f"TOP = {top}\n")
+    source = f"from conclave import *\nfrom {module} import TOP\nclass M(Model):\n    top = TOP\n"
+    Path("b/m.py").write_text(source + "    @rule\n    def step(self): pass\n")
+    script = f"""
+import sys
+sys.path.insert(0, "a")
+import {module} as first
+from conclave.checking.loading.find_model import find_model
+assert find_model("b/m.py").top == 3 and sys.modules["{module}"] is first
+"""
+    subprocess.run([sys.executable, "-c", script], check=True)
+
+
+@pytest.mark.middle
+def test_a_certificate_finds_its_model(monkeypatch: pytest.MonkeyPatch) -> None:
+    Path("kept").mkdir()
+    SAFE.write(Path("kept/seat.py"))
+    replace(SAFE, guard="any time").write(MODEL)
+    words = ["--engine", "induction", "--property", "uniqueness", "--certificate"]
+    conclave("run", "kept/seat.py", *words, "kept/outside.smt2")
+    monkeypatch.chdir("kept")
+    conclave("run", "seat.py", *words, "inside.smt2")
+    assert conclave("verify-certificate", "outside.smt2")[0] == 0
+    monkeypatch.chdir("..")
+    assert conclave("verify-certificate", "kept/inside.smt2")[0] == 0
