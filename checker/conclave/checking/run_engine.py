@@ -65,8 +65,8 @@ def _account_for_timing(request: Request, result: Run) -> Run:
     def check(other: Request, engine: str) -> Run:
         return revise_beyond_horizon(other, call_on_large_stack(lambda: dispatch(other, engine)))
 
-    result, covered = check_more_early_timeouts(request, without_starving_loops(result), check)
-    return name_timing(request, result, covered)
+    result, covered = check_more_early_timeouts(request, result, check)
+    return name_timing(request, without_starving_loops(result), covered)
 
 
 def _unchecked(request: Request, result: Run) -> tuple[str, ...]:

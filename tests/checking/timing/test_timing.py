@@ -27,6 +27,8 @@ from conclave.errors import ModelMistake, UsageError
 from conclave.runs.limits import LimitKind
 from conclave.runs.verdict import Outcome
 
+pytestmark = pytest.mark.filterwarnings("error:early_timeouts=")
+
 Node = Election.Node
 
 
@@ -69,6 +71,17 @@ def test_a_bug_that_needs_several_early_timeouts_is_found_by_default(patience, f
     assert f"needs {patience} early timeouts; the property holds with early_timeouts={patience - 1}" in verdict.why
 
 
+def test_so_is_a_small_model_that_stops_electing():
+    class GivesUp(Impatient):
+        claims = ("recovery",)
+
+        def is_leader(self, i):
+            return i == 0 and self.missed < self.patience
+
+    assert "recovery" in check(GivesUp).violated
+    assert check(GivesUp, early_timeouts=2).holds
+
+
 def test_a_stated_budget_is_the_question():
     run = check(Impatient, early_timeouts=1, patience=2)
     assert run.holds and "at most 1 early timeout" in run.verdict("uniqueness").scope
@@ -83,6 +96,12 @@ def test_the_bound_is_named_if_any_timing_is_out_of_reach():
 def test_runs_beyond_the_covered_bound_are_sampled(monkeypatch):
     monkeypatch.setattr("conclave.checking.timing.more_early_timeouts._MAX_STATES", 4)
     assert "uniqueness" in check(Impatient, patience=5, floods=True).violated
+
+
+def test_a_search_that_runs_out_of_time_leaves_the_smaller_bound(monkeypatch):
+    monkeypatch.setattr("conclave.checking.timing.more_early_timeouts._SEARCH_SHARE", 0)
+    verdict = check(Impatient, patience=100_000, seconds=1000).verdict("uniqueness")
+    assert verdict.outcome is Outcome.HOLDS and timing_of(verdict) == ["runs with at most 1 early timeout"]
 
 
 def test_without_early_timeouts_a_verdict_relies_on_timing():

@@ -15,6 +15,7 @@ from conclave.language.model import Model
 from conclave.language.params import Parameter
 from conclave.language.partitions import Partitions
 from conclave.language.party import party_argument
+from conclave.language.timeouts.budget import EarlyTimeouts
 from conclave.runs.subject import subject_of
 from conclave.runs.verdict import Run
 
@@ -125,6 +126,7 @@ def _reasons_for_own(model: Model, parameter: Parameter, source: _Source) -> Ite
         yield f"{restarting[0].title} never crashes"
 
     is_budget = any(rule.bound == parameter.name for rule in model.rules)
+    is_budget = is_budget or isinstance(parameter, EarlyTimeouts)  # with 0, it has no rule
     if not is_budget and not source.mentions(parameter.name, "parameters", "getattr"):
         yield "nothing reads it"
 

@@ -53,7 +53,8 @@ def name_timing(request: Request, result: Run, covered: Mapping[str, int]) -> Ru
         assumptions.append(f"{join_with_and(random)} expires together with others only finitely often (random=True)")
     result = result.assuming(assumptions)
 
-    if any(covered.get(name, UNLIMITED) != UNLIMITED for name in timed):
+    temporal = {prop.name for prop, _ in request.selection.temporal}
+    if any(covered.get(name, UNLIMITED) != UNLIMITED for name in timed if name not in temporal):
         result = replace(result, notes=(*result.notes, SAMPLED))
     return result
 

@@ -1,14 +1,14 @@
-"""Checks safety with more early timeouts than the one that an unstated budget gives the engines.
+"""Checks safety, and in small models liveness, with more early timeouts than the one of an unstated budget.
 
 Any timing is tried first. If that has too many states, a bound is covered, and runs with more are sampled. Counts limit
-these searches, not the clock, so their results are the same on every machine.
+these searches, so without ``--seconds`` their results are the same on every machine.
 """
 
 from collections.abc import Callable, Collection
 from contextlib import suppress
 from dataclasses import replace
 
-from conclave.base.deadline import Cause, GaveUp, time_limit
+from conclave.base.deadline import Cause, Deadline, GaveUp, Interrupted, OutOfTime, time_limit
 from conclave.checking.verdicts.unknown import remedy_for
 from conclave.language.params import UNLIMITED
 from conclave.language.properties import NO_MODEL_ERROR
@@ -25,40 +25,46 @@ FALLBACK_BUDGET = 3
 _MAX_STATES = 1_000_000
 _MIN_GROWTH = 4
 """More early timeouts multiply the states at least by about this much, so a large search is not repeated with them."""
+_FEW_STATES = 5_000
+"""Temporal properties need the graph of each search, and so take part only if the first has at most so many states."""
 _RUNS = 2_000
+_SEARCH_SHARE = 0.6
+"""The share of the remaining time after which the searches give way to the sample."""
+_GRACE_SECONDS = 2.0
+"""Time for the sample if an engine has used up the time limit on other properties."""
 
 Check = Callable[[Request, str], Run]
 
 
 def check_more_early_timeouts(request: Request, result: Run, check: Check) -> tuple[Run, dict[str, int]]:
-    """Return the revised result, and for each state property that still holds the budget that is covered."""
-    names = _holding_state_properties(request, result)
+    """Return the revised result, and for each property that it has checked again the budget that is covered."""
+    names = _holding_properties(request, result)
     if not isinstance(budget_of(request.model), UnstatedBudget) or request.is_bounded or not names:
         return result, {}
 
     search = _Search(request, check, names)
+    stop = None
     try:
-        if result.interrupted:
-            raise GaveUp("interrupted")
-        with time_limit(request.deadline):
-            search.run(is_small=_is_small(result))
-    except GaveUp:
-        search.has_stopped = True
+        search.run(result)
+    except GaveUp as problem:
+        reason = f"no violation with 1 early timeout, but more were not tried; {remedy_for(problem.cause)}"
+        stop = Stop(problem.cause, f"{reason}, or write early_timeouts=1")
 
     verdicts = tuple(search.decided.get(verdict.property, verdict) for verdict in result.verdicts)
     known = {verdict.property for verdict in verdicts}
     errors = [verdict for name, verdict in search.decided.items() if name not in known and verdict.trace is not None]
     result = replace(result, verdicts=(*errors, *verdicts))
-    if search.has_stopped:
-        cause = Cause.TIME if request.deadline.remaining == 0 else Cause.INTERRUPT
-        reason = f"no violation with 1 early timeout, but more were not tried; {remedy_for(cause)}, or early_timeouts=1"
-        result = withheld(result, Stop(cause, reason), lambda verdict: verdict.property in search.open)
+    if stop is not None:
+        result = withheld(result, stop, lambda verdict: verdict.property in search.open)
+        result = replace(result, interrupted=result.interrupted or stop.cause is Cause.INTERRUPT)
     return result, search.covered
 
 
-def _holding_state_properties(request: Request, result: Run) -> list[str]:
+def _holding_properties(request: Request, result: Run) -> list[str]:
     """A proof for every n is about any timing already, and more runs cannot take a witness away."""
     names = {NO_MODEL_ERROR.name, *(prop.name for prop in request.selection.states if not prop.is_witness)}
+    if result.figures is not None and result.figures.complete and result.figures.states <= _FEW_STATES:
+        names |= {prop.name for prop, _ in request.selection.temporal}
     holding = (verdict for verdict in result.verdicts if verdict.outcome is Outcome.HOLDS)
     return [v.property for v in holding if v.property in names and v.extent.method is not Method.EVERY_N]
 
@@ -77,15 +83,25 @@ class _Search:
         self.open = list(names)
         self.decided: dict[str, Verdict] = {}
         self.covered = dict.fromkeys(names, 1)
-        self.has_stopped = False
 
-    def run(self, is_small: bool) -> None:
-        if is_small:
-            self._ask(EXPLORER, UNLIMITED)
-            self._ask(EXPLORER, FALLBACK_BUDGET)
-        self._ask(SIMULATE, UNLIMITED)
+    def run(self, first: Run) -> None:
+        """Raise ``GaveUp`` if not even the sample is taken."""
+        if first.interrupted:
+            raise Interrupted("interrupted")
 
-    def _ask(self, engine: str, budget: int) -> None:
+        remaining = self._request.deadline.remaining
+        if _is_small(first):
+            deadline = Deadline(None if remaining is None else _SEARCH_SHARE * remaining)
+            with suppress(OutOfTime):  # the verdicts then name a smaller bound
+                self._ask(EXPLORER, UNLIMITED, deadline)
+                self._ask(EXPLORER, FALLBACK_BUDGET, deadline)
+
+        temporal = {prop.name for prop, _ in self._request.selection.temporal}
+        self.open = [name for name in self.open if name not in temporal]
+        remaining = self._request.deadline.remaining
+        self._ask(SIMULATE, UNLIMITED, Deadline(None if remaining is None else remaining + _GRACE_SECONDS))
+
+    def _ask(self, engine: str, budget: int, deadline: Deadline) -> None:
         if not self.open:
             return
 
@@ -93,16 +109,21 @@ class _Search:
             self._request,
             model=with_early_timeouts(self._request.model, budget),
             properties=tuple(self.open),
+            deadline=deadline,
             options={RUNS.name: _RUNS} if engine == SIMULATE else {},
             max_states=_MAX_STATES,
             on_verdict=None,
             on_partial_result=None,
         )
-        found = self._check(request, engine)
+        deadline.check_time()
+        with time_limit(deadline):
+            found = self._check(request, engine)
         for verdict in found.verdicts:
             self._take(verdict, budget)
-        if found.interrupted or request.deadline.remaining == 0:
-            raise GaveUp("stopped")
+        if self.open and deadline.remaining == 0:
+            raise OutOfTime.after(deadline)
+        if found.interrupted and deadline.remaining != 0:
+            raise Interrupted("interrupted")
 
     def _take(self, verdict: Verdict, budget: int) -> None:
         name = verdict.property
