@@ -8,7 +8,7 @@ from pathlib import Path
 
 import pytest
 
-from conclave import UNLIMITED
+from conclave import UNLIMITED, Election, Var, check, rule, within
 from conclave.command.main import main
 from conclave.reports.flow import idle_steps, message_flow
 from conclave.reports.run_page import run_report
@@ -332,3 +332,22 @@ def test_the_diagram_can_be_saved_alone(chromium: Browser, tmp_path: Path, kind:
     assert saved["name"] == f"hasty-n=3.{['svg', 'png'][kind - 1]}"
     assert saved["size"] > 5000
     assert chromium.errors() == []
+
+
+class Terms(Election):
+    claims = ("uniqueness", "validity")
+    term = Var(int)
+
+    @rule
+    def renew(self) -> None:
+        within(self.term < 2)
+        self.term += 1
+
+    def is_leader(self, i: int) -> bool:
+        return i == self.term % 2
+
+
+def test_a_chip_keeps_every_qualifier() -> None:
+    page = run_report(check(Terms, bounded=True))
+    assert "✓ uniqueness (up to the horizon)<" in page
+    assert "✓ validity (up to the horizon, vacuously)<" in page

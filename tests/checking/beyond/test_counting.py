@@ -40,6 +40,35 @@ def test_nothing_holds_if_all_runs_without_faults_end_at_the_horizon(crashes):
     assert not any(step.is_fault_of_environment for step in verdict.trace)
 
 
+FLAPPING = """
+from conclave import *
+
+class Flapping(Election):
+    owner = Var(Optional(Election.Node))
+    term = Var(Range(4))
+
+    @rule(i=Election.Node)
+    def take_over(self, i):
+        when(self.owner != i)
+        within(self.term < 3)
+        self.term += 1
+        self.owner = i
+
+    def is_leader(self, i):
+        return self.owner == i
+
+    def leader_of(self, i):
+        return self.owner
+"""
+
+
+@pytest.mark.soundness
+@pytest.mark.parametrize("engine", ["explorer", "por", "bdd", "bmc", "induction"])
+def test_no_engine_takes_the_last_leader_before_the_horizon_for_a_permanent_one(engine):
+    run = check(define(FLAPPING)["Flapping"], n=2, properties=["recovery"], engine=engine, bounded=True)
+    assert run.verdict("recovery").outcome is UNKNOWN
+
+
 RELAY = """
 from conclave import *
 from typing import NamedTuple

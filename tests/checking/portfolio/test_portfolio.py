@@ -21,7 +21,7 @@ from conclave.command.main import main
 from conclave.models.randomized import Randomized
 from conclave.runs.progress import Progress
 from conclave.runs.request import Request
-from conclave.runs.verdict import Outcome, Stop
+from conclave.runs.verdict import Outcome, Run, Stop, withheld
 from tests.checking.engines.test_auto import Patient, only
 
 
@@ -66,6 +66,17 @@ def test_the_search_ends_when_bdds_have_decided_all(monkeypatch) -> None:
         assert (run.verdict(name).outcome, run.verdict(name).engine) == (Outcome.HOLDS, "bdd")
     assert run.holds
     assert any("decided by bdd" in note and "no capacity, confirmed by Z3" in note for note in run.notes)
+
+
+def test_a_verdict_that_is_withdrawn_earns_no_credit(monkeypatch) -> None:
+    def withdraw(_, run: Run) -> Run:
+        return withheld(run, Stop(Cause.HORIZON, "doubtful"), lambda verdict: verdict.property == "ends")
+
+    only(monkeypatch, "bdd")
+    monkeypatch.setattr("conclave.checking.run_engine.revise_beyond_horizon", withdraw)
+    credits = [note for note in run_engine(request(["in range", "ends"]), "auto").notes if "decided by" in note]
+    assert any("in range" in note for note in credits)
+    assert not any("ends" in note.partition(":")[0] for note in credits)
 
 
 def test_it_stops_if_open_properties_need_more_states_than_will_fit(monkeypatch) -> None:

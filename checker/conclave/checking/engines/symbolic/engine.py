@@ -376,10 +376,19 @@ def lasso_verdict(
 
 
 def _holds_at_horizon(query: SymbolicQuery, formula: Formula, effort: Effort) -> bool:
-    """Return whether the formula also holds for runs cut off by the horizon, if they stutter there forever."""
+    """Return whether the formula also holds for runs cut off by the horizon, if they stutter there forever.
+
+    If no finite run can show the formula, some run must also end before the horizon.
+    """
     from conclave.checking.engines.symbolic.finite_runs import FinalStateCheck
+    from conclave.language.formulas.formula import FALSE
+    from conclave.liveness.horizon.formulas import has_eventuality, may_have_bad_prefix
     from conclave.liveness.horizon.obligations import progress_obligations
 
+    if has_eventuality(formula) and not may_have_bad_prefix(~formula):
+        goes_on = FinalStateCheck(query.engines.system, FALSE).predicate
+        if query.engines.decide_by_final_states(goes_on, effort).outcome is not Outcome.VIOLATED:
+            return False
     if not progress_obligations(formula):
         return True
     ends_well = FinalStateCheck(query.engines.system, formula, ends_at_horizon=True).predicate
