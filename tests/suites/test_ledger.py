@@ -202,6 +202,17 @@ def test_an_empty_proof_fails(engine: str) -> None:
     assert "the default of crashes: expected 1, found 0" in check(1)
 
 
+def test_a_claim_with_probability_1_is_weaker() -> None:
+    source = "from conclave import *\nfrom conclave.models.chang_roberts import ChangRoberts\nclass M(ChangRoberts):\n"
+    write(SAFE, "parameters = { n = 2 }", 'only = ["termination"]')
+    MODEL.write_text(f"{source}    pass\n")
+    check(0, "--record")
+    MODEL.write_text(f"{source}    claims = with_probability_1('termination')\n")
+    assert "limited to: probability 1" in check(1)
+    check(0, "--record")
+    check(0)
+
+
 @pytest.mark.middle
 def test_a_leader_is_looked_for_if_the_states_are_too_many(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(small_instances, "MAX_STATES", 1)

@@ -33,6 +33,8 @@ class Limit:
     kind: LimitKind
     text: str
     is_of_engine: bool = False
+    budget: int | None = None
+    """For a limit of timing, the number of early timeouts that is covered, unless that is unlimited."""
 
     @property
     def is_horizon(self) -> bool:

@@ -10,20 +10,23 @@ from conclave.base.deadline import GaveUp, check_deadlines, interruptible
 from conclave.base.errors import ModelFault, ModelMistake, UsageError
 from conclave.base.stack import call_on_large_stack
 from conclave.checking.engines.every_n.small_instances import MAX_NODES, search_instance
+from conclave.checking.run_engine import dispatch
 from conclave.language.data.sizes import with_large_sizes
 from conclave.language.election import Election
 from conclave.language.model import Model
 from conclave.language.properties import NO_MODEL_ERROR
-from conclave.runs.engine_names import EVERY_N, EXPLORER
+from conclave.runs.engine_names import EVERY_N, EXPLORER, SIMULATE
 from conclave.runs.interpreter import Interpreter
 from conclave.runs.random_states import random_initial_state
 from conclave.runs.request import Request
+from conclave.runs.simulation_options import RUNS
 from conclave.runs.subject import subject_of
 from conclave.runs.swarm import random_run
 from conclave.runs.verdict import Outcome, Run, Stop, Verdict, withheld
 from conclave.specs.election import elected
 from conclave.suites.evidence import is_unrefuted
 
+_COMPILED_RUNS = 1000
 _RUNS = 100
 _STEPS = 200
 _UNIQUENESS = "uniqueness"
@@ -82,6 +85,7 @@ class _Test:
                 if verdict.outcome is Outcome.HOLDS:
                     reasons.setdefault(verdict.property, []).append(verdict.vacuous)
             if not any(v.property == NO_MODEL_ERROR.name and v.outcome is Outcome.HOLDS for v in verdicts):
+                self._look_for_errors_in_random_runs()
                 self._after_incomplete_search(model, reasons)
                 return
         self._conclude(reasons)
@@ -97,6 +101,14 @@ class _Test:
                 instance = type(model)(**{**model.parameters, "n": n})
             if instance is not None:
                 yield instance
+
+    def _look_for_errors_in_random_runs(self) -> None:
+        model = subject_of(self._request.model).fresh()
+        options = {RUNS.name: _COMPILED_RUNS}
+        request = replace(self._request, model=model, properties=[NO_MODEL_ERROR.name], options=options)
+        with suppress(ModelMistake):  # a prover may accept what is too large for machine code
+            self.errors = [v for v in dispatch(request, SIMULATE).verdicts if v.outcome is Outcome.MODEL_ERROR]
+        request.deadline.check_time()
 
     def _conclude(self, reasons: dict[str, list[str | None]]) -> None:
         place = " in the smallest instances" if self._is_every_n else ""

@@ -181,7 +181,7 @@ def _empty_proof(difference: _Difference) -> _Excuse | None:
         return None
     if verdict.vacuous and difference.entry.topic is Topic.VACUITY:
         return _Excuse("versions before 0.8.0 did not test whether a proof is vacuous")
-    if verdict.outcome is Outcome.MODEL_ERROR and verdict.engine == EXPLORER and difference.expected is Outcome.HOLDS:
+    if verdict.outcome is Outcome.MODEL_ERROR and difference.expected is Outcome.HOLDS:
         return _Excuse("versions before 0.8.0 did not look for the model errors that a proof leaves out")
     return None
 

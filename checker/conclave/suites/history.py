@@ -26,7 +26,8 @@ class History(Enum):
 
 
 def history_of(model: Model, suite: Path) -> History:
-    files = {file for cls in subject_of(model).source_classes() for file in dependencies_of(cls).files}
+    sources = [dependencies_of(cls) for cls in subject_of(model).source_classes()]
+    files = {file for source in sources for file in source.files}
     own = [file.resolve() for file in files if not str(file).startswith(SHIPPED_DIRS)]
     if not own:
         return History.UNCHANGED if files else History.UNKNOWN
@@ -34,9 +35,18 @@ def history_of(model: Model, suite: Path) -> History:
     try:
         if any(config.recorded_with for config in read_suite(suite).configurations):
             return History.UNKNOWN  # the file shows when those were recorded, and not when the older ones were
-        return _from_git(own, suite.resolve()) or _from_times(own, suite)
+        history = _of_files(own, suite)
+        if history is History.UNCHANGED and not all(source.is_complete for source in sources):
+            # A program imports modules of its folder that this process never loads.
+            neighbors = sorted({neighbor for file in own for neighbor in file.parent.glob("*.py")})
+            return history if _of_files(neighbors, suite) is history else History.UNKNOWN
+        return history
     except (OSError, UsageError):  # a file has changed during the check
         return History.UNKNOWN
+
+
+def _of_files(files: list[Path], suite: Path) -> History:
+    return _from_git(files, suite.resolve()) or _from_times(files, suite)
 
 
 def _from_git(files: list[Path], suite: Path) -> History | None:

@@ -27,7 +27,7 @@ from conclave.suites.compare import (
 )
 from conclave.suites.dead_rules import dead_rules
 from conclave.suites.evidence import defaults_of, is_unrefuted, simulation_options, skipped_properties
-from conclave.suites.limits import limits_of
+from conclave.suites.limits import is_almost_sure, limits_of
 from conclave.suites.result import SuiteResult
 from conclave.suites.suite import NO_VIOLATION_FOUND, RULES_VERSION, UNTIL, Configuration, read_suite
 
@@ -326,7 +326,8 @@ def _with_results(configuration: Configuration, result: Run) -> Configuration:
 
 def _with_evidence(configuration: Configuration, result: Run) -> Configuration:
     """Record how the verdicts came about. For the explorer, the sizes say that."""
-    if configuration.engine == EXPLORER and configuration.limits is None:
+    needs_limits = configuration.limits is not None or any(map(is_almost_sure, result.verdicts))
+    if configuration.engine == EXPLORER and not needs_limits:
         return configuration
 
     limits = {}

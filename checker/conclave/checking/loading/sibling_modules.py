@@ -143,6 +143,8 @@ def _namesakes(places: list[Path]) -> list[str]:
     tops = {name for name in sys.modules if "." not in name} - {"__main__", "conclave"}
     tops &= {entry.name.partition(".")[0] for place in places for entry in place.glob("*")}
     hidden = {name for name in tops if _is_from_elsewhere(name, places)}
+    if hidden:  # the siblings that are imported already may have got these
+        hidden |= {name for name in tops if _folder(name) in places}
     names = [name for name in sys.modules if name.partition(".")[0] in hidden]
     # The file of the model has its name already.
     return [name for name in names if not re.search(r"\.model_[0-9a-f]{16}$", name)]

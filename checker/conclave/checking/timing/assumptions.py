@@ -40,7 +40,8 @@ def name_timing(request: Request, result: Run, covered: Mapping[str, int]) -> Ru
             conditions.append("finitely many ties")
         if not conditions:
             return verdict
-        limit = Limit(LimitKind.TIMING, f"runs with {join_with_and(conditions)}")
+        text = f"runs with {join_with_and(conditions)}"
+        limit = Limit(LimitKind.TIMING, text, budget=None if checked == UNLIMITED else checked)
         return replace(verdict, extent=replace(verdict.extent, limits=(*verdict.limits, limit)))
 
     timed = [verdict.property for verdict in result.verdicts if _rests_on_timing(verdict)]
