@@ -1,5 +1,5 @@
 """The shipped models of election algorithms, one per file.
 
-Each module's docstring gives the source, the assumptions and the properties. Start with ``chang_roberts.py``, or with
-``bully.py`` for crashes and timeouts. ``mistakes/`` has variants with the bugs of real systems.
+Each module's docstring gives the source, the assumptions and the properties. Start with ``plain/``, which has the five
+classic algorithms without options. ``mistakes/`` has variants with the bugs of real systems.
 """

@@ -1,12 +1,10 @@
-"""Chang and Roberts' election on a unidirectional ring.
+"""Chang and Roberts' election with options, bounds and proofs. Read ``plain/chang_roberts.py`` first.
 
 E. Chang, R. Roberts, *An improved algorithm for decentralized extrema-finding in circular configurations of processes*,
 CACM 22(5), 1979.
 
-Every node has a unique identity and sends only to its successor. A node that notices that there is no leader sends its
-identity clockwise. Nodes forward larger identities and discard smaller ones (becoming candidates themselves if they
-have not taken part yet). A node that receives its own identity leads, because all others have forwarded it. The paper
-ends there; with ``announcement`` the leader sends its identity around again to inform the others.
+The paper ends when a node receives its own identity. With ``announcement``, the leader then sends its identity around
+again to inform the others.
 
 The algorithm assumes distinct identities, no message loss and no crashes. Messages may be reordered. Without these
 assumptions:
@@ -23,20 +21,12 @@ Message complexity, without faults and if all nodes are candidates: 2n - 1 to n(
 
 from __future__ import annotations
 
-from enum import Enum
-
-from conclave import ANY, UNLIMITED, Election, Map, Network, Param, Range, receive, rule, when, within
+from conclave import ANY, UNLIMITED, Election, Map, Network, Param, Range, when, within
 from conclave.models.identities import Identities
+from conclave.models.plain.chang_roberts import PlainChangRoberts
+from conclave.models.plain.chang_roberts import Status as Status
 from conclave.specs.proofs import ENDS as ENDS  # for the lemmas of subclasses
 from conclave.specs.proofs import ProofIn
-
-
-class Status(Enum):
-    """The role of a node in the election."""
-
-    NONPARTICIPANT = 0
-    PARTICIPANT = 1
-    LEADER = 2
 
 
 def need_room(m: ChangRoberts, i: int) -> None:
@@ -46,7 +36,7 @@ def need_room(m: ChangRoberts, i: int) -> None:
         within(m.net.count(i, (i + 1) % m.n) < m.n + max(m.restarts, 0) + max(m.duplicates, 0))
 
 
-class ChangRoberts(Identities, Election):
+class ChangRoberts(Identities, PlainChangRoberts):
     """Each node forwards larger identities only; the largest returns to its node, which then leads."""
 
     announcement = Param(False, "whether the leader tells the others")
@@ -65,33 +55,26 @@ class ChangRoberts(Identities, Election):
         duplicates=Election.duplicates,
     )
 
-    @rule(i=Election.Node)
     def stand(self, i: int) -> None:
         """A node notices that there is no leader."""
         when(self.status[i] == Status.NONPARTICIPANT and self.leader[i] is None)
         self.take_part(i, self.identity[i])
 
-    @receive(net)
     def on_identity(self, i: int, sender: int, candidate: int) -> None:
         """An identity arrives: the own one, one that beats it, or one that it beats; -c is the news that c has won."""
         if candidate < 0:
             self.hear_of(i, -candidate)
-        elif candidate == self.identity[i]:
-            self.win(i)
-        elif candidate > self.identity[i]:
-            self.take_part(i, candidate)
-        elif self.status[i] == Status.NONPARTICIPANT:
-            self.take_part(i, self.identity[i])
+        else:
+            super().on_identity(i, sender, candidate)
 
     def take_part(self, i: int, candidate: int) -> None:
         """Send a candidate's identity, possibly the node's own, to the successor."""
-        self.status[i] = Status.PARTICIPANT
         need_room(self, i)
-        self.net.send(i, (i + 1) % self.n, candidate)
+        super().take_part(i, candidate)
 
     def win(self, i: int) -> None:
         """Become the leader: the node's own identity has returned."""
-        self.status[i] = Status.LEADER
+        super().win(i)
         if self.announcement:
             self.leader[i] = self.identity[i]
             need_room(self, i)
@@ -106,11 +89,8 @@ class ChangRoberts(Identities, Election):
 
     def forget(self, i: int) -> None:
         """Reset everything but the node's identity."""
-        self.status[i] = Status.NONPARTICIPANT
+        super().forget(i)
         self.leader[i] = None
-
-    def is_leader(self, i: int) -> bool:
-        return self.status[i] == Status.LEADER
 
     def leader_of(self, i: int) -> int | None:
         return i if self.is_leader(i) else super().leader_of(i)

@@ -1,4 +1,4 @@
-"""Election by Lamport clocks: the highest timestamp wins.
+"""The election by Lamport clocks with options, bounds and proofs. Read ``plain/lamport.py`` first.
 
 The clocks are from L. Lamport, *Time, clocks, and the ordering of events in a distributed system*, CACM 21(7), 1978: a
 clock advances on every send, and past every timestamp received. The election is folklore, usually given in a sentence:
@@ -38,50 +38,35 @@ Clocks are unbounded counters, so a state keeps only their differences. They adv
 
 from __future__ import annotations
 
-from enum import Enum
+from typing import TYPE_CHECKING, Any
 
-from conclave import (
-    UNLIMITED,
-    Counter,
-    Election,
-    Map,
-    Network,
-    Param,
-    Range,
-    Record,
-    Var,
-    fault,
-    receive,
-    rule,
-    when,
-    within,
-)
+from conclave import UNLIMITED, Counter, Election, Map, Network, Param, Range, Record, Var, fault, when, within
+from conclave.models.plain.lamport import Kind as Kind
+from conclave.models.plain.lamport import PlainLamport
+from conclave.models.plain.lamport import Status as Status
 from conclave.specs.proofs import ProofIn
 
 
-class Status(Enum):
-    """The role of a node in the election."""
+class _Ticking(Election):
+    """A base of its own, so that ``tick`` precedes the steps of the election, as stored certificates have it."""
 
-    IDLE = 0
-    CANDIDATE = 1
-    WAITING = 2
-    """Another node has a better claim, and this node waits for its victory."""
-    FOLLOWER = 3
-    LEADER = 4
+    if TYPE_CHECKING:  # provided by _WithOptions
+        idle_ticks: int
+        idle_ticks_left: Any
+        clock: Any
 
-
-class Kind(Enum):
-    """The message type."""
-
-    CANDIDATE = 0
-    OBJECTION = 1
-    VICTORY = 2
-    INCUMBENT = 3
-    """A leader's answer to a candidate."""
+    @fault(i=Election.Node)
+    def tick(self, i: int) -> None:
+        """The node does something else, and its clock moves on."""
+        when(self.alive[i] and self.idle_ticks != 0)
+        if self.idle_ticks != UNLIMITED:
+            when(self.idle_ticks_left > 0)
+            self.idle_ticks_left -= 1
+        self.clock[i] += 1
 
 
-class LamportLiteral(Election):
-    """Taken literally: a node compares clocks when a message arrives, and objects if its own is higher."""
+class _WithOptions(PlainLamport, _Ticking):
+    """What both forms add: the spread of the clocks, ticks without a message, and the capacity of links."""
 
     spread = Param(9, "how far clocks may be apart", least=1)
     idle_ticks = Param(1, "times that a clock moves on without messages in a run", least=0, unlimited=True)
@@ -108,45 +93,17 @@ class LamportLiteral(Election):
         cuts = sum(max(bound, 0) for bound in (self.partitions, self.broken_links))
         return self.n + 2 + faults + self.n * cuts
 
-    # Clocks.
+    def tell(self, i: int, j: int, kind: Kind, time: int) -> None:
+        """Send a message. Unlimited faults make messages pile up, so a full link then bounds the model."""
+        if self.crashes == UNLIMITED or self.restarts == UNLIMITED or self.wrong_suspicions == UNLIMITED:
+            within(self.net.count(i, j) < self.room())
+        super().tell(i, j, kind, time)
 
-    @fault(i=Election.Node)
-    def tick(self, i: int) -> None:
-        """The node does something else, and its clock moves on."""
-        when(self.alive[i] and self.idle_ticks != 0)
-        if self.idle_ticks != UNLIMITED:
-            when(self.idle_ticks_left > 0)
-            self.idle_ticks_left -= 1
-        self.clock[i] += 1
 
-    # The election.
+class LamportLiteral(_WithOptions):
+    """Taken literally: a node compares clocks when a message arrives, and objects if its own is higher."""
 
-    @rule(i=Election.Node)
-    def stand(self, i: int) -> None:
-        """A node notices that there is no leader, or that its leader is down."""
-        when(self.may_stand(i))
-        self.stand_for_election(i)
-
-    @rule(i=Election.Node)
-    def win(self, i: int) -> None:
-        """No objection has come, and none can come any more."""
-        when(self.status[i] == Status.CANDIDATE)
-        when(all(j == i or self.suspects(i, j) or self.is_silent(i, j) for j in self.Node))
-        self.status[i] = Status.LEADER
-        self.announce(i)
-
-    @receive(net)
-    def on_message(self, i: int, sender: int, message: Record) -> None:
-        """Compare, give way, or follow; a sender whom one took for dead is alive."""
-        self.suspected[i][sender] = False
-        local_time = self.clock[i]
-        self.clock[i] = max(local_time, message.time + 1)
-        if message.kind == Kind.CANDIDATE:
-            self.on_candidate(i, sender, message.time, local_time)
-        elif message.kind == Kind.OBJECTION:
-            self.on_objection(i, sender, message.time)
-        else:
-            self.on_victory(i, sender, message.time)
+    stamp = None  # type: ignore[assignment]
 
     def may_stand(self, i: int) -> bool:
         """Return whether the node knows of no live leader."""
@@ -181,25 +138,6 @@ class LamportLiteral(Election):
             self.status[i] = Status.FOLLOWER
             self.hope[i] = sender
 
-    def broadcast(self, i: int, kind: Kind, time: int) -> None:
-        for j in self.Node:
-            if j != i:
-                self.tell(i, j, kind, time)
-
-    def tell(self, i: int, j: int, kind: Kind, time: int) -> None:
-        """Send a message. Unlimited faults make messages pile up, so a full link then bounds the model."""
-        if self.crashes == UNLIMITED or self.restarts == UNLIMITED or self.wrong_suspicions == UNLIMITED:
-            within(self.net.count(i, j) < self.room())
-        self.net.send(i, j, self.Message(kind=kind, time=time))
-
-    # Timeouts and crashes.
-
-    def is_silent(self, i: int, j: int) -> bool:
-        """Return whether no reply from ``j`` can arrive: neither request nor reply is in transit."""
-        return not any(message.kind == Kind.CANDIDATE for message in self.net.between(i, j)) and not any(
-            self.is_answer(message.kind) for message in self.net.between(j, i)
-        )
-
     def is_answer(self, kind: Kind) -> bool:
         """Return whether a candidate waits for this kind of message."""
         return kind == Kind.OBJECTION
@@ -209,94 +147,14 @@ class LamportLiteral(Election):
         self.status[i] = Status.IDLE
         self.hope[i] = i
 
-    # Interface to the election properties.
-
-    def is_leader(self, i: int) -> bool:
-        return self.status[i] == Status.LEADER
-
-    def leader_of(self, i: int) -> int | None:
-        return self.hope[i] if self.status[i] == Status.FOLLOWER or self.status[i] == Status.LEADER else None
+    def wake(self, i: int) -> None:
+        """Do nothing after a restart."""
 
 
-class Lamport(LamportLiteral):
+class Lamport(_WithOptions):
     """Claims are ordered by timestamp, then node, and every node supports the highest claim that it knows of."""
 
-    stamp = Map(Election.Node, LamportLiteral.Time)  # with hope: the claim that the node supports, unless it is idle
-
-    def may_stand(self, i: int) -> bool:
-        """Return whether the node supports no live node."""
-        return self.status[i] == Status.IDLE or self.suspects(i, self.hope[i])
-
-    def stand_for_election(self, i: int) -> None:
-        """Become a candidate and freeze the timestamp."""
-        super().stand_for_election(i)
-        self.stamp[i] = self.clock[i]
-
-    def announce(self, i: int) -> None:
-        """Raise the leader's claim above all that it has seen, and broadcast it."""
-        self.stamp[i] = self.clock[i]
-        super().announce(i)
-
-    def on_candidate(self, i: int, sender: int, time: int, own: int) -> None:
-        """Reply as the leader, object with a better claim, or let the candidate pass."""
-        if self.status[i] == Status.LEADER:
-            self.answer(i, sender, time)
-        elif self.status[i] == Status.CANDIDATE and self.beats(self.stamp[i], i, time, sender):
-            self.object_to(i, sender)
-        elif self.may_stand(i) and self.beats(own, i, time, sender):
-            self.stand_for_election(i)
-            self.object_to(i, sender)
-        elif self.follows_another(i, sender):
-            pass  # the leader will answer
-        elif self.status[i] == Status.IDLE or self.beats(time, sender, self.stamp[i], self.hope[i]):
-            self.give_way(i, sender, time)
-
-    def answer(self, i: int, sender: int, time: int) -> None:
-        """Reply to a candidate as the leader. Announce again if its timestamp is higher, as others may support it."""
-        if time > self.stamp[i]:
-            self.announce(i)
-        self.tell(i, sender, Kind.INCUMBENT, self.stamp[i])
-
-    def object_to(self, i: int, sender: int) -> None:
-        """Send the node's own, better claim to a candidate."""
-        self.tell(i, sender, Kind.OBJECTION, self.stamp[i])
-
-    def on_objection(self, i: int, sender: int, time: int) -> None:
-        """Yield, unless the objection is to an earlier candidacy."""
-        if self.status[i] == Status.CANDIDATE and self.beats(time, sender, self.stamp[i], i):
-            self.give_way(i, sender, time)
-
-    def give_way(self, i: int, sender: int, time: int) -> None:
-        """Support a better candidate, and wait for its victory."""
-        self.status[i] = Status.WAITING
-        self.hope[i] = sender
-        self.stamp[i] = time
-
-    def on_victory(self, i: int, sender: int, time: int) -> None:
-        """Follow the winner, unless the announcement is stale."""
-        if self.status[i] == Status.IDLE or (self.status[i] != Status.LEADER and time >= self.stamp[i]):
-            self.status[i] = Status.FOLLOWER
-            self.hope[i] = sender
-            self.stamp[i] = time
-
-    def beats(self, time: int, i: int, other: int, j: int) -> bool:
-        """Return whether the claim of ``i`` is higher than that of ``j``. The node number breaks ties."""
-        return time > other or (time == other and i > j)
-
-    def follows_another(self, i: int, sender: int) -> bool:
-        """Return whether the node follows a live leader other than the sender."""
-        return self.status[i] == Status.FOLLOWER and self.hope[i] != sender and not self.suspects(i, self.hope[i])
-
-    def is_answer(self, kind: Kind) -> bool:
-        return kind == Kind.OBJECTION or kind == Kind.INCUMBENT
-
-    def forget(self, i: int) -> None:
-        super().forget(i)
-        self.stamp[i] = self.clock[i]
-
-    def wake(self, i: int) -> None:
-        """Become a candidate after a restart, so that the others learn that this node no longer leads."""
-        self.stand_for_election(i)
+    stamp = Map(Election.Node, _WithOptions.Time)  # with hope: the claim that the node supports, unless it is idle
 
     # Uniqueness, termination and recovery for every n: specs/proofs/lamport.py
     __proof__ = ProofIn("lamport", globals())

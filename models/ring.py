@@ -1,15 +1,10 @@
-"""Election on a ring, by a message that collects the list of live nodes.
+"""The ring election with options, bounds and proofs. Read ``plain/ring.py`` first: it has the algorithm.
 
 Sources: G. Le Lann, *Distributed systems: towards a formal approach*, IFIP Congress 1977, for elections on a ring; A.
 Tanenbaum and M. van Steen, *Distributed Systems*, for the form with a list.
 
-Node i knows its successors i + 1, i + 2 and so on. A node that finds the leader down sends ELECTION, listing only
-itself, to its first live successor. Each node adds itself to the list and forwards the message. A node that is already
-listed knows that the message has completed the ring, and announces the highest listed node with COORDINATOR, which goes
-around once. Concurrent elections collect the same list and have the same result. An election takes 2n messages. The
-order of the list is irrelevant, so the model uses a set.
-
-The algorithm assumes no message loss and a perfect failure detector, so that no live node is skipped.
+Concurrent elections collect the same list and have the same result. An election takes 2n messages. The order of the
+list is irrelevant, so the model uses a set.
 
 Properties, and the assumptions they need:
 
@@ -28,28 +23,14 @@ from __future__ import annotations
 
 from enum import Enum
 
-from conclave import UNLIMITED, Election, Map, Network, Optional, Param, Range, Record, Set, receive, rule, when, within
+from conclave import UNLIMITED, Election, Map, Network, Optional, Param, Range, Record, Set, rule, when, within
 from conclave.errors import UsageError
 from conclave.language.partitions import Topology
+from conclave.models.beginnings import Beginning as Beginning
+from conclave.models.beginnings import Beginnings
+from conclave.models.plain.ring import Kind as Kind
+from conclave.models.plain.ring import PlainRing
 from conclave.specs.proofs import ProofIn
-
-
-class Beginning(Enum):
-    """The initial knowledge of the nodes."""
-
-    NOBODY = 0
-    """There is no leader, and any node may notice that."""
-    LEADER = 1
-    """The highest node leads, and all know it."""
-    FAILED_LEADER = 2
-    """All nodes follow the highest node, which has just crashed."""
-
-
-class Kind(Enum):
-    """The message type: ELECTION collects the live nodes, and COORDINATOR announces the result."""
-
-    ELECTION = 0
-    COORDINATOR = 1
 
 
 class Removal(Enum):
@@ -61,11 +42,9 @@ class Removal(Enum):
     """Only the node that held the election."""
 
 
-class Ring(Election):
+class Ring(Beginnings, PlainRing):
     """ELECTION collects the live nodes on its way around the ring; COORDINATOR announces the highest."""
 
-    beginning = Param(Beginning.NOBODY, "what the nodes know initially")
-    initiators: tuple[int, ...] = Param((), "nodes that may notice that the leader is down (default: every node)")
     removal = Param(Removal.LISTED, "who takes a message off the ring")
     time_outs = Param(False, "whether a node that waits for a message that got lost starts again")
 
@@ -76,11 +55,6 @@ class Ring(Election):
         starter=Range(lambda m: m.n if m.removal == Removal.STARTER else 1),  # used only with removal=starter
     )
 
-    alive = Map(
-        Election.Node,
-        bool,
-        initial=lambda m: [m.beginning != Beginning.FAILED_LEADER or i < m.n - 1 for i in range(m.n)],
-    )
     waiting = Map(Election.Node, bool)  # it held an election and does not know the result
     leader = Map(
         Election.Node,
@@ -122,13 +96,8 @@ class Ring(Election):
         """Check that initiators are nodes, and that duplicates are bounded, since they circle like any message."""
         if self.duplicates == UNLIMITED:
             raise UsageError("duplicates=unlimited would fill the ring with copies: give a number")
-        for i in self.initiators:
-            if not 0 <= i < self.n:
-                raise UsageError(f"initiators: there is no node {i} (nodes are numbered from 0 to {self.n - 1})")
+        super().check_parameters()
 
-    # Rules.
-
-    @rule(i=Election.Node)
     def notice(self, i: int) -> None:
         """A node finds that there is no leader and holds an election.
 
@@ -149,24 +118,11 @@ class Ring(Election):
         when(all(self.net.count(j, k) == 0 for j in self.Node for k in self.Node))
         self.start(i)
 
-    @receive(net)
-    def on_message(self, i: int, sender: int, message: Record) -> None:
-        """A message comes by; if the node took the sender for dead, it knows better now."""
-        self.suspected[i][sender] = False
-        if self.has_come_round(i, message):
-            if message.kind == Kind.ELECTION:
-                self.conclude(i, message)
-        elif message.kind == Kind.ELECTION:
-            self.join(i, message)
-        else:
-            self.follow(i, message.leader)
-            self.pass_on(i, message)
-
     def has_come_round(self, i: int, message: Record) -> bool:
         """Return whether the node should take the message off the ring."""
         return message.starter == i if self.removal == Removal.STARTER else i in message.passed
 
-    # Helpers.
+    # These methods also carry the starter along.
 
     def start(self, i: int) -> None:
         """Hold an election, and drop any wrong suspicion of the old leader."""
@@ -177,24 +133,11 @@ class Ring(Election):
         if leader is not None:
             self.suspected[i][leader] = False
 
-    def join(self, i: int, message: Record) -> None:
-        """Forward ELECTION. A node that has no live successor concludes the election itself."""
-        if not self.pass_on(i, message):
-            self.conclude(i, message)
-
     def conclude(self, i: int, message: Record) -> None:
         """Announce the highest listed node, after ELECTION has completed the ring."""
         highest = self.highest(i, message)
         self.follow(i, highest)
         self.pass_on(i, self.Message(kind=Kind.COORDINATOR, leader=highest, starter=message.starter))
-
-    def highest(self, i: int, message: Record) -> int:
-        """Return the highest listed node, counting ``i``."""
-        return max(j for j in self.Node if j == i or j in message.passed)
-
-    def follow(self, i: int, leader: int) -> None:
-        self.waiting[i] = False
-        self.leader[i] = leader
 
     def pass_on(self, i: int, message: Record) -> bool:
         """Add ``i`` to the list and send the message to the next live node. Return False if there is none."""
@@ -213,24 +156,6 @@ class Ring(Election):
                 )
                 return True
         return False
-
-    # Crash and restart.
-
-    def forget(self, i: int) -> None:
-        """Reset the node: all of its state is volatile."""
-        self.waiting[i] = False
-        self.leader[i] = None
-
-    # Interface to the election properties.
-
-    def is_leader(self, i: int) -> bool:
-        return self.leader[i] == i
-
-    def leader_of(self, i: int) -> int | None:
-        return self.leader[i]
-
-    def is_rightful(self, i: int) -> bool:
-        return not any(j > i and self.is_alive(j) for j in self.Node)
 
     # Uniqueness for every n: specs/proofs/ring.py
     __proof__ = ProofIn("ring", globals())

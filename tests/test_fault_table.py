@@ -50,6 +50,7 @@ VARIANTS = {
     "lock": ["n=2", "n=3"],
     "locking-lease": [],
     "paxos": ["n=3", "n=3 elected=true"],
+    **{name: [] for name in shipped_models() if name.startswith("plain-")},
     "promotion": ["n=3", "n=3 fencing=false"],
     "raft": ["n=3", "n=3 prevote=true check_quorum=true lease=true"],
     "raft-joint": ["n=3 reads=true"],
@@ -189,7 +190,9 @@ def section(model: str) -> Iterator[str]:
     unclaimed = unclaimed_properties(kind)
     claimed = [name for name in election_property_names(kind) if name not in unclaimed]
     yield f"### {model}\n"
-    yield f"{summary_line} ([model](../models/{Path(inspect.getfile(kind)).name}), [suite](../specs/{model}.toml))"
+    file = Path(inspect.getfile(kind)).name
+    plain = f"[plain form](../models/plain/{file}), " if f"plain-{model}" in shipped_models() else ""
+    yield f"{summary_line} ({plain}[model](../models/{file}), [suite](../specs/{model}.toml))"
     if len(claimed) < len(unclaimed):
         yield f"Of the properties of elections, it claims {'only ' * bool(claimed)}{', '.join(claimed) or 'none'}."
     elif unclaimed:

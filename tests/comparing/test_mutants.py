@@ -95,13 +95,11 @@ def test_a_mutant_is_a_model_of_its_own(counter: type[Model]) -> None:
 
 
 def test_crash_effects_are_mutated_but_properties_are_not() -> None:
-    lines = Path(mutants_of(Bully)[0].file).read_text().splitlines()
-    changed = {one.position.line for one in mutants_of(Bully)}
-    functions = {
-        name: next(k for k, line in enumerate(lines, 1) if f"def {name}(" in line)
-        for name in ("forget", "is_leader", "leader_of", "room", "tell")
-    }
-    bodies = {name: bool(changed & set(range(start, start + 6))) for name, start in functions.items()}
+    changed = {(str(one.file), one.position.line) for one in mutants_of(Bully)}
+    bodies = {}
+    for name in ("forget", "is_leader", "leader_of", "room", "tell"):
+        code = getattr(Bully, name).__code__
+        bodies[name] = any((code.co_filename, line) in changed for _, _, line in code.co_lines())
     assert bodies == {"forget": True, "is_leader": False, "leader_of": False, "room": False, "tell": True}
 
 

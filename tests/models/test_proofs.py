@@ -47,7 +47,8 @@ def test_the_proof_of_a_copy_reads_the_names_of_the_copy(file: str) -> None:
 def test_a_lemma_is_checked_in_a_copy(tmp_path: Path) -> None:
     text = inspect.getsource(import_module("conclave.models.randomized"))
     (tmp_path / "same.py").write_text(text)
-    (tmp_path / "wrong.py").write_text(text.replace("self.heard[i][j] = 0", "self.heard[i][j] = 1"))
+    mistake = "\n    def tell(self, i, number):\n        self.status[i] = Status.COUNTING\n"
+    (tmp_path / "wrong.py").write_text(text + mistake)
     lemma = "nodes that count have drawn"
     assert check(str(tmp_path / "same.py"), properties=[lemma], n=2).holds
     assert lemma in check(str(tmp_path / "wrong.py"), properties=[lemma], n=2).violated

@@ -7,8 +7,9 @@ import ast
 import linecache
 import sys
 from collections.abc import Iterator
-from contextlib import redirect_stdout
-from dataclasses import dataclass
+from contextlib import contextmanager, redirect_stdout
+from dataclasses import dataclass, replace
+from importlib import import_module
 from itertools import accumulate
 from pathlib import Path
 from types import ModuleType
@@ -16,8 +17,11 @@ from types import ModuleType
 from conclave.base.errors import Position, UsageError
 from conclave.checking.loading.sibling_modules import package_of, sibling_imports
 from conclave.comparing.model_files import names_in
+from conclave.language.classes.bytecode import calls_base, is_user_class
 from conclave.language.election import Election
 from conclave.language.model import Model
+
+_PLAIN = "conclave.models.plain."
 
 _OBSERVER_METHODS = {name for name, value in vars(Election).items() if callable(value)}
 _OBSERVER_METHODS |= {"is_alive", "check_parameters"}
@@ -50,7 +54,10 @@ _PRECEDENCE: tuple[type[ast.expr], ...] = (ast.IfExp, ast.BoolOp, ast.Compare, a
 
 @dataclass(frozen=True)
 class Mutant:
-    """A model in whose file the bytes ``start:end`` are replaced by ``text``. ``kind`` describes the mutation."""
+    """A model in whose file the bytes ``start:end`` are replaced by ``text``. ``kind`` describes the mutation.
+
+    heir: the file of the model's class, if ``file`` is that of its plain form.
+    """
 
     file: Path
     class_name: str
@@ -58,6 +65,7 @@ class Mutant:
     start: int
     end: int
     text: str
+    heir: Path | None = None
 
     @property
     def position(self) -> Position:
@@ -77,34 +85,69 @@ class Mutant:
 
     def load(self) -> type[Model]:
         """Execute the mutated file and return the model's class. Exceptions of the file propagate."""
-        package, home = package_of(self.file)
-        name = f"{package}.mutant_{self.start}_{abs(hash(self))}".lstrip(".")
-        file = f"<{self.file.name} with a mistake in line {self.position.line}: {name}>"
-        # The compiler reads the source of methods, and this source is in no file.
-        linecache.cache[file] = (len(self.source), None, self.source.splitlines(keepends=True), file)
-
-        module = sys.modules[name] = ModuleType(name)
-        module.__file__ = str(self.file)
-        module.__package__ = package
-        with sibling_imports(self.file.parent, home), redirect_stdout(sys.stderr):
-            exec(compile(self.source, file, "exec", dont_inherit=True), module.__dict__)
+        tag = f"mutant_{self.start}_{abs(hash(self))}"
+        module = _execute(self.file, self.source, tag, f"with a mistake in line {self.position.line}")
+        if self.heir is not None:
+            with _imported_as(f"{_PLAIN}{self.file.stem}", module):
+                module = _execute(self.heir, self.heir.read_text(), f"{tag}_heir", "with a mistake in its base")
         model_class: type[Model] = getattr(module, self.class_name)
         return model_class
+
+
+def _execute(path: Path, source: str, tag: str, remark: str) -> ModuleType:
+    package, home = package_of(path)
+    name = f"{package}.{tag}".lstrip(".")
+    file = f"<{path.name} {remark}: {name}>"
+    # The compiler reads the source of methods, and this source is in no file.
+    linecache.cache[file] = (len(source), None, source.splitlines(keepends=True), file)
+
+    module = sys.modules[name] = ModuleType(name)
+    module.__file__ = str(path)
+    module.__package__ = package
+    with sibling_imports(path.parent, home), redirect_stdout(sys.stderr):
+        exec(compile(source, file, "exec", dont_inherit=True), module.__dict__)
+    return module
+
+
+@contextmanager
+def _imported_as(name: str, module: ModuleType) -> Iterator[None]:
+    original = import_module(name)
+    sys.modules[name] = module
+    try:
+        yield
+    finally:
+        sys.modules[name] = original
 
 
 def mutants_of(model: type[Model]) -> list[Mutant]:
     """Return the mutants of a model's rules in source order, including rules of base classes in the same file.
 
-    Raise ``UsageError`` if the class is not defined in a file.
+    A shipped model also has those of the plain form that it derives from. Raise ``UsageError`` if the class is not
+    defined in a file.
     """
     file = Path(getattr(sys.modules.get(model.__module__), "__file__", None) or "")
     if not file.is_file():
         raise UsageError(f"{model.__name__} is not defined in a file: mutants are changes in the source of a model")
 
+    targets = _step_only_functions(model)
+    mutants = []
+    for base in model.__mro__[1:]:
+        if base.__module__.startswith(_PLAIN) and not is_user_class(model):
+            inherited = {name for name in targets if _runs_definition_of(model, base, name)}
+            mutants += [replace(mutant, heir=file) for mutant in _mutants_in(model, base.__module__, inherited)]
+    return mutants + _mutants_in(model, model.__module__, targets)
+
+
+def _runs_definition_of(model: type[Model], base: type, name: str) -> bool:
+    heirs = model.__mro__[: model.__mro__.index(base)]
+    return all(calls_base(vars(heir)[name], name) for heir in heirs if name in vars(heir))
+
+
+def _mutants_in(model: type[Model], module: str, targets: set[str]) -> list[Mutant]:
+    file = Path(sys.modules[module].__file__ or "")
     source = file.read_bytes()
     starts = list(accumulate(map(len, source.splitlines(keepends=True)), initial=0))
-    functions = _functions(model, model.__module__, ast.parse(source))
-    targets = _step_only_functions(model)
+    functions = _functions(model, module, ast.parse(source))
     mutable = [function for name, definitions in functions.items() if name in targets for function in definitions]
 
     mutants = []

@@ -211,7 +211,8 @@ def run_mutant(mutant: Mutant, name: str, baselines: Sequence[Baseline], end_tim
         return MutantResult(mutant, MutantStatus.LEFT_OUT)
 
     try:
-        model = replace(mutant, file=local_path(mutant.file)).load()
+        heir = None if mutant.heir is None else local_path(mutant.heir)
+        model = replace(mutant, file=local_path(mutant.file), heir=heir).load()
     except Exception:  # a mutated file may raise anything on import
         return MutantResult(mutant, MutantStatus.INVALID)
 

@@ -16,6 +16,7 @@ from typing import Any
 import z3
 
 from conclave.base.deadline import interruptible
+from conclave.base.version import VERSION
 from conclave.every_n.invariants.lemma_selection import find_unsat_core
 from conclave.every_n.invariants.lemmas import Lemma
 from conclave.every_n.invariants.node_induction import least_violation
@@ -124,19 +125,25 @@ def verify(
     titles = {obligation.name for obligation in stored.obligations}
     by_nodes = [name for name in formulas if echoed(_in_any_state(name)) in titles]
 
-    is_current = tokenize(TRANSLATION) in stored_tokens
+    # Solvers check the regenerated script, never the stored one, so a file cannot make them prove something else.
+    has_translation = tokenize(TRANSLATION) in stored_tokens
+    is_current = False
+    if has_translation:
+        expected = _build_script(rules, formulas, used, extra, by_nodes)
+        is_current = _tokenize(expected.text()) == stored_tokens or _is_reordered(text, expected)
+        # Another version may word the same steps of a shipped model differently.
+        if not is_current and f"; version: {VERSION}\n" in text:
+            raise Refused("it says or asks other things than the model demands")
+
     if not is_current:  # the obligations may differ, or be in another order
         assumed = defaultdict[str, dict[str, None]](dict)
         for obligation, lemma_names in zip(stored.obligations, used, strict=True):
             assumed[obligation.name] |= dict.fromkeys(lemma_names)
-        for condition in extra:  # the model's measures may have changed, and need other lemmas
-            assumed[echoed(condition.name)].clear()
+        if not has_translation:
+            for condition in extra:  # the model's measures may have changed, and need other lemmas
+                assumed[echoed(condition.name)].clear()
         used = [[*(assumed[echoed(vc.name)] or formulas)] for vc in _all_conditions(rules, formulas, extra, by_nodes)]
-
-    # Solvers check the regenerated script, never the stored one, so a file cannot make them prove something else.
-    expected = _build_script(rules, formulas, used, extra, by_nodes)
-    if is_current and _tokenize(expected.text()) != stored_tokens and not _is_reordered(text, expected):
-        raise Refused("it says or asks other things than the model demands")
+        expected = _build_script(rules, formulas, used, extra, by_nodes)
 
     with interruptible(limits):
         cores = [_unsat_core(expected.preamble, obligation) for obligation in expected.obligations]

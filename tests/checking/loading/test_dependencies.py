@@ -46,7 +46,7 @@ def test_the_model_and_all_that_it_imports(tmp_path: Path) -> None:
 
 def test_a_variant_of_a_shipped_model(tmp_path: Path) -> None:
     for k, imports in enumerate(("from conclave.models.ring import Ring", "from conclave.models import ring")):
-        assert files_of(tmp_path / f"{k}", imports) == {"model.py", "__init__.py", "ring.py"}
+        assert files_of(tmp_path / f"{k}", imports) == {"model.py", "__init__.py", "ring.py", "beginnings.py"}
 
 
 def test_a_package_with_all_that_it_runs(tmp_path: Path) -> None:
@@ -86,8 +86,8 @@ def test_outside_input_makes_dependencies_incomplete(tmp_path: Path, imports: st
     assert files_of(tmp_path / "c", imports, sizes="import os\nSIZE = int(os.environ.get('SIZE', '3'))\n") is None
 
 
-def test_a_shipped_model_is_one_file_and_the_properties_belong_to_the_checker() -> None:
-    (ring,) = dependencies_of(find_model("ring")).files
+def test_a_plain_model_is_one_file_and_the_properties_belong_to_the_checker() -> None:
+    (ring,) = dependencies_of(find_model("plain-ring")).files
     assert ring.name == "ring.py"
     names = {"/".join(path.parts[-2:]) for path in checker_files()}
     assert {"specs/election.py", "language/model.py", "base/cache.py", "search/search.py"} <= names

@@ -40,12 +40,14 @@ def name_of(model: type[Model]) -> str:
 
 
 def shipped_models() -> dict[str, type[Model]]:
-    """Return all shipped models by name, in order of file and definition."""
+    """Return all shipped models by name: the plain ones first, then in order of file and definition."""
     from conclave import models
+    from conclave.models import plain
 
     by_name: dict[str, type[Model]] = {}
-    for module in pkgutil.iter_modules(models.__path__):
-        by_name.update(_models_by_name(importlib.import_module(f"conclave.models.{module.name}")))
+    for folder in (plain, models):
+        for module in pkgutil.iter_modules(folder.__path__):
+            by_name.update(_models_by_name(importlib.import_module(f"{folder.__name__}.{module.name}")))
     return by_name
 
 
@@ -91,7 +93,7 @@ def find_model(name: str) -> type[Model]:
         return _select_model(Path(file), class_name)
 
     # Most models are in the file of their name. Trying that first avoids importing all the others.
-    module = f"conclave.models.{name.replace('-', '_')}"
+    module = f"conclave.models.{re.sub('^plain-', 'plain.', name).replace('-', '_')}"
     is_module = "." not in name and importlib.util.find_spec(module) is not None
     models = _models_by_name(importlib.import_module(module)) if is_module else {}
     if name not in models:

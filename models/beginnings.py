@@ -1,0 +1,41 @@
+"""A mixin for the scenarios in which textbooks count messages: who leads at first, and who may notice a crash."""
+
+from __future__ import annotations
+
+from enum import Enum
+from typing import TYPE_CHECKING
+
+from conclave import Election, Map, Model, Param
+from conclave.errors import UsageError
+
+
+class Beginning(Enum):
+    """The initial knowledge of the nodes."""
+
+    NOBODY = 0
+    """There is no leader, and any node may notice that."""
+    LEADER = 1
+    """The highest node leads, and all know it."""
+    FAILED_LEADER = 2
+    """All nodes follow the highest node, which has just crashed."""
+
+
+class Beginnings(Model):
+    """The parameters ``beginning`` and ``initiators``. Part of an ``Election``."""
+
+    if TYPE_CHECKING:  # provided by the Election that this class is mixed into
+        n = Election.n
+
+    beginning = Param(Beginning.NOBODY, "what the nodes know initially")
+    initiators: tuple[int, ...] = Param((), "nodes that may notice that the leader is down (default: every node)")
+
+    alive = Map(
+        Election.Node,
+        bool,
+        initial=lambda m: [m.beginning != Beginning.FAILED_LEADER or i < m.n - 1 for i in range(m.n)],
+    )
+
+    def check_parameters(self) -> None:
+        for i in self.initiators:
+            if not 0 <= i < self.n:
+                raise UsageError(f"initiators: there is no node {i} (nodes are numbered from 0 to {self.n - 1})")
