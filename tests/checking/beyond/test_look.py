@@ -353,7 +353,7 @@ BALLOTS = """
     [
         ("ballot == 10 * self.round + 9", 4, None),
         ("ballot == 10 * self.round and other == self.round", 4, None),
-        ("ballot == 7 * self.round + 1 and self.round > 200", 10**9, "weak"),
+        ("ballot == 7 * self.round + 1 and self.round > 200", "self.round + 1", "weak"),
     ],
 )
 def test_no_step_is_missed_because_its_ballot_is_far_beyond_the_range(draft, wins, last, fair):
@@ -362,17 +362,20 @@ def test_no_step_is_missed_because_its_ballot_is_far_beyond_the_range(draft, win
     assert verdict_of(model, "termination").outcome is not VIOLATED
 
 
+TABLE = "table = Map(Range(20), bool, initial=[k in (15, 16) for k in range(20)])"
+
+
 @pytest.mark.soundness
 @pytest.mark.parametrize(
-    ("declaration", "appoints"),
+    ("declaration", "wins"),
     [
-        ("table = Map(Range(9), bool, initial=[False] * 8 + [True])", "self.table[min(self.highest, 8)]"),
-        ("table = Map(Range(9), bool, initial=[False] * 8 + [True])", "self.table.get(min(self.highest, 8))"),
-        ("table = Set(Range(9), initial={8})", "min(self.highest, 8) in self.table"),
+        (TABLE, "self.table[min(self.highest, 19)]"),
+        (TABLE, "self.table.get(min(self.highest, 19))"),
+        ("table = Set(Range(20), initial={15, 16})", "min(self.highest, 19) in self.table"),
     ],
 )
-def test_a_table_is_read_in_every_round_of_a_loop(draft, declaration, appoints):
-    model = draft(DUEL, declaration=declaration, appoints=appoints)
+def test_a_table_is_read_in_every_round_of_a_loop(draft, declaration, wins):
+    model = draft(DUEL, declaration=declaration, wins=wins)
     assert verdict_of(model, "termination").outcome is not VIOLATED
 
 

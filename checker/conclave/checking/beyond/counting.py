@@ -33,8 +33,8 @@ _FEW_STATES = 50_000
 _MIN_STATES = 400_000
 _SHARE = 0.2
 """A search that tests "holds" may explore this share of the states of the bounded model, or ``_MIN_STATES``."""
-_MAX_STATES = 20_000_000
-"""The limit of a search for a verdict that is still unknown."""
+_FACTOR_IF_UNKNOWN = 10
+"""A search for a verdict that is still unknown may explore so many times more."""
 
 
 @dataclass(frozen=True)
@@ -82,7 +82,7 @@ def check_counted(request: Request, result: Run, names: Collection[str]) -> Coun
     replaced = {name: UNBOUNDED for name in ranges if name in slots}
     found = Counted(join_with_and(variables or ["the bounded Range"]), temporal, replaced)
     states = inf if result.figures is None else result.figures.states
-    own = _own_request(request, _MAX_STATES if unknown else _state_limit(states))
+    own = _own_request(request, _state_limit(states) * (_FACTOR_IF_UNKNOWN if unknown else 1))
     widest = INITIAL_SIZE - 1 if is_infinite else _largest_number(model, found.ranges)
 
     for spread in _spreads(widest, states > _FEW_STATES and not is_infinite, bool(unknown)):
