@@ -58,13 +58,14 @@ def run_engine(request: Request, name: str = EXPLORER) -> Run:
 
 
 def _account_for_timing(request: Request, result: Run) -> Run:
-    from conclave.checking.timing.assumptions import name_timing
+    from conclave.checking.timing.assumptions import name_timing, notes_on_first_budget
     from conclave.checking.timing.more_early_timeouts import check_more_early_timeouts
     from conclave.checking.timing.starvation import without_starving_loops
 
     def check(other: Request, engine: str) -> Run:
         return revise_beyond_horizon(other, call_on_large_stack(lambda: dispatch(other, engine)))
 
+    result = replace(result, notes=(*result.notes, *notes_on_first_budget(result)))
     result, covered = check_more_early_timeouts(request, result, check)
     return name_timing(request, without_starving_loops(result), covered)
 

@@ -17,6 +17,7 @@ from conclave.language.data.counters import ignoring_dead_counters
 from conclave.language.data.sizes import resized, size_overrides
 from conclave.language.model import Model
 from conclave.language.steps import Argument, Step
+from conclave.language.timeouts.budget import EARLY_TIMEOUTS, shown_budget, with_early_timeouts
 from conclave.runs.replay import replay, rule_signature
 from conclave.runs.trace import Trace
 
@@ -33,8 +34,8 @@ def from_bytes(data: bytes, make_model: Callable[[], Model]) -> Any:
     return _Reader(io.BytesIO(data), make_model).load()
 
 
-_ModelKey = tuple[int | None, tuple[tuple[str, int], ...], tuple[str, ...]]
-"""A model's n, its enlarged sizes, and the variables in which it ignores the counters of crashed nodes."""
+_ModelKey = tuple[int | None, str | None, tuple[tuple[str, int], ...], tuple[str, ...]]
+"""A model's n, its early timeouts, its enlarged sizes, and the variables in which it ignores dead nodes' counters."""
 
 
 class _Writer(pickle.Pickler):
@@ -43,7 +44,7 @@ class _Writer(pickle.Pickler):
             return None
         dead = tuple(part.name for part in obj.counting if part.ignores_dead)
         n = obj.parameters.get("n")
-        return n if type(n) is int else None, tuple(size_overrides(obj).items()), dead
+        return n if type(n) is int else None, shown_budget(obj), tuple(size_overrides(obj).items()), dead
 
     def reducer_override(self, obj: Any) -> Any:
         if isinstance(obj, Position):
@@ -60,20 +61,21 @@ class _Writer(pickle.Pickler):
 class _Reader(pickle.Unpickler):
     def __init__(self, source: io.BytesIO, make_model: Callable[[], Model]) -> None:
         super().__init__(source)
-        self._model_for = cache(
-            lambda n, sizes, dead: ignoring_dead_counters(_with_sizes(make_model(), n, sizes), dead)
-        )
+        self._model_for = cache(lambda key: _variant(make_model(), key))
 
     def persistent_load(self, key: _ModelKey) -> Model:
-        return self._model_for(*key)
+        return self._model_for(key)
 
 
-def _with_sizes(model: Model, n: int | None, sizes: tuple[tuple[str, int], ...]) -> Model:
+def _variant(model: Model, key: _ModelKey) -> Model:
+    n, budget, sizes, dead = key
     if n is not None and n != model.parameters["n"]:  # a counterexample to a claim about every n
         model = type(model)(**{**model.parameters, "n": n})
-    if dict(sizes) == size_overrides(model):
-        return model
-    return resized(model, dict(sizes))
+    if budget is not None and budget != shown_budget(model):
+        model = with_early_timeouts(model, model.declared_parameters[EARLY_TIMEOUTS].parse(budget))
+    if dict(sizes) != size_overrides(model):
+        model = resized(model, dict(sizes))
+    return ignoring_dead_counters(model, dead)
 
 
 def _rebuild_trace(model: Model, initial: list[Any], steps: list[Any], loop_start: int | None, remark: str) -> Trace:

@@ -13,18 +13,22 @@ from conclave.checking.engines.bdd.engine import require_bdd_library
 from conclave.checking.engines.symbolic.lemma_verdicts import check_lemma_certificate
 from conclave.checking.loading.find_model import find_model
 from conclave.checking.run_engine import dispatch
+from conclave.checking.timing.assumptions import timing_limits
 from conclave.checking.verdicts.certificates import SIZE_PREFIX
 from conclave.compiler.compile import compile_model
 from conclave.every_n.certificate import FORM_2_TITLE, TERMINATION_TITLE, TITLE
 from conclave.every_n.prover import InvariantProver
 from conclave.every_n.termination.prover import TerminationProver
 from conclave.language.data.sizes import open_sizes, resized
+from conclave.language.formulas.formula import is_ctl
 from conclave.language.model import Model
 from conclave.language.parameter_text import instantiate, parse_parameters
 from conclave.language.properties import NO_MODEL_ERROR, Property, Scope, TemporalProperty
+from conclave.language.timeouts.budget import budget_of
+from conclave.language.timeouts.expansion import is_timed
 from conclave.runs.covering import find_gap
 from conclave.runs.engine_names import EXPLORER
-from conclave.runs.limits import LimitKind, describe_bounds
+from conclave.runs.limits import Limit, LimitKind, describe_bounds
 from conclave.runs.property_selection import select_properties
 from conclave.runs.request import Request
 from conclave.runs.verdict import Outcome
@@ -115,10 +119,18 @@ def _require_coverage(check: CertificateCheck, model: Model, name: str, budget: 
         runs = f"runs in which {gap.text}" if gap.is_horizon else gap.text
         return CertificateCheck(False, f"the proof covers only {runs}, and the model may have others")
 
-    parts = [check.reason, *(f"about {limit.text}" for limit in check.limits if not limit.is_horizon)]
+    limits = [*check.limits, *_timing_limits(request)]
+    parts = [check.reason, *(f"about {limit.text}" for limit in limits if not limit.is_horizon)]
     if bounds := describe_bounds(check.limits):
         parts.append(f"up to the horizon: {bounds}")
     return replace(check, reason="; ".join(parts))
+
+
+def _timing_limits(request: Request) -> tuple[Limit, ...]:
+    budget = budget_of(request.model)
+    if budget is None or not is_timed(request.model):
+        return ()
+    return timing_limits(request.model, budget, any(not is_ctl(formula) for _, formula in request.selection.temporal))
 
 
 def _locate_model(name: str, certificate: Path) -> str:

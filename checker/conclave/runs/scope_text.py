@@ -13,7 +13,7 @@ from conclave.language.params import UNLIMITED
 from conclave.language.partitions import Topology
 from conclave.language.party import party_argument
 from conclave.language.rules import RuleKind
-from conclave.language.timeouts.budget import EARLY_TIMEOUTS, budget_of
+from conclave.language.timeouts.budget import EARLY_TIMEOUTS, budget_of, has_unstated_budget
 from conclave.runs.limits import Limit, describe_bounds
 
 
@@ -163,6 +163,11 @@ def _describe_early_timeouts(model: Model) -> str:
     if budget == UNLIMITED:
         return "any number of early timeouts"
     return f"at most {plural(budget, 'early timeout')}" if budget else ""
+
+
+def early_timeouts_suffix(model: Model) -> str:
+    """Return the words that limit a finding of one search, if the verdicts may cover more early timeouts than it."""
+    return " (in runs with at most 1 early timeout)" if has_unstated_budget(model) else ""
 
 
 def has_budget(model: Model, rule: Rule) -> bool:

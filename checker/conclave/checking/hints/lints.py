@@ -19,7 +19,7 @@ from conclave.language.faults.crashes import Crashes
 from conclave.language.model import Model, Rule
 from conclave.language.rules import RuleKind
 from conclave.runs.interpreter import Interpreter
-from conclave.runs.scope_text import belongs_to_environment
+from conclave.runs.scope_text import belongs_to_environment, early_timeouts_suffix
 from conclave.runs.verdict import RuleStatistics
 from conclave.search.exploration import Exploration
 
@@ -270,7 +270,8 @@ def vacuous_invariants(exploration: Exploration) -> Iterator[str]:
                 continue
         except ModelFault:  # the premise may rely on an earlier condition
             continue
-        yield f"{name.replace('_', ' ')} holds vacuously: no state is reachable with {_describe(premise)}"
+        reason = f"no state is reachable with {_describe(premise)}{early_timeouts_suffix(model)}"
+        yield f"{name.replace('_', ' ')} holds vacuously: {reason}"
 
 
 def _premise(formula: ast.expr | None) -> ast.expr | None:

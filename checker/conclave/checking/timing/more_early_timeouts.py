@@ -9,11 +9,12 @@ from contextlib import suppress
 from dataclasses import replace
 
 from conclave.base.deadline import Cause, Deadline, GaveUp, Interrupted, OutOfTime, time_limit
+from conclave.base.numerals import plural
 from conclave.checking.verdicts.unknown import remedy_for
 from conclave.language.params import UNLIMITED
 from conclave.language.properties import NO_MODEL_ERROR
-from conclave.language.timeouts.budget import UnstatedBudget, budget_of, with_early_timeouts
-from conclave.runs.engine_names import EXPLORER, SIMULATE
+from conclave.language.timeouts.budget import has_unstated_budget, with_early_timeouts
+from conclave.runs.engine_names import EVERY_N, EXPLORER, SIMULATE
 from conclave.runs.request import Request
 from conclave.runs.scope_text import Method
 from conclave.runs.simulation_options import RUNS
@@ -32,17 +33,18 @@ _SEARCH_SHARE = 0.6
 """The share of the remaining time after which the searches give way to the sample."""
 _GRACE_SECONDS = 2.0
 """Time for the sample if an engine has used up the time limit on other properties."""
+_SAMPLED = "runs with more early timeouts were sampled"
+_TOO_LARGE = f"any timing has too many states, so {_SAMPLED}; early_timeouts= covers more"
 
 Check = Callable[[Request, str], Run]
 
 
 def check_more_early_timeouts(request: Request, result: Run, check: Check) -> tuple[Run, dict[str, int]]:
     """Return the revised result, and for each property that it has checked again the budget that is covered."""
-    names = _holding_properties(request, result)
-    if not isinstance(budget_of(request.model), UnstatedBudget) or request.is_bounded or not names:
+    if not has_unstated_budget(request.model) or request.is_bounded:
         return result, {}
 
-    search = _Search(request, check, names)
+    search = _Search(request, check, _holding_properties(request, result), _undecided_properties(request, result))
     stop = None
     try:
         search.run(result)
@@ -54,19 +56,47 @@ def check_more_early_timeouts(request: Request, result: Run, check: Check) -> tu
     known = {verdict.property for verdict in verdicts}
     errors = [verdict for name, verdict in search.decided.items() if name not in known and verdict.trace is not None]
     result = replace(result, verdicts=(*errors, *verdicts))
+    if search.largest is not None:
+        result = replace(result, unreached=search.largest.unreached)
     if stop is not None:
         result = withheld(result, stop, lambda verdict: verdict.property in search.open)
-        result = replace(result, interrupted=result.interrupted or stop.cause is Cause.INTERRUPT)
+        return replace(result, interrupted=result.interrupted or stop.cause is Cause.INTERRUPT), search.covered
+
+    for name in _witnesses(request).intersection(search.open):
+        result = _with_unknown_witness(result, name, search.covered[name])
+    if search.open and search.obstacle:
+        result = replace(result, notes=(*result.notes, search.obstacle))
     return result, search.covered
 
 
+def _with_unknown_witness(result: Run, name: str, budget: int) -> Run:
+    runs = f"no run with at most {plural(budget, 'early timeout')}"
+    stop = Stop(Cause.INCONCLUSIVE, f"{runs} reaches such a state, but one with more may; give early_timeouts=")
+    return withheld(result, stop, lambda verdict: verdict.property == name)
+
+
+def _witnesses(request: Request) -> set[str]:
+    return {prop.name for prop in request.selection.states if prop.is_witness}
+
+
 def _holding_properties(request: Request, result: Run) -> list[str]:
-    """A proof for every n is about any timing already, and more runs cannot take a witness away."""
-    names = {NO_MODEL_ERROR.name, *(prop.name for prop in request.selection.states if not prop.is_witness)}
+    """Return those for which no run is known, though all were tried. A proof for every n is about any timing."""
+    names = {NO_MODEL_ERROR.name, *(prop.name for prop in request.selection.states)}
     if result.figures is not None and result.figures.complete and result.figures.states <= _FEW_STATES:
         names |= {prop.name for prop, _ in request.selection.temporal}
-    holding = (verdict for verdict in result.verdicts if verdict.outcome is Outcome.HOLDS)
+    holding = (verdict for verdict in result.verdicts if _rules_out_runs(request, verdict))
     return [v.property for v in holding if v.property in names and v.extent.method is not Method.EVERY_N]
+
+
+def _rules_out_runs(request: Request, verdict: Verdict) -> bool:
+    return verdict.outcome is (Outcome.VIOLATED if verdict.property in _witnesses(request) else Outcome.HOLDS)
+
+
+def _undecided_properties(request: Request, result: Run) -> list[str]:
+    """Return the state properties that the engine could neither prove nor refute. A sample may still refute them."""
+    names = {prop.name for prop in request.selection.states}
+    unknown = (v for v in result.verdicts if v.cause in (Cause.INCONCLUSIVE, Cause.TIME, Cause.MEMORY))
+    return [v.property for v in unknown if v.property in names and v.engine != EVERY_N]
 
 
 def _is_small(result: Run) -> bool:
@@ -77,12 +107,17 @@ def _is_small(result: Run) -> bool:
 class _Search:
     """The searches with larger budgets. ``open`` has the properties that hold so far, but not under any timing."""
 
-    def __init__(self, request: Request, check: Check, names: Collection[str]) -> None:
+    def __init__(self, request: Request, check: Check, names: Collection[str], undecided: Collection[str]) -> None:
         self._request = request
         self._check = check
+        self._undecided = undecided
         self.open = list(names)
+        self.obstacle = _TOO_LARGE
+        """The note on why the open properties were only sampled."""
         self.decided: dict[str, Verdict] = {}
         self.covered = dict.fromkeys(names, 1)
+        self.largest: Run | None = None
+        """The complete search with the most early timeouts."""
 
     def run(self, first: Run) -> None:
         """Raise ``GaveUp`` if not even the sample is taken."""
@@ -102,13 +137,14 @@ class _Search:
         self._ask(SIMULATE, UNLIMITED, Deadline(None if remaining is None else remaining + _GRACE_SECONDS))
 
     def _ask(self, engine: str, budget: int, deadline: Deadline) -> None:
-        if not self.open:
+        names = [*self.open, *self._undecided] if engine == SIMULATE else self.open
+        if not names:
             return
 
         request = replace(
             self._request,
             model=with_early_timeouts(self._request.model, budget),
-            properties=tuple(self.open),
+            properties=tuple(names),
             deadline=deadline,
             options={RUNS.name: _RUNS} if engine == SIMULATE else {},
             max_states=_MAX_STATES,
@@ -118,6 +154,8 @@ class _Search:
         deadline.check_time()
         with time_limit(deadline):
             found = self._check(request, engine)
+        if self.largest is None and found.figures is not None and found.figures.complete:
+            self.largest = found
         for verdict in found.verdicts:
             self._take(verdict, budget)
         if self.open and deadline.remaining == 0:
@@ -127,12 +165,19 @@ class _Search:
 
     def _take(self, verdict: Verdict, budget: int) -> None:
         name = verdict.property
-        # Without a bound, the links of a model may fill faster than they empty. That is no error of the algorithm.
-        is_error = verdict.outcome is Outcome.MODEL_ERROR and verdict.overflow is None
-        is_refuted = is_error or verdict.outcome is Outcome.VIOLATED
-        if is_refuted or (verdict.outcome is Outcome.HOLDS and name in self.open):
+        if verdict.overflow is not None:
+            # Without a bound, the links of a model may fill faster than they empty. That is no error of the algorithm.
+            if not verdict.overflow.size.is_open:
+                self.obstacle = f"{_SAMPLED}, since in some of them {verdict.reason}"
+            return
+        if verdict.outcome is Outcome.MODEL_ERROR:
+            self.obstacle = ""
+
+        is_covered = name in self.open and _rules_out_runs(self._request, verdict)
+        has_run = verdict.outcome is not Outcome.UNKNOWN and not _rules_out_runs(self._request, verdict)
+        if has_run or is_covered:
             self.decided[name] = verdict
             self.covered[name] = budget
-        if is_refuted or (verdict.outcome is Outcome.HOLDS and budget == UNLIMITED):
+        if has_run or (is_covered and budget == UNLIMITED):
             with suppress(ValueError):  # a model error is reported even if it was not asked for
                 self.open.remove(name)

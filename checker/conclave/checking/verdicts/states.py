@@ -16,7 +16,7 @@ from conclave.runs.horizon import HORIZONS
 from conclave.runs.interpreter import Interpreter
 from conclave.runs.refutation import confirm_violation
 from conclave.runs.replay import ReplayError, replay
-from conclave.runs.scope_text import Extent, Method, belongs_to_environment
+from conclave.runs.scope_text import Extent, Method, belongs_to_environment, early_timeouts_suffix
 from conclave.runs.verdict import (
     SEARCH_ON,
     STOPPED_AT_ERROR,
@@ -78,7 +78,8 @@ def exploration_result(exploration: Exploration) -> Run:
     notes = []
     never_enabled = never_enabled_rules(exploration.model, rules)
     if never_enabled and exploration.is_complete:  # an incomplete search may have stopped short of them
-        notes.append(f"rules that were never enabled, and so not checked: {', '.join(never_enabled)}")
+        names = ", ".join(never_enabled) + early_timeouts_suffix(exploration.model)
+        notes.append(f"rules that were never enabled, and so not checked: {names}")
     notes += [*lint_model(exploration, rules), *reading_notes(exploration.model)]
 
     left_out = inapplicable_properties(exploration.properties, exploration.system)

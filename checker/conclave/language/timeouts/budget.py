@@ -99,6 +99,16 @@ def budget_of(model: Any) -> int | None:
     return model.parameters[EARLY_TIMEOUTS] if has_budget else None
 
 
+def shown_budget(model: Any) -> str | None:
+    """Return the budget as the user writes it. Unlike the number, that tells ``auto`` from 1."""
+    budget = budget_of(model)
+    return None if budget is None else str(model.declared_parameters[EARLY_TIMEOUTS].show(budget))
+
+
+def has_unstated_budget(model: Any) -> bool:
+    return isinstance(budget_of(model), UnstatedBudget) and has_timeouts(type(model))
+
+
 def with_early_timeouts(model: M, budget: int) -> M:
     """Return the same configuration with another number of early timeouts."""
     bound: Any = model

@@ -1,18 +1,39 @@
 """Liveness is asked of the runs in which early timeouts, and the ties of random ones, stop."""
 
 from collections.abc import Sequence
+from functools import reduce
 
 from conclave.language.classes.bound_rules import Rule
 from conclave.language.formulas.formula import (
     Always,
     And,
-    Eventually,
+    Constant,
     Formula,
     Implies,
-    LeadsTo,
+    Next,
     Or,
+    Release,
     eventually_always,
+    is_ctl,
     step,
+)
+from conclave.language.formulas.negation_normal_form import (
+    NNF_FALSE,
+    NNF_TRUE,
+    Literal,
+    Nnf,
+    NnfAnd,
+    NnfConstant,
+    NnfNext,
+    NnfOr,
+    NnfRelease,
+    NnfUntil,
+    conjunction,
+    disjunction,
+    make_next,
+    make_release,
+    sorted_operands,
+    to_nnf,
 )
 from conclave.language.rules import RuleKind
 
@@ -20,21 +41,46 @@ from conclave.language.rules import RuleKind
 def once_timing_settles(rules: Sequence[Rule], formula: Formula) -> Formula:
     """Give the liveness in a formula that premise. The rest stays without it, so that a finite run still refutes it."""
     endless = [rule.name for rule in rules if rule.expiry and rule.kind is RuleKind.FAULT and not rule.is_bounded]
-    if endless and _is_liveness(formula):
-        return Implies(eventually_always(~step(*endless)), formula)
-    if endless and isinstance(formula, And):
-        return And(*(once_timing_settles(rules, part) for part in formula.parts))
+    if not endless or is_ctl(formula):
+        return formula
+
+    whole = to_nnf(formula)
+    safety = _without_eventualities(whole)
+    if safety == whole:
+        return formula
+    settled = Implies(eventually_always(~step(*endless)), formula)
+    return settled if safety == NNF_TRUE else And(_as_formula(safety), settled)
+
+
+def _without_eventualities(formula: Nnf) -> Nnf:
+    """Make each until a weak one. The result is a safety property that the formula implies."""
+    match formula:
+        case NnfAnd(parts):
+            return conjunction(*map(_without_eventualities, parts))
+        case NnfOr(parts):
+            return disjunction(*map(_without_eventualities, parts))
+        case NnfNext(operand):
+            return make_next(_without_eventualities(operand))
+        case NnfRelease(left, right):
+            return make_release(_without_eventualities(left), _without_eventualities(right))
+        case NnfUntil(left, right):
+            goal = _without_eventualities(right)
+            return make_release(goal, disjunction(_without_eventualities(left), goal))
     return formula
 
 
-def _is_liveness(formula: Formula) -> bool:
-    match formula:
-        case Eventually() | LeadsTo():
-            return True
-        case Always(promise) | Implies(_, promise):
-            return _is_liveness(promise)
-        case Or():
-            return any(map(_is_liveness, formula.parts))
-        case And():
-            return all(map(_is_liveness, formula.parts))
-    return False
+def _as_formula(safety: Nnf) -> Formula:
+    match safety:
+        case NnfConstant(value):
+            return Constant(value)
+        case Literal(atom, is_positive):
+            return atom if is_positive else ~atom
+        case NnfAnd(parts):
+            return reduce(And, map(_as_formula, sorted_operands(parts)))
+        case NnfOr(parts):
+            return reduce(Or, map(_as_formula, sorted_operands(parts)))
+        case NnfNext(operand):
+            return Next(_as_formula(operand))
+    assert isinstance(safety, NnfRelease)
+    right = _as_formula(safety.right)
+    return Always(right) if safety.left == NNF_FALSE else Release(_as_formula(safety.left), right)

@@ -15,6 +15,7 @@ from conclave.language.diagnostics.warnings import warnings_of
 from conclave.language.model import Model
 from conclave.language.parameter_text import title_of
 from conclave.language.properties import NO_MODEL_ERROR
+from conclave.language.timeouts.budget import budget_of
 from conclave.reports.live.simulator import MAX_INITIAL_STATES, StepSimulator
 from conclave.reports.markup import EMPTY, Markup, compressed_markup, element, resource
 from conclave.reports.page import client_script, live_page
@@ -126,7 +127,10 @@ class EmbeddedExplorer:
 
     def data(self, trace: Trace) -> dict[str, Any]:
         """Return the command and the steps that reproduce the trace in the page, for the report's script."""
-        data: dict[str, Any] = {"command": f"conclave explore {self.run.title}"}
+        title = self.run.title
+        if budget_of(trace.model) != budget_of(self.run.model):
+            title = title_of(self.run.name, trace.model)
+        data: dict[str, Any] = {"command": f"conclave explore {title}"}
         if self.page is not None and (run := self._simulator.trace_json(trace)):
             data |= {"page": self.element_id, **run}
         return data

@@ -1,0 +1,140 @@
+"""An unstated budget leads to searches with different numbers of early timeouts. No result may mix them up."""
+
+from pathlib import Path
+
+import pytest
+from hypothesis import given, settings
+from hypothesis import strategies as st
+
+from conclave import (
+    Election,
+    Map,
+    Model,
+    Network,
+    Param,
+    Range,
+    check,
+    eventually,
+    invariant,
+    reachable,
+    step,
+    temporal,
+    timeout,
+    when,
+)
+from conclave.checking.serialization import from_bytes, to_bytes
+from conclave.checking.verify_certificate import check_certificate
+from conclave.language.timeouts.budget import shown_budget
+from conclave.runs.verdict import Outcome
+from tests.checking.timing.test_timing import Impatient, RandomClaim
+from tests.random_cases import cases
+
+FROM_FILE = "from tests.checking.timing import test_timing\n\nclass Copy(test_timing.{}):\n    pass\n"
+
+
+class Witnessed(Impatient):
+    claims = ()
+
+    @reachable
+    def takes_over(self):
+        return self.missed == self.patience
+
+    @reachable
+    def goes_too_far(self):
+        return self.missed > self.patience
+
+    @invariant
+    def waits(self):
+        return not 1 < self.missed < 3 or self.n == 2
+
+
+@settings(max_examples=cases(12), derandomize=True)
+@given(st.integers(1, 6), st.booleans())
+def test_a_witness_may_need_any_number_of_early_timeouts(patience, floods):
+    run = check(Witnessed, patience=patience, floods=floods)
+    assert run.verdict("takes over").has_witness
+    assert run.verdict("goes too far").outcome is (Outcome.UNKNOWN if floods else Outcome.VIOLATED)
+
+
+def test_a_finding_of_the_first_search_names_its_bound():
+    [note] = [note for note in check(Witnessed).notes if "vacuously" in note]
+    assert note.endswith("(in runs with at most 1 early timeout)")
+
+
+def test_a_line_that_needs_more_early_timeouts_is_not_called_unreached():
+    class Late(Impatient):
+        claims = ()
+
+        @timeout(i=Election.Node)
+        def ping(self, i):
+            super().ping(i)
+            if self.missed == 3:
+                self.missed = 0
+
+    assert check(Late, early_timeouts=1).unreached
+    assert not check(Late).unreached
+
+
+def test_what_an_engine_leaves_open_is_sampled_with_more_early_timeouts():
+    assert "uniqueness" in check(Impatient, floods=True, patience=4, engine="simulate", options={"runs": 10}).violated
+
+
+def test_a_capacity_that_keeps_the_bound_low_is_named():
+    class Narrow(Impatient):
+        net = Network(Election.Node, carries=bool, capacity=2)
+
+    run = check(Narrow, floods=True, patience=50)
+    assert run.holds and ["leave capacity= out" in note for note in run.notes if "sampled" in note] == [True]
+
+
+@pytest.mark.parametrize("budget", ["auto", 1, 3, "unlimited", "any"])
+def test_a_result_keeps_its_budgets_on_the_way_to_another_process(budget):
+    run = check(Impatient, patience=1 if budget == 1 else 3, early_timeouts=budget)
+    copy = from_bytes(to_bytes(run), lambda: Impatient(patience=run.model.patience))
+    trace = run.violated["uniqueness"].trace
+    assert copy.violated["uniqueness"].trace.states == trace.states
+    assert shown_budget(copy.violated["uniqueness"].trace.model) == shown_budget(trace.model)
+    assert shown_budget(copy.model) == str(budget)
+
+
+@pytest.fixture
+def claim(tmp_path: Path) -> str:
+    (tmp_path / "claim.py").write_text(FROM_FILE.format("RandomClaim"))
+    return str(tmp_path / "claim.py")
+
+
+def test_a_certificate_names_the_bound_that_it_covers(claim, tmp_path):
+    path = tmp_path / "proof.smt2"
+    run = check(claim, engine="induction", properties="uniqueness", options={"certificate": path})
+    assert any("certificate is about runs with at most 1 early timeout" in note for note in run.notes)
+    assert "about runs with at most 1 early timeout" in check_certificate(path, solver="z3")[1].reason
+
+
+def test_probabilities_name_their_bound_and_the_ties(claim):
+    notes = " ".join(check(claim, options={"chances": True, "until": "is_decided"}).notes)
+    assert "probabilities and costs are about runs with at most 1 early timeout" in notes
+    assert "gives the ties of claim no probability" in notes
+
+
+def test_a_model_without_nodes_is_told_that_nothing_ties():
+    class Peers(Model):
+        done = Map(Range(2), bool)
+
+        @timeout(peer=Range(2))
+        def finish(self, peer):
+            when(not self.done[peer])
+            self.done[peer] = True
+
+        @temporal
+        def finishes(self):
+            return eventually(step("finish"))
+
+    assert any("no two steps of finish expire together" in line for line in check(Peers).assumptions)
+
+
+@pytest.mark.parametrize("budget", [0, "any"])
+def test_a_budget_with_a_default_is_never_called_idle(budget):
+    class Defaulted(RandomClaim):
+        early_timeouts = Param(2)
+
+    assert not check(Defaulted, early_timeouts=budget, properties="uniqueness").warnings
