@@ -45,6 +45,13 @@ def test_a_property_that_only_the_suite_names_is_compared() -> None:
     assert status == 1 and "termination: holds → violated" in output
 
 
+def test_a_tighter_bound_is_a_change() -> None:
+    replace(SAFE, bound="derived").write(Path("old.py"))
+    replace(SAFE, bound="derived", top=1).write(Path("new.py"))
+    status, output = conclave("diff", "old.py", "new.py")
+    assert status == 1 and "the horizon: term < last, last = 3 → term < last, last = 1" in output
+
+
 def test_a_large_configuration_is_named_or_compared() -> None:
     keys = '[[configuration]]\nname = "two"\nlarge = true\nparameters = { n = 4 }'
     status, output = diff(replace(SAFE, guard="fourth node"), keys)

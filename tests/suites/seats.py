@@ -24,6 +24,7 @@ BOUNDS = {
     "nested": ("class Limits:\n    class Terms:\n        top = {top}", "", "within(self.term < Limits.Terms.top)"),
     "imported": ("from limit import top", "", "within(self.term < top())"),
     "default": ("def top(most={top}):\n    return most", "", "within(self.term < top())"),
+    "budget": ("", "left = Var(Range(4), initial={top})", "within(self.term < self.left)"),
     "branch": ("", "", "if self.term >= {top}:\n            within(self.term < 0)"),
 }
 """What a module, its class and its rule say to bound the terms."""

@@ -202,6 +202,51 @@ def test_an_empty_proof_fails(engine: str) -> None:
     assert "the default of crashes: expected 1, found 0" in check(1)
 
 
+ACTOR = """
+from conclave import Actor
+TOP = 3
+class Node(Actor):
+    claims = ("uniqueness",)
+    def on_start(self):
+        self.count = 0
+        if self.me == 0:
+            self.leader = self.me
+            self.send(1, "ping")
+    def on_message(self, sender, message):
+        self.count += 1
+        self.send(sender, "ping")
+    def is_within(self):
+        return self.count < TOP
+"""
+PROGRAM = """
+import time
+from conclave import Program
+class Node(Program):
+    claims = ("uniqueness",)
+    def main(self):
+        if self.me == 0:
+            self.leader = self.me
+        time.sleep(1)
+"""
+
+
+@pytest.mark.parametrize(
+    ("source", "engine", "old", "new", "words"),
+    [
+        (ACTOR, "auto", "TOP = 3", "TOP = 2", "limited to: is_within, TOP = 2\n"),
+        middle(ACTOR, "por", "self.leader = self.me", "pass", "only vacuously"),
+        middle(PROGRAM, "simulate", "self.leader = self.me", "pass", "only vacuously"),
+    ],
+    ids=["bound", "actor", "program"],
+)
+def test_actors_and_programs_are_guarded_too(source: str, engine: str, old: str, new: str, words: str) -> None:
+    write(SAFE, "parameters = { n = 2 }", f'engine = "{engine}"')
+    MODEL.write_text(source)
+    check(0, "--record")
+    MODEL.write_text(source.replace(old, new))
+    assert words in check(1)
+
+
 def test_a_claim_with_probability_1_is_weaker() -> None:
     source = "from conclave import *\nfrom conclave.models.chang_roberts import ChangRoberts\nclass M(ChangRoberts):\n"
     write(SAFE, "parameters = { n = 2 }", 'only = ["termination"]')

@@ -220,19 +220,19 @@ class VersionChange:
     """How it is known that nothing has changed, if so, and up to which bounds."""
     is_exhaustive: bool = True
     """Whether the explorer gave all verdicts. Of those of several engines, only the outcomes are comparable."""
-    probabilities: tuple[Figure, ...] = ()
-    """The probabilities and expected costs that have changed."""
+    figures: tuple[Figure, ...] = ()
+    """The bounds, probabilities and expected costs that have changed."""
 
     @property
     def is_none(self) -> bool:
-        return self.difference.is_none and not self.probabilities and not list(self.verdicts())
+        return self.difference.is_none and not self.figures and not list(self.verdicts())
 
     @property
     def is_unknown(self) -> bool:
         pairs = (pair for _, *pair in self.verdicts())
         decided = any(all(v is None or v.outcome is not Outcome.UNKNOWN for v in pair) for pair in pairs)
         has_run = self.difference.only_old or self.difference.only_new
-        return not (self.is_none or decided or has_run or self.probabilities)
+        return not (self.is_none or decided or has_run or self.figures)
 
     def verdicts(self) -> Iterator[tuple[str, Verdict | None, Verdict | None]]:
         """Yield (name, old, new) for each property whose outcome, vacuity or counterexample length has changed."""

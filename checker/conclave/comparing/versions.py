@@ -23,7 +23,7 @@ from conclave.checking.verdicts.simplification import simplify_traces
 from conclave.comparing.aimed_runs import bounded_disagreements, random_disagreements
 from conclave.comparing.beyond_horizon import violations_beyond, with_runs_of
 from conclave.comparing.by_rules import RuleComparison
-from conclave.comparing.difference import BehaviorDifference, EnterTree, VersionChange, behavior_difference
+from conclave.comparing.difference import BehaviorDifference, EnterTree, Figure, VersionChange, behavior_difference
 from conclave.comparing.observations import check_observed
 from conclave.comparing.probabilities import chances_of, changed_chances, changed_distributions, has_random_choices
 from conclave.compiler.size_limits import too_many_initial
@@ -35,6 +35,7 @@ from conclave.runs.limits import ROOM_FOR_DUPLICATES, Limit, describe_bounds
 from conclave.runs.request import Request
 from conclave.runs.subject import subject_of
 from conclave.runs.verdict import Outcome, Run
+from conclave.suites.limits import bounds_of
 
 FEW_STATES = 1_000_000
 MANY_STATES = 20_000_000
@@ -155,14 +156,27 @@ class _Comparison:
         if change.is_none and (undecided := change.undecided()):
             reason = f"the runs are the same, but their fairness may differ: {', '.join(undecided)} is not decided"
             return replace(change, difference=BehaviorDifference(unknown=reason))
-        return self._with_probabilities(change, old, new)
+        return self._with_probabilities(self._with_bounds(change), old, new)
+
+    def _with_bounds(self, change: VersionChange) -> VersionChange:
+        """What a bound counts need not be visible, but the verdicts cover other runs."""
+        if not change.is_none or _count_states(change.old) == _count_states(change.new):
+            return change
+        with self._in_old():
+            before = bounds_of(change.old)
+        with self._in_new():
+            after = bounds_of(change.new)
+        if before.keys() == after.keys():
+            return change
+        texts = (" and ".join(bounds.values()) or "none" for bounds in (before, after))
+        return replace(change, figures=(Figure("the horizon", *texts),))
 
     def _with_probabilities(self, change: VersionChange, old: Request, new: Request) -> VersionChange:
         """Only a proof that the rules agree shows that all probabilities do."""
         models = (old.model, new.model)
         if not any(subject_of(model).has_compiled_steps and has_random_choices(model) for model in models):
             return change
-        change = replace(change, probabilities=tuple(changed_distributions(*models)))
+        change = replace(change, figures=(*change.figures, *changed_distributions(*models)))
         if change.is_none:
             self._resize(old.model)
             self._sizes_suffice = True
@@ -173,8 +187,8 @@ class _Comparison:
         after = chances_of(new, self._until, self._in_new)
         if before is not None and after is not None:
             evidence = f"{change.evidence}; the goal has the same probability and expected costs"
-            figures = (*changed_chances(before, after), *change.probabilities)
-            return replace(change, probabilities=figures, evidence=evidence)
+            figures = (*changed_chances(before, after), *change.figures)
+            return replace(change, figures=figures, evidence=evidence)
         if not change.is_none:
             return change
         remedy = 'name a goal in the suite, as in chances = { until = "elects" }'

@@ -29,7 +29,7 @@ from conclave.programs.model import ProgramSystem
 from conclave.programs.remarks import with_tiny_tick
 from conclave.runs.engine_names import EXPLORER, SIMULATE
 from conclave.runs.merging import merge
-from conclave.runs.outage import Outage
+from conclave.runs.outage import NO_LIVE_LEADER, Outage
 from conclave.runs.progress import Progress
 from conclave.runs.request import Request
 from conclave.runs.scope_text import Extent, Method
@@ -422,7 +422,7 @@ def _with_remarks(result: Run, tally: Tally) -> Run:
     """Runs in which nobody leads are no evidence of uniqueness."""
     is_open = any(v.property == "uniqueness" and v.outcome is Outcome.UNKNOWN for v in result.verdicts)
     if is_open and tally.runs and not tally.has_had_leader and not _has_model_error(result):
-        parts = "no node leads in any live run, so uniqueness may be vacuous", tally.leaderless_cause
+        parts = f"{NO_LIVE_LEADER}, so uniqueness may be vacuous", tally.leaderless_cause
         result = replace(result, notes=(*result.notes, "; ".join(filter(None, parts))))
     return with_tiny_tick(result, tally.tiny_tick)
 

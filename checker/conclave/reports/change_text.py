@@ -91,7 +91,7 @@ def _first_of(parts: Sequence[str], count: int) -> str:
 def _verdict_lines(change: VersionChange) -> Iterator[str]:
     for name, before, after in change.verdicts():
         yield f"{name}: {_describe_verdict(before)} → {_describe_verdict(after)}"
-    yield from map(str, change.probabilities)
+    yield from map(str, change.figures)
 
 
 def _change_lines(change: VersionChange, detail: Detail) -> Iterator[str]:

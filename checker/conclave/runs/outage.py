@@ -9,6 +9,9 @@ from typing import Any
 from conclave.runs.timeline import format_seconds
 from conclave.runs.trace import Trace
 
+NO_LIVE_LEADER = "no node leads in any live run"
+"""The beginning of a note on programs."""
+
 
 @dataclass(frozen=True)
 class Outage:

@@ -16,7 +16,7 @@ from conclave.base.errors import ModelMistake
 from conclave.frontend.source import FunctionSource, Origin, source_of
 from conclave.language.classes.bytecode import functions_of
 from conclave.language.data.types import CounterType, IntType, Type
-from conclave.language.diagnostics.source_positions import is_environment_file
+from conclave.language.diagnostics.source_positions import is_conclave_file, is_environment_file
 from conclave.language.model import Model
 from conclave.runs.subject import subject_of
 
@@ -53,7 +53,7 @@ class BoundFinder:
 
     def __init__(self, model: Model) -> None:
         self._model = model
-        self._classes = [*dict.fromkeys([type(model), *subject_of(model).source_classes()])]
+        self._classes = subject_of(model).source_classes()
         self.shown = {name: param.show(model.parameters[name]) for name, param in model.declared_parameters.items()}
         self.sources: list[FunctionSource] = []
         for function in functions_of(base for cls in self._classes for base in cls.__mro__[:-1]):
@@ -62,7 +62,8 @@ class BoundFinder:
         self._visited: set[ast.AST] = set()
 
     def _add_source(self, function: FunctionType) -> None:
-        if is_environment_file(function.__code__.co_filename) or any(s.function is function for s in self.sources):
+        file = function.__code__.co_filename
+        if is_environment_file(file) or is_conclave_file(file) or any(s.function is function for s in self.sources):
             return
         with suppress(ModelMistake):
             self.sources.append(source_of(function))
@@ -109,10 +110,16 @@ class BoundFinder:
     def _add_attribute(self, source: FunctionSource, node: ast.Attribute) -> None:
         root, *path = _dotted(node) or [""]
         self._add_method(node.attr)
-        if not path or path[0] in self._model.variables:
+        if not path:
+            return
+        is_actor = type(self._model) not in self._classes
+        if path[0] in self._model.variables and not is_actor:
+            self._add_initial_value(path[0])
             return
 
-        owners: list[object] = [self._model, *self._classes[1:]]
+        owners: list[object] = [*self._classes] if is_actor else [self._model]
+        if is_actor and path[0] in self.shown:
+            owners = [self._model]
         if root not in source.local_names:
             with suppress(KeyError):
                 owners = [source.outer(root)]
@@ -120,6 +127,13 @@ class BoundFinder:
             if not isinstance(getattr(type(owner), path[0], None), property):  # that may read the state
                 with suppress(AttributeError):
                     self._add_value(".".join(path), reduce(getattr, path, owner))
+
+    def _add_initial_value(self, name: str) -> None:
+        """A variable that does not start at 0 may be a budget."""
+        initial = self._model.initial_values.get(name)
+        text = _value_text(initial.listed) if initial else None
+        if text and re.search("[1-9]", text) and ":" not in text:
+            self._bound.values[f"initial {name}"] = text.strip("()")
 
     def _add_method(self, name: str) -> None:
         for source in [source for source in self.sources if source.function.__name__ == name]:

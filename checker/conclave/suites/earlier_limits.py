@@ -3,12 +3,13 @@
 import ast
 import hashlib
 import re
-from collections.abc import Iterator
+from collections.abc import Collection, Iterator
 from contextlib import suppress
 
 from conclave.frontend.source import FunctionSource
 from conclave.language.model import Model
 from conclave.runs.limits import LimitKind
+from conclave.runs.subject import subject_of
 from conclave.suites.bound_definitions import BoundFinder, assigned
 
 _MAX_LENGTH = 40
@@ -32,7 +33,18 @@ def present_form(text: str) -> str:
     return text
 
 
-def earlier_form(model: Model, condition: str) -> str:
+def has_earlier_form(model: Model, condition: str, recorded: Collection[str], is_unchanged: bool) -> bool:
+    """Return whether a bound is as recorded. The record may lack what has changed, unless ``is_unchanged``."""
+    has_digest = any(text.startswith(f"{condition}, with definitions ") for text in recorded)
+    if not subject_of(model).has_editable_rules:  # the definitions were those of Conclave's own rules
+        is_listed = has_digest or any(text.partition(", where ")[0] == condition for text in recorded)
+        return is_listed and (is_unchanged or condition != "is_within")
+    if _earlier_form(model, condition) in recorded:
+        return is_unchanged or _is_complete(model, condition)
+    return is_unchanged and has_digest  # it depends on the version of Python
+
+
+def _earlier_form(model: Model, condition: str) -> str:
     """Such as "x < TOP, where TOP = 40"."""
     text = "; ".join(sorted(set(_Definitions(model).of_bound(condition))))
     if len(text) > _MAX_LENGTH or "\n" in text:
@@ -40,7 +52,7 @@ def earlier_form(model: Model, condition: str) -> str:
     return f"{condition}, where {text}" if text else condition
 
 
-def is_earlier_form_complete(model: Model, condition: str) -> bool:
+def _is_complete(model: Model, condition: str) -> bool:
     """Return whether that form has every number that the bound reads. It lacks types and derived values."""
     definitions = _Definitions(model)
     list(definitions.of_bound(condition))

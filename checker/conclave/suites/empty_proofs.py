@@ -11,12 +11,13 @@ from conclave.base.errors import ModelFault, ModelMistake, UsageError
 from conclave.base.stack import call_on_large_stack
 from conclave.checking.engines.every_n.small_instances import MAX_NODES, search_instance
 from conclave.checking.run_engine import dispatch
-from conclave.language.data.sizes import with_large_sizes
+from conclave.checking.sizes.sizing import fit_sizes
 from conclave.language.election import Election
 from conclave.language.model import Model
 from conclave.language.properties import NO_MODEL_ERROR
 from conclave.runs.engine_names import EVERY_N, EXPLORER, SIMULATE
 from conclave.runs.interpreter import Interpreter
+from conclave.runs.outage import NO_LIVE_LEADER
 from conclave.runs.random_states import random_initial_state
 from conclave.runs.request import Request
 from conclave.runs.simulation_options import RUNS
@@ -35,8 +36,11 @@ _UNIQUENESS = "uniqueness"
 def with_empty_proofs_marked(request: Request, result: Run, engine: str) -> Run:
     """Add the model errors and the vacuity that a short search shows. ``engine`` is that of the configuration."""
     claims = [v for v in result.verdicts if v.engine != EXPLORER and _is_claim(v)]
-    if not claims or result.interrupted or not subject_of(request.model).has_compiled_steps:
+    if not claims or result.interrupted:
         return result
+
+    if subject_of(request.model).machine_version is not None:  # a search of a program takes long
+        return _with_leaderless_runs_marked(result)
 
     test = _Test(request, [verdict.property for verdict in claims], is_every_n=engine == EVERY_N)
     try:
@@ -56,6 +60,16 @@ def with_empty_proofs_marked(request: Request, result: Run, engine: str) -> Run:
             verdicts[error.property] = error
     left_out = {name: reason for name, reason in result.left_out.items() if name not in verdicts}
     return replace(result, verdicts=tuple(verdicts.values()), left_out=left_out)
+
+
+def _with_leaderless_runs_marked(result: Run) -> Run:
+    if not any(note.startswith(NO_LIVE_LEADER) for note in result.notes):
+        return result
+    verdicts = list(result.verdicts)
+    for k, verdict in enumerate(verdicts):
+        if verdict.property == _UNIQUENESS and is_unrefuted(verdict):
+            verdicts[k] = replace(verdict, vacuous=NO_LIVE_LEADER)
+    return replace(result, verdicts=tuple(verdicts))
 
 
 def _is_claim(verdict: Verdict) -> bool:
@@ -126,7 +140,7 @@ class _Test:
 
 
 def _has_leader_in_random_runs(model: Model) -> bool:
-    interpreter = Interpreter(with_large_sizes(model))
+    interpreter = Interpreter(subject_of(subject_of(model).fresh()).for_single_runs(fit_sizes))
     random = Random(0)
     for _ in range(_RUNS):
         run = random_run(interpreter, random_initial_state(interpreter.model, random), random, interpreter.perform)

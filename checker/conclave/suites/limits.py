@@ -9,7 +9,7 @@ from conclave.language.properties import NO_MODEL_ERROR
 from conclave.runs.limits import Limit, LimitKind
 from conclave.runs.verdict import Outcome, Run, Verdict
 from conclave.suites.bound_definitions import BoundFinder
-from conclave.suites.earlier_limits import earlier_form, is_earlier_form_complete, present_form
+from conclave.suites.earlier_limits import has_earlier_form, present_form
 from conclave.suites.suite import Configuration
 
 _ALMOST_SURE = "probability 1"
@@ -46,8 +46,7 @@ def gained_limits(configuration: Configuration, result: Run, verdict: Verdict, i
         if _identity(form) in allowed or _covers_more_timing(limit, allowed):
             continue
         if limit.kind is LimitKind.WITHIN:
-            is_listed = earlier_form(result.model, limit.text) in recorded
-            if not is_listed or not (is_unchanged or is_earlier_form_complete(result.model, limit.text)):
+            if not has_earlier_form(result.model, limit.text, recorded, is_unchanged):
                 gained.append(form.partition(": ")[2])
         elif not limit.excludes_errors or not (has_no_errors or LimitKind.MODEL_ERRORS.value in allowed):
             gained.append(limit.text)
@@ -80,3 +79,10 @@ def _recorded_form(limit: Limit, model: Model) -> str:
 def _identity(form: str) -> str:
     """What follows the colon is for the reader."""
     return form.partition(": ")[0]
+
+
+def bounds_of(result: Run) -> dict[str, str]:
+    """Describe the bounds that the verdicts end at, by their identity."""
+    limits = {limit for verdict in result.verdicts for limit in verdict.limits if limit.is_horizon}
+    forms = sorted(_recorded_form(limit, result.model) for limit in limits)
+    return {_identity(form): form.partition(": ")[2] or form for form in forms}
