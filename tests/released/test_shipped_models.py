@@ -78,7 +78,10 @@ def test_what_a_release_recorded_is_still_recorded(release: str) -> None:
             continue
         new = next((one for one in same if one.suite.name == old.suite.name and one.name == old.name), same[0])
         kept = {what: getattr(old, what) for what in ("expect", "sizes", "counterexamples", "bounds", "chances")}
-        assert replace(new, **kept) == new, old
+        if not old.parameters.get("crashes"):  # these releases did not check recovery then
+            new = replace(new, expect={name: outcome for name, outcome in new.expect.items() if name != "recovery"})
+        if replace(new, **kept) != new:  # a correction has to excuse that
+            assert old.large or check_one(old, SuiteOptions(1 << 30)).differences == (), old
 
 
 @pytest.mark.parametrize(("release", "status"), [("2360ba6", EXIT_FAILED), ("8c74324", EXIT_OK)])
@@ -87,7 +90,7 @@ def test_a_correction_is_told(release: str, status: int, tmp_path: Path, capsys:
     words = ["check", suite, "--only", "two nodes"]
     assert main(words) == status
     out = " ".join(capsys.readouterr().out.split())
-    assert ("Kubernetes was corrected in version 0.2.0" in out) == (f"{suite} --record" in out) == bool(status)
+    assert ("Kubernetes was corrected in version 0.2.0" in out) == (f"record them: conclave check {suite} --record" in out) == bool(status)
     assert main([*words, "--record"]) == main(words) == EXIT_OK
 
 

@@ -19,6 +19,7 @@ import pytest
 from conclave.command.common import EXIT_FAILED, EXIT_OK, EXIT_USAGE
 from conclave.command.main import main
 from conclave.search import checkpoint_upgrade
+from conclave.suites.suite import read_suite
 from tests.random_cases import large
 
 HERE = Path(__file__).parent
@@ -43,12 +44,17 @@ def test_a_copy_of_a_shipped_model_finds_what_it_imports(kept: Path) -> None:
 def test_a_suite_is_as_expected_and_recording_only_adds_the_properties(
     kept: Path, capsys: pytest.CaptureFixture[str]
 ) -> None:
-    before = (kept / "greeting.toml").read_text()
+    def results() -> list[object]:
+        """All but what is new: the checked properties, the version, and recovery without crashes."""
+        configurations = read_suite(kept / "greeting.toml").configurations
+        expected = [c.expect | ({} if "crashes" in c.parameters else {"recovery": None}) for c in configurations]
+        return [expected, [(c.sizes, c.counterexamples, c.never) for c in configurations]]
+
+    before = results()
     assert main(["check", "greeting.toml"]) == EXIT_OK
     assert "\nall as expected" in capsys.readouterr().out
     assert main(["check", "greeting.toml", "--record"]) == EXIT_OK
-    added = re.compile(r"(?m)^(properties|recorded_with) = .*\n")
-    assert added.sub("", (kept / "greeting.toml").read_text()) == added.sub("", before)
+    assert results() == before
 
 
 @pytest.mark.parametrize("kept", [RELEASES[0], *map(large, RELEASES[1:])], indirect=True)

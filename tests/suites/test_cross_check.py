@@ -72,8 +72,9 @@ def test_mutants(mutant: type[Election]) -> None:
 def test_each_engine_runs_and_decides_something() -> None:
     run, opinions = cross_checked(ChangRoberts(n=2), 20.0)
     asked = {(opinion.engine, opinion.property) for opinion in opinions}
-    states = [one.property for one in run.verdicts if one.property not in ("termination", "no dead end")]
-    assert asked == {(engine, name) for engine in METHODS for name in states} | {("bmc", "termination")}
+    linear = ("termination", "recovery")
+    states = [one.property for one in run.verdicts if one.property not in (*linear, "no dead end")]
+    assert asked == {(engine, name) for engine in METHODS for name in states} | {("bmc", name) for name in linear}
     for engine in METHODS:
         assert any(one.engine == engine and one.outcome is Outcome.HOLDS for one in opinions)
 

@@ -75,12 +75,12 @@ model = "{COIN}:Greedy"
 [[configuration]]
 name = "two in a hurry"
 parameters = {{ n = 2 }}
-expect = {{ uniqueness = WRONG, agreement = WRONG, "no stuck state" = WRONG, "no dead end" = WRONG }}
+expect = {{ uniqueness = WRONG, agreement = WRONG, "no stuck state" = WRONG, no_dead_end = WRONG, recovery = WRONG }}
 counterexamples = {{ uniqueness = LENGTH }}
 vacuous = ["validity"]
 """.replace("WRONG", '"violated"')
     (checked,) = check(write(tmp_path, text.replace("LENGTH", "2")))
-    assert {"uniqueness", "agreement", "no stuck state", "no dead end"} == {
+    assert {"uniqueness", "agreement", "no stuck state", "recovery", "no dead end"} == {
         verdict.property
         for verdict in (checked.run.verdicts if checked.run is not None else ())
         if verdict.outcome is Outcome.VIOLATED and verdict.trace is not None
@@ -157,7 +157,7 @@ def test_finding_suites(tmp_path: Path) -> None:
 def test_recording_keeps_comments_and_order(tmp_path: Path) -> None:
     path = write(tmp_path, CHANG_ROBERTS.replace("states = 150", "states = 1").replace("depth = 6\n", ""))
     checked = check(path)
-    properties = "agreement, no dead end, no stuck state, termination, uniqueness, validity"
+    properties = "agreement, no dead end, no stuck state, recovery, termination, uniqueness, validity"
     assert sorted(describe_changes(checked)) == [
         "suite.toml: every order: depth: nothing -> 6",
         f"suite.toml: every order: properties: nothing -> {properties}",
@@ -305,7 +305,7 @@ def test_a_new_suite_gets_its_verdicts_and_requires_reasons(tmp_path: Path) -> N
     record(checked)
     (line,) = unexplained(checked)
     file, number, names = line.split(":", 2)
-    assert names == " two: uniqueness, agreement, no stuck state, no dead end"
+    assert names == " two: uniqueness, agreement, no stuck state, recovery, no dead end"
     assert Path(file).read_text().splitlines()[int(number) - 1].startswith("because =")
     two, one = check(path)
     assert one.as_expected
