@@ -94,9 +94,9 @@ def test_agreement_is_checked_despite_heartbeats(tmp_path, leader, agrees):
     assert sum("heartbeats" in note for note in run.notes) == 1 and "recovery" not in run.left_out
 
 
-def test_actors_that_become_quiescent_check_recovery_only_on_request(tmp_path):
+def test_actors_that_become_quiescent_check_recovery_too(tmp_path):
     file = actor_file(tmp_path, "    def on_start(self): self.leader = self.choose([0, 0])\n")
-    assert "recovery" in check(file, n=2).left_out and check(file, n=2, properties="recovery").holds
+    assert check(file, n=2).verdict("recovery").outcome.value == "holds"
 
 
 @pytest.mark.parametrize(

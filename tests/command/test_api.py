@@ -70,8 +70,8 @@ def test_using_a_result_as_a_boolean_is_reported() -> None:
 
 
 def test_a_test_of_an_inapplicable_property_fails() -> None:
-    with pytest.raises(AssertionError, match="recovery is not checked: no node can crash"):
-        assert_holds(ChangRoberts, "recovery", n=2)
+    with pytest.raises(AssertionError, match="no dead leader is not checked: no live node can follow"):
+        assert_holds(ChangRoberts, "no dead leader", n=2)
     assert_holds(ChangRoberts, n=2)
 
 

@@ -55,7 +55,8 @@ class Spelled(Tell):
 
 def test_properties_that_need_leader_of_are_skipped_in_one_line():
     run = check(Tell, n=2, crashes=1)
-    assert [one.property for one in run.verdicts] == ["no model error", "uniqueness", "validity", "termination"]
+    checked = [one.property for one in run.verdicts]
+    assert checked == ["no model error", "uniqueness", "validity", "termination", "recovery"]
     assert len([line for line in run.remarks if "leader_of" in line]) == 1
     assert "does not lead" in run.violated["termination"].reason
     assert "leader_of" in check(Tell, n=2, properties="agreement").left_out["agreement"]

@@ -56,9 +56,10 @@ class Clairvoyant(Lowest):
 
 
 def notes(model: type[Election], **parameters: int | str) -> list[str]:
-    """Without those about rules, faults, majorities and timing."""
+    """Without those about rules, faults, majorities, timing and claims."""
     all_notes = check(model, n=2, **parameters).notes
-    return [note for note in all_notes if not any(word in note for word in ("never enabled", "can_elect", "assumed: "))]
+    others = ("never enabled", "can_elect", "assumed: ", "all_but")
+    return [note for note in all_notes if not any(word in note for word in others)]
 
 
 def test_a_guard_that_is_an_if() -> None:

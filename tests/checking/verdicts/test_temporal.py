@@ -169,8 +169,8 @@ def test_a_predicate_that_cannot_be_evaluated_is_a_model_error_of_its_property()
     assert found.position is not None and found.position.file.endswith("runs.py")
 
 
-def test_recovery_is_checked_if_nodes_crash() -> None:
-    assert "recovery" not in [one.property for one in run(ChangRoberts(n=2)).verdicts]
+def test_recovery_is_checked_with_and_without_crashes() -> None:
+    assert run(ChangRoberts(n=2)).verdict("recovery").outcome is Outcome.HOLDS
     found = run(ChangRoberts(n=2, crashes=1), "recovery").verdict("recovery")
     assert found.outcome is Outcome.VIOLATED
 
