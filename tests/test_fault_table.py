@@ -42,6 +42,7 @@ OF_LINKS = {"duplicates", "order", "links", "broken_links", "cut_links"}
 """The faults that only the section of a model has."""
 
 VARIANTS = {
+    "chang-roberts-tolerant": ["n=2", "n=3"],
     "kubernetes": ["n=2", "n=3"],
     "lamport-literal": ["n=2"],
     "lamport": ["n=2", "n=3"],
@@ -57,8 +58,10 @@ VARIANTS = {
     "raft-log": ["n=3 reads=true"],
     "raft-members": ["n=3 reads=true", "n=3 reads=true removed_stand=true"],
     "raft-timeouts": [],
+    "randomized-tolerant": ["n=2", "n=2 numbers=3", "n=2 numbers=1", "n=3"],
     "redlock": ["n=2", "n=3"],
     "ring": ["n=3", "n=3 time_outs=true"],
+    "ring-tolerant": ["n=2", "n=3"],
     "zookeeper": ["n=3", "n=3 led=true"],
 }
 """By model, the parameters of its rows that are no faults. All other models have the one row ``n=3``."""

@@ -5,7 +5,7 @@ itself to the list and forwards the message. A node that is already listed knows
 ring, and announces the highest listed node with COORDINATOR, which goes around once.
 
 The algorithm assumes that no live node is skipped, and that no message is lost, not even with a node that crashes.
-``../ring_tolerant.py`` recovers from that. ``../ring.py`` adds the sources, further parameters and the proofs.
+``../ring_tolerant.py`` recovers from such a loss. ``../ring.py`` adds the sources, further parameters and the proofs.
 """
 
 from enum import Enum

@@ -5,19 +5,16 @@ from pathlib import Path
 
 import pytest
 
+from conclave.checking.loading.find_model import find_model
+from conclave.runs.election_properties import almost_sure_claims
 from conclave.runs.verdict import Outcome
 from conclave.suites.check_suites import SuiteOptions, check_one
 from conclave.suites.suite import Configuration, read_suite, suite_files
 
 MANUAL = Path(__file__).parents[2] / "docs" / "proofs.md"
 README = MANUAL.parents[1] / "README.md"
-CLASSICS = {
-    "Bully": "bully",
-    "Ring": "ring",
-    "Lamport's": "lamport",
-    "Chang and Roberts": "chang-roberts",
-    "Randomized": "randomized",
-}
+CLASSICS = ("bully", "lamport", "ring", "chang-roberts", "randomized")
+TOLERANT = ("ring-tolerant", "chang-roberts-tolerant", "randomized-tolerant")
 SHIPPED = [one for file in suite_files() for one in read_suite(file).configurations]
 FAULTS = {
     "none": {},
@@ -56,16 +53,13 @@ def test_the_table_of_proofs_is_what_the_suites_record() -> None:
         assert parameters.items() <= recorded[model, name].items(), (model, name)
 
 
-def classic_verdicts():
+def classic_cells():
+    """Yield the model, the property and the text of each cell."""
     section = README.read_text().partition("## The classic algorithms")[2].partition("\n## ")[0]
     head, _, *rows = [line.strip("| ").split(" | ") for line in section.splitlines() if line.startswith("|")]
-    for algorithm, faults, *cells in rows:
-        crashes = {"none": 0, "one crash": 1}[faults]
-        for name, cell in zip(head[2:], cells, strict=False):
-            mark, explored, solved = re.fullmatch(r"(.) (\d+); Z3: (\d+|every n)", cell).groups()
-            outcome = {"✓": Outcome.HOLDS, "✗": Outcome.VIOLATED}[mark]
-            yield CLASSICS[algorithm], crashes, name, outcome, {"explorer"}, explored
-            yield CLASSICS[algorithm], crashes, name, outcome, {"every-n", "bmc", "induction"}, solved
+    for _, model, *cells in rows:
+        for name, cell in zip(head[2:], cells, strict=True):
+            yield model.strip("`"), name, cell
 
 
 def shows(entry: Configuration, crashes: int, name: str, outcome: Outcome) -> bool:
@@ -79,16 +73,40 @@ def shows(entry: Configuration, crashes: int, name: str, outcome: Outcome) -> bo
     return has_crashes and faults.keys() <= {"crashes", "restarts", "duplicates"}
 
 
+def recorded_nodes(model: str, crashes: int, name: str, outcome: Outcome, engine: str = "explorer") -> list[int | None]:
+    entries = (one for one in SHIPPED if one.model == model and one.engine == engine)
+    return [one.parameters.get("n") for one in entries if shows(one, crashes, name, outcome)]
+
+
 def test_the_table_of_the_readme_is_what_the_suites_record() -> None:
-    claims = list(classic_verdicts())
-    assert {claim[0] for claim in claims} == set(CLASSICS.values())
-    for model, crashes, name, outcome, engines, nodes in claims:
-        recorded = {
-            "every n" if one.engine == "every-n" else str(one.parameters.get("n"))
-            for one in SHIPPED
-            if one.model == model and one.engine in engines and shows(one, crashes, name, outcome)
-        }
-        assert nodes in recorded, (model, crashes, name, engines)
+    cells = list(classic_cells())
+    assert {model for model, _, _ in cells} == {*CLASSICS, *TOLERANT}
+    for model, name, cell in cells:
+        if re.fullmatch(r"✗( \w+){3,}", cell):
+            assert recorded_nodes(model, 1, name, Outcome.VIOLATED), (model, name)
+            continue
+
+        nodes, by_chance, proved = re.fullmatch(r"✓ (\d+)(, with probability 1)?(; Z3: every n)?", cell).groups()
+        for crashes in (1, 2) if model in TOLERANT else (1,):
+            assert max(recorded_nodes(model, crashes, name, Outcome.HOLDS)) == int(nodes), (model, name, crashes)
+        assert bool(recorded_nodes(model, 1, name, Outcome.HOLDS, "every-n")) == bool(proved), (model, name)
+        assert (name in almost_sure_claims(find_model(model))) == bool(by_chance), (model, name)
+
+
+def test_the_readme_is_right_about_the_classics_without_faults() -> None:
+    for name in ("uniqueness", "termination", "recovery"):
+        assert recorded_nodes("ring", 0, name, Outcome.HOLDS) and recorded_nodes(
+            "chang-roberts", 0, name, Outcome.HOLDS
+        )
+    assert recorded_nodes("randomized", 0, "termination", Outcome.VIOLATED)
+
+
+def test_the_models_that_the_table_links_to_are_as_short_as_it_says() -> None:
+    text = README.read_text()
+    limit = int(re.search(r"a model of at most (\d+) lines", text)[1])
+    files = re.findall(r"^\| \[.+?\]\((models/.+?)\)", text, re.M)
+    assert len(files) == len(CLASSICS) + len(TOLERANT)
+    assert max(len((README.parent / file).read_text().splitlines()) for file in files) <= limit
 
 
 @pytest.mark.full
