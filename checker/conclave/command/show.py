@@ -8,6 +8,7 @@ from conclave.command.terminal import colorize, fits_terminal, reworded, termina
 from conclave.language.diagnostics.warnings import EMPTY_MODEL, ModelWarning
 from conclave.language.model import Model
 from conclave.language.properties import NO_MODEL_ERROR
+from conclave.language.timeouts.budget import has_unstated_budget
 from conclave.runs.election_properties import unclaimed_among
 from conclave.runs.engine_names import EVERY_N
 from conclave.runs.limits import LimitKind
@@ -281,6 +282,8 @@ def _search_summary(result: Run, everything: bool) -> str:
     starts = ""
     if stats is not None and stats.initial > 1:
         starts = f"{plural(stats.initial, 'initial state')}, "
+    if has_unstated_budget(result.model):  # the verdicts may be those of larger searches
+        starts = f"with 1 early timeout: {starts}"
 
     if stats is not None and everything:
         lines += [wrap_text(starts + format_statistics(stats)), *filter(None, [_rule_table(result)])]

@@ -324,8 +324,9 @@ class BlameAnalysis:
             yield _Hypothesis(faults.describe_pause(step.actor, number), (without,))
 
         yield from (_Hypothesis(text, (without,)) for text in faults.describe_new_faults(step, step.before))
-        if step.rule.expiry is Expiry.EARLY and step.actor is not None:
-            text = f"{faults.name(step.actor)} times out early {faults.wording.during(number)}"
+        if step.rule.expiry in (Expiry.EARLY, Expiry.TOGETHER) and step.actor is not None:
+            how = "early" if step.rule.expiry is Expiry.EARLY else "together with another"
+            text = f"{faults.name(step.actor)} times out {how} {faults.wording.during(number)}"
             yield _Hypothesis(text, (without,))
         elif step.rule.network is None:
             yield _Hypothesis(f"{faults.wording.during(number)}, {step.step} happens", (without,))

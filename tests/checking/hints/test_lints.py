@@ -68,7 +68,8 @@ def test_a_guard_that_is_an_if() -> None:
 
 
 def test_reading_remote_state() -> None:
-    assert notes(Clairvoyant) == ["follow reads self.alive[j], which no other node can know: ask self.suspects(i, j)"]
+    problem = "follow reads self.alive[j], which no other node can know"
+    assert notes(Clairvoyant) == [f"{problem}: write not self.suspects(i, j)"]
 
 
 class Secretive(Lowest):
@@ -86,7 +87,7 @@ class Discreet(Secretive):
 def test_leaders_without_followers() -> None:
     assert notes(Secretive) == [
         "no node ever follows another one: leader_of(i) is only i or None. If leaders do not announce themselves, "
-        "let announces() return False"
+        "let announces() return False; that stops checking that the other nodes learn of the leader"
     ]
     assert notes(Secretive, properties="uniqueness") == notes(Discreet) == []
 

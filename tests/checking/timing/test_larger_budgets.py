@@ -24,6 +24,7 @@ from conclave import (
 )
 from conclave.checking.serialization import from_bytes, to_bytes
 from conclave.checking.verify_certificate import check_certificate
+from conclave.command.main import main
 from conclave.language.timeouts.budget import shown_budget
 from conclave.runs.verdict import Outcome
 from tests.checking.timing.test_timing import Impatient, RandomClaim
@@ -138,3 +139,9 @@ def test_a_budget_with_a_default_is_never_called_idle(budget):
         early_timeouts = Param(2)
 
     assert not check(Defaulted, early_timeouts=budget, properties="uniqueness").warnings
+
+
+def test_the_figures_name_the_budget_of_their_search(claim, capsys):
+    main(["run", claim, "--property", "uniqueness", "--engine", "explorer"])
+    output = capsys.readouterr().out
+    assert "any number of early timeouts, 8 states" in output and "with 1 early timeout: 24 transitions" in output

@@ -24,6 +24,7 @@ from conclave.language.rules import RuleKind
 from conclave.runs.engine_names import EXPLORER
 from conclave.runs.forecast import Budget
 from conclave.runs.request import Request
+from conclave.runs.scope_text import early_timeouts_suffix
 from conclave.runs.trace import Trace
 from conclave.runs.trace_text import join_with_and
 from conclave.runs.verdict import Outcome, Run, Verdict
@@ -165,7 +166,8 @@ def with_counted_verdicts(result: Run, counted: Counted) -> Run:
     holding = [v.property for v in verdicts if v.outcome is Outcome.HOLDS and v.property in counted.temporal]
     notes = list(result.notes)
     if proved := [name for name in holding if name in counted.proved]:
-        notes.append(f"{', '.join(proved)}: proved beyond the horizon, too, with {counted.names} as a Counter")
+        how = f"with {counted.names} as a Counter{early_timeouts_suffix(result.model)}"
+        notes.append(f"{', '.join(proved)}: proved beyond the horizon, too, {how}")
     if partly := [name for name in holding if name in unknown and name not in proved]:
         notes.append(f"{', '.join(partly)}: checked with {counted.names} as a Counter, up to a spread")
     return replace(result, verdicts=verdicts, notes=tuple(notes))

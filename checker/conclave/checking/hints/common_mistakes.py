@@ -202,7 +202,8 @@ def _bounds_as_guards(model: Model, state: State) -> Iterator[str]:
         if bound:
             yield (
                 f"at the end of the counterexample, {step} is disabled only by {bound} (line {line}). If that is a "
-                f"bound of the model and not a part of the algorithm, move it out of when(...) into within({bound})"
+                f"bound of the model and not a part of the algorithm, move it out of when(...) into within({bound}); "
+                "that stops checking what follows when the bound is reached"
             )
 
 

@@ -104,7 +104,7 @@ def _remote_alive_reads(rule: Rule, model: Model) -> Iterator[str]:
         index = ast.unparse(node.slice)
         if (index,) != actor:
             remedy = f"{source.parameters[0]}.suspects({', '.join([*actor, index])})"
-            yield f"{ast.unparse(node)}, which no other node can know: ask {remedy}"
+            yield f"{ast.unparse(node)}, which no other node can know: write not {remedy}"
             return
 
 
@@ -227,7 +227,8 @@ def _missing_followers(exploration: Exploration) -> Iterator[str]:
     if texts == {source.parameters[1], "None"}:
         yield (
             f"no node ever follows another one: leader_of({source.parameters[1]}) is only "
-            f"{source.parameters[1]} or None. If leaders do not announce themselves, let announces() return False"
+            f"{source.parameters[1]} or None. If leaders do not announce themselves, let announces() return False; "
+            "that stops checking that the other nodes learn of the leader"
         )
 
 

@@ -20,7 +20,10 @@ _MAX_STATES = 100_000
 _MAX_SECONDS = 10.0
 """Limits of the second search. Beyond them, the note is about the counterexamples alone."""
 
-_REMEDY = "If the algorithm needs a majority, write def can_elect(self): return self.majority_is_up()"
+_REMEDY = (
+    "If the algorithm needs a majority, say so, which stops checking progress while no live node has links to one: "
+    "write def can_elect(self): return self.majority_is_up()"
+)
 
 
 def majority_hints(request: Request, result: Run, explore: Callable[[Request], Run]) -> list[str]:

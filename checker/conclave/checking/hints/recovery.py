@@ -4,10 +4,16 @@ from collections.abc import Iterator
 
 from conclave.language.election import AllBut, AlmostSure, Election, takes_turns
 from conclave.runs.election_properties import normalize_property_name, unclaimed_properties
+from conclave.runs.interpreter import Interpreter
 from conclave.runs.subject import subject_of
 from conclave.runs.verdict import Outcome, Run
+from conclave.specs.election import elected
 
 _RECOVERY = "recovery"
+_TAKE_TURNS = (
+    "If leaders are meant to come and go, as the holders of a lock do, let takes_turns() return True; that stops "
+    "checking that one leader stays"
+)
 
 
 def recovery_notes(result: Run) -> Iterator[str]:
@@ -26,14 +32,18 @@ def recovery_notes(result: Run) -> Iterator[str]:
     is_shipped = type(model).__module__.startswith("conclave.")  # the user cannot edit it
     if verdict.outcome is Outcome.VIOLATED and not is_shipped and _RECOVERY not in unclaimed_properties(type(model)):
         note = f"if the algorithm is not meant to recover, {_how_to_disclaim(model)}; that stops checking recovery"
-        if has_rules and not takes_turns(model) and _has_loop(result) and "termination" not in result.violated:
-            note += ". If leaders are meant to come and go, as the holders of a lock do, let takes_turns() return True"
+        if has_rules and not takes_turns(model) and _leads_in_loop(result) and "termination" not in result.violated:
+            note += f". {_TAKE_TURNS}"
         yield note
 
 
-def _has_loop(result: Run) -> bool:
+def _leads_in_loop(result: Run) -> bool:
+    """A loop without any leader violates the weaker recovery, too."""
     trace = result.verdict(_RECOVERY).trace
-    return trace is not None and trace.loop_start is not None and trace.loop_start < len(trace)
+    if trace is None or trace.loop_start is None:
+        return False
+    interpreter = Interpreter(trace.model)
+    return any(interpreter.evaluate(elected, step.before) for step in trace.steps[trace.loop_start :])
 
 
 def _how_to_disclaim(model: Election) -> str:

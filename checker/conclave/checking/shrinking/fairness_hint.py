@@ -26,7 +26,7 @@ def strong_fairness_hint(verdict: Verdict, search: VariantSearch) -> str:
         if not further:
             return ""
         strong += further
-    remedy = f'fair="strong" on {join_with_and(strong)} would end this loop'
+    remedy = f'fair="strong" on {join_with_and(strong)} would end this loop, by assuming that it never happens'
     if _wait_for_the_network(trace, strong):
         remedy = f"for a timeout, write @timeout in place of its guard on the network. Otherwise, {remedy}"
     return f"Weak fairness lets the loop starve a step; {remedy}."
