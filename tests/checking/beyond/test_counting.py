@@ -69,6 +69,30 @@ def test_no_engine_takes_the_last_leader_before_the_horizon_for_a_permanent_one(
     assert run.verdict("recovery").outcome is UNKNOWN
 
 
+HALTING = """
+class Halting(Flapping):
+    owner = Var(Election.Node)
+    has_halted = Var(bool)
+
+    @fault
+    def halt(self):
+        when(not self.has_halted)
+        self.has_halted = True
+
+    @rule(i=Election.Node)
+    def take_over(self, i):
+        when(not self.has_halted)
+        super().take_over(i)
+"""
+
+
+@pytest.mark.soundness
+@pytest.mark.parametrize("engine", ["explorer", "por", "bmc"])
+def test_a_run_that_only_a_fault_ends_shows_nothing(engine):
+    run = check(define(FLAPPING + HALTING)["Halting"], n=2, properties=["recovery"], engine=engine, bounded=True)
+    assert run.verdict("recovery").outcome is UNKNOWN
+
+
 RELAY = """
 from conclave import *
 from typing import NamedTuple

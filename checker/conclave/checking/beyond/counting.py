@@ -12,7 +12,7 @@ from math import inf
 from conclave.base.deadline import Cause, GaveUp
 from conclave.base.errors import ModelMistake
 from conclave.checking.beyond.lifting import extensible_ranges, lift
-from conclave.checking.beyond.number_flow import Flow, countable_flows
+from conclave.checking.beyond.number_flow import countable_flows
 from conclave.checking.engine import engines
 from conclave.checking.sizes.sizing import check_with_sizing
 from conclave.language.data.domains import Integer
@@ -47,6 +47,7 @@ class Counted:
     ranges: the sizes that extend the replaced ranges in a lifted model.
     counterexamples: runs of the copy, by property. They count only once the lifted model has repeated them.
     holding: the verdicts on the properties that hold in the copy.
+    is_exact: whether each run of the copy is one of the model without its bounds.
     """
 
     names: str = ""
@@ -55,6 +56,7 @@ class Counted:
     counterexamples: dict[str, Trace] = field(default_factory=dict)
     holding: dict[str, Verdict] = field(default_factory=dict)
     is_interrupted: bool = False
+    is_exact: bool = False
 
     @property
     def proved(self) -> list[str]:
@@ -81,7 +83,8 @@ def check_counted(request: Request, result: Run, names: Collection[str]) -> Coun
     slots = {slot: kind for kind, flow in enumerate(flows, 1) for slot in flow.slots}
     variables = [slot for slot in slots if slot not in ranges and slot not in model.networks]
     replaced = {name: UNBOUNDED for name in ranges if name in slots}
-    found = Counted(join_with_and(variables or ["the bounded Range"]), temporal, replaced)
+    is_exact = not any(flow.is_omitted for flow in flows)
+    found = Counted(join_with_and(variables or ["the bounded Range"]), temporal, replaced, is_exact=is_exact)
     states = inf if result.figures is None else result.figures.states
     own = _own_request(request, _state_limit(states) * (_FACTOR_IF_UNKNOWN if unknown else 1))
     widest = INITIAL_SIZE - 1 if is_infinite else _largest_number(model, found.ranges)
@@ -92,7 +95,7 @@ def check_counted(request: Request, result: Run, names: Collection[str]) -> Coun
         if run is None:
             break
         run = _without_needless_faults(own, run)
-        found = _with_results(found, run, flows, is_widest=spread == widest)
+        found = _with_results(found, run, is_widest=spread == widest)
         if run.interrupted or any(v.cause not in (None, Cause.HORIZON) for v in run.verdicts):
             break
         if {*temporal} <= {*found.counterexamples, *found.proved}:
@@ -132,11 +135,11 @@ def _explore(request: Request, model: Model, sizes: dict[str, int], selections: 
     return None
 
 
-def _with_results(found: Counted, run: Run, flows: Sequence[Flow], is_widest: bool) -> Counted:
+def _with_results(found: Counted, run: Run, is_widest: bool) -> Counted:
     failed = (v for v in run.verdicts if v.outcome in (Outcome.VIOLATED, Outcome.MODEL_ERROR))
     traces = {verdict.property: verdict.trace for verdict in failed if verdict.trace is not None}
     holding = {v.property: v for v in run.verdicts if v.outcome is Outcome.HOLDS and (is_widest or not v.horizon)}
-    if any(flow.is_omitted for flow in flows):
+    if not found.is_exact:
         holding = {}
     return replace(
         found, counterexamples=traces | found.counterexamples, holding=holding, is_interrupted=run.interrupted
@@ -160,7 +163,10 @@ def _without_needless_faults(request: Request, run: Run) -> Run:
 
 
 def with_counted_verdicts(result: Run, counted: Counted) -> Run:
-    """Return ``result`` with "holds" for what it leaves unknown, if that holds in the counted copy."""
+    """Return ``result`` with "holds" for what it leaves unknown, if that holds in the counted copy.
+
+    A property that a loop of the copy violates does not hold, even if the lifted model has not confirmed that loop.
+    """
     verdicts = tuple(_with_counted_verdict(verdict, counted) for verdict in result.verdicts)
     unknown = {verdict.property for verdict in result.verdicts if verdict.outcome is Outcome.UNKNOWN}
     holding = [v.property for v in verdicts if v.outcome is Outcome.HOLDS and v.property in counted.temporal]
@@ -174,6 +180,16 @@ def with_counted_verdicts(result: Run, counted: Counted) -> Run:
 
 
 def _with_counted_verdict(verdict: Verdict, counted: Counted) -> Verdict:
+    refutation = counted.counterexamples.get(verdict.property)
+    has_loop = refutation is not None and refutation.loop_start is not None
+    if verdict.outcome is Outcome.HOLDS and counted.is_exact and has_loop:
+        reason = (
+            f"no violation up to the horizon, but a fair loop violates it if {counted.names} is a Counter; "
+            "declare that Counter to see the loop, or use --bounded to check the bounded model alone"
+        )
+        unknown = replace(verdict, outcome=Outcome.UNKNOWN, cause=Cause.HORIZON, reason=reason)
+        return replace(unknown, vacuous=None, certificate=None)
+
     holding = counted.holding.get(verdict.property)
     if holding is None or verdict.outcome is not Outcome.UNKNOWN or verdict.beyond:
         return verdict

@@ -71,7 +71,7 @@ class Findings:
 
     def of_loop(self, loop: Loop) -> Verdict:
         walk = loop.walk
-        found = self._confirmed(walk, [edge.step for edge in walk.edges], loop.start)
+        found = self._confirmed(walk, [edge.step for edge in walk.edges], loop.start, loop.is_trapped)
         if found is None or found.trace is None:
             return self._verdict
 
@@ -112,7 +112,9 @@ class Findings:
         idle = [rule for rule in lifted.rules if rule.is_fair and rule.name not in taken]
         return any(runs_out_of_choices(lifted, vertex.state, idle) for vertex in unrolled.vertices[-len(moves) - 1 :])
 
-    def _confirmed(self, walk: Walk, steps: list[Step], loop_start: int | None) -> Verdict | None:
+    def _confirmed(
+        self, walk: Walk, steps: list[Step], loop_start: int | None, is_trapped: bool = False
+    ) -> Verdict | None:
         """Return the verdict that a run proves, if it does so with larger parameters in the bounds as well.
 
         A model may use such a parameter elsewhere, as in ``range(self.terms)``, and then relies on the bound.
@@ -122,11 +124,11 @@ class Findings:
         raised = with_own_bounds_raised(lifted, 2 * len(steps))
         with suppress(ReplayError, ModelFault):
             if raised is not lifted:
-                self._judge(replay(raised, embed_state(lifted, raised, initial), steps, loop_start))
-            return self._judge(replay(lifted, initial, steps, loop_start))
+                self._judge(replay(raised, embed_state(lifted, raised, initial), steps, loop_start), is_trapped)
+            return self._judge(replay(lifted, initial, steps, loop_start), is_trapped)
         return None
 
-    def _judge(self, trace: Trace) -> Verdict:
+    def _judge(self, trace: Trace, is_trapped: bool = False) -> Verdict:
         """Return the verdict for a counterexample; raise ``ReplayError`` if the run is none."""
         selection = select_properties(trace.model, [self._verdict.property])
         builder = VerdictBuilder(self._verdict.engine, self._model, finds_shortest=False)
@@ -136,7 +138,9 @@ class Findings:
             return refutation.confirm_violation(builder, selection.states[0], trace)
         if trace.fault is None and selection.temporal:
             prop, formula = selection.temporal[0]
-            return temporal.confirm_violation(self._verdict, trace, prop, resolve_atoms(trace.model, formula))
+            return temporal.confirm_violation(
+                self._verdict, trace, prop, resolve_atoms(trace.model, formula), is_trapped
+            )
         raise ReplayError(f"the run does not refute {self._verdict.property}")
 
     def _passed_bound(self, steps: list[tuple[State, Step]], is_certain: bool = False) -> str:

@@ -3,6 +3,7 @@
 from collections.abc import Collection, Mapping
 from contextlib import suppress
 from dataclasses import replace
+from itertools import islice
 from math import inf
 from random import Random
 
@@ -24,7 +25,6 @@ from conclave.liveness.resolve import resolve_atoms
 from conclave.runs.property_selection import select_properties
 from conclave.runs.random_states import random_initial_state
 from conclave.runs.step_properties import Refinement
-from conclave.runs.trace import Trace
 from conclave.runs.verdict import Run, Verdict
 from conclave.runs.widened_model import embed_state, has_within
 
@@ -34,6 +34,8 @@ _WORK_FOR_COUNTERS = 6_000
 """Likewise if only spreads bound the model or its counted copy. A search has then covered the runs in which counters
 grow together.
 """
+_SETTLING_WORK = 6_000
+"""The further steps for runs that are fair to every step after their last fault."""
 _REPORT_WORK = 10_000
 """The steps for shortening a counterexample, and for finding a way out of its loop."""
 _RESERVE = 0.5
@@ -46,6 +48,12 @@ _MAX_DISTANCE = 1000
 _MAX_WALKS = 400
 """Counted from the last walk that came closer to a bound."""
 _WALK_LENGTHS = (15, 15, 30, 30, 60, 120)
+_SETTLING_WALKS = 40
+_SETTLING_STEPS = 300
+_SETTLING_LOOPS = 3
+"""The first loops of a walk may still differ from the later ones, in how their numbers compare."""
+_DISTURBANCES = (1, 0, 2, 1, 3)
+_STEPS_BEFORE_DISTURBANCE = (0, 2, 6, 40, 40)
 
 
 def look_beyond(result: Run, names: Collection[str], counted: Counted | None = None) -> Run:
@@ -71,8 +79,9 @@ def _look_for_violations(result: Run, names: Collection[str], counted: Counted) 
     while True:
         try:
             search = _Search(result.model, Stepper(lifted, work, extensible), names)
-            search.adopt(counted.counterexamples)
+            search.adopt(counted)
             search.run()
+            search.run_until_settled()
         except OutOfWork:
             return _untested(result, "it has too many steps in one state")
         except TypeTooSmall as error:
@@ -123,23 +132,20 @@ class _Search:
             if has_eventuality(resolved):
                 self._liveness[prop.name] = LoopSearch(stepper, resolved, self._random, prop.is_almost_sure)
 
-    def adopt(self, counterexamples: Mapping[str, Trace]) -> None:
+    def adopt(self, counted: Counted) -> None:
         """Repeat and judge runs of the counted copy. That is not paid from the work of the search."""
-        work = self._stepper.work
-        remaining = work.steps
-        work.steps = inf
-        try:
-            for name, trace in counterexamples.items():
+        with self._stepper.work.separately(inf):
+            for name, trace in counted.counterexamples.items():
                 walk = self._stepper.imitate(trace)
                 for search in self._safety.values():
                     if search.found is None:
                         search.inspect(walk)
                 if name in self._liveness and trace.loop_start is not None and len(walk.edges) == len(trace):
+                    loops = self._liveness[name]
+                    examine = loops.examine_trapped if counted.is_exact else loops.examine
                     with suppress(ModelFault):
-                        self._liveness[name].examine(walk, trace.loop_start)
+                        examine(walk, trace.loop_start)
                     self._adopted.add(name)
-        finally:
-            work.steps = remaining
 
     def run(self) -> None:
         work = self._stepper.work
@@ -161,6 +167,32 @@ class _Search:
                 spent[turn] += before - work.steps
                 walks = walks + 1 if self._approach is approach else 0
 
+    def run_until_settled(self) -> None:
+        """Follow strongly fair runs after a few faults, until they end or repeat.
+
+        If every fair run after some fault passes the bound, the bounded model shows nothing about that fault.
+        """
+        work = self._stepper.work
+        try:
+            with work.separately(_SETTLING_WORK), suppress(OutOfWork):
+                for number in range(_SETTLING_WALKS):
+                    if searches := [search for search in self._liveness.values() if not search.is_done]:
+                        with suppress(ModelFault):
+                            self._settle(searches, _DISTURBANCES[number % len(_DISTURBANCES)])
+        except TypeTooSmall:
+            work.steps = _WORK  # The whole search begins again.
+            raise
+
+    def _settle(self, searches: Collection[LoopSearch], disturbances: int) -> None:
+        scheduler = Scheduler(self._stepper, self._random)
+        walk = self._initial_walk()
+        for _ in range(disturbances):
+            next(scheduler.take_turns(walk, self._random.choice(_STEPS_BEFORE_DISTURBANCE)), None)
+            scheduler.disturb(walk)
+        for start in islice(scheduler.take_turns(walk, _SETTLING_STEPS), _SETTLING_LOOPS):
+            for search in searches:
+                search.examine_fair(walk, start)
+
     def run_compiled(self, ranges: Mapping[str, int]) -> None:
         """Go on in machine code, if the work has ended while the walks still met new states."""
         work = self._stepper.work
@@ -181,9 +213,7 @@ class _Search:
     def _walk(self, search: LoopSearch | None, reserve: float) -> Walk:
         """Take one walk. A search for a loop leaves ``reserve`` steps, so that it does not starve the others."""
         stepper = self._stepper
-        stepper.work.spend(5)
-        initial = embed_state(self._model, stepper.model, random_initial_state(self._model, self._random))
-        walk = Walk([stepper.vertex(initial)])
+        walk = self._initial_walk()
         if search is None:
             return self._wander(walk)
 
@@ -194,6 +224,12 @@ class _Search:
         finally:
             stepper.work.steps += reserve
         return walk
+
+    def _initial_walk(self) -> Walk:
+        stepper = self._stepper
+        stepper.work.spend(5)
+        initial = embed_state(self._model, stepper.model, random_initial_state(self._model, self._random))
+        return Walk([stepper.vertex(initial)])
 
     def _wander(self, walk: Walk) -> Walk:
         """Return a random walk. A bound may be far away, so some branch off near the end of the way to it."""

@@ -2,7 +2,7 @@
 
 from collections.abc import Iterator
 from contextlib import suppress
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from random import Random
 
 from conclave.base.errors import ModelFault
@@ -25,6 +25,8 @@ _MIN_ROUNDS = 4
 _MAX_PERIOD = 5
 _PROOF_WORK = 6000
 """The steps that a search gains when it first finds a fair loop."""
+_FAIR_LOOP_WORK = 60_000
+"""The steps for all loops that are fair by construction. A proof tries every step of the model in each state."""
 _PREFIX_LENGTHS = (0, 0, 3, 8, 20)
 _SHORTENING_WALKS = 30
 _FAULTLESS_WALKS = 100
@@ -34,11 +36,16 @@ _ESCAPE_STEPS = 50
 
 @dataclass(frozen=True)
 class Loop:
-    """A walk whose steps from ``start`` on repeat. ``rounds``: how often they did, if there is no proof."""
+    """A walk whose steps from ``start`` on repeat.
+
+    rounds: how often they did, if there is no proof.
+    is_trapped: whether a search has shown that no outcome of its random choices forces the run out.
+    """
 
     walk: Walk
     start: int
     rounds: int | None = None
+    is_trapped: bool = False
 
 
 class LoopSearch:
@@ -57,6 +64,7 @@ class LoopSearch:
         self._obligations = progress_obligations(formula) or [ProgressObligation()]
         self._attempts = 0
         self._bonus = _PROOF_WORK
+        self._fair_loop_work: float = _FAIR_LOOP_WORK
         self.found: Loop | None = None
 
     @property
@@ -142,11 +150,29 @@ class LoopSearch:
 
     def examine(self, walk: Walk, start: int) -> bool:
         """Note the loop from ``start`` to the end of the walk if it is a better one. Return whether it is proved."""
+        if self._is_almost_sure and any(chooses_at_random(move.action.rule) for move in walk.moves(start)):
+            return False
+        return self._examine(walk, start)
+
+    def examine_fair(self, walk: Walk, start: int) -> None:
+        """Like ``examine``, for a loop of a fair schedule. That is rarely a false alarm, so it gets more work."""
+        if self.is_done or not self._violates(walk, start):
+            return
+        work = self._stepper.work
+        with work.separately(self._fair_loop_work):
+            with suppress(OutOfWork):
+                self.examine(walk, start)
+            self._fair_loop_work = work.steps
+
+    def examine_trapped(self, walk: Walk, start: int) -> None:
+        """Like ``examine``, for a loop that no outcome of its random choices has to leave."""
+        if self._examine(walk, start) and self.found is not None:
+            self.found = replace(self.found, is_trapped=True)
+
+    def _examine(self, walk: Walk, start: int) -> bool:
         stepper = self._stepper
         length = len(walk.edges)
         if not self._would_improve(walk):
-            return False
-        if self._is_almost_sure and any(chooses_at_random(move.action.rule) for move in walk.moves(start)):
             return False
         if stepper.starves_an_action(walk, start) or not self._violates(walk, start):
             return False

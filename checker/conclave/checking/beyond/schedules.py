@@ -1,10 +1,11 @@
 """Chooses the steps of walks: at random, or by a schedule that repeats.
 
 A random walk rarely returns to a state, and its loops are rarely fair. A schedule gives every action a turn in each
-round, so its walk tends to be fair, and soon becomes periodic.
+round, so its walk tends to be fair, and soon becomes periodic. A queue, in which the action that has waited longest
+goes first, is strongly fair as well, but has longer loops.
 """
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Hashable, Iterator, Sequence
 from itertools import pairwise
 from random import Random
 
@@ -70,6 +71,33 @@ class Scheduler:
             is_flooding = len(in_transit) > 3 and all(x < y for x, y in pairwise(in_transit[-4:]))
             if is_flooding or not before < len(walk.edges) < limit:
                 return
+
+    def take_turns(self, walk: Walk, steps: int) -> Iterator[int]:
+        """Add at most ``steps`` fair steps, the one that has waited longest first. Yield the start of each loop."""
+        queue = [action for action in self._stepper.actions if action.rule.is_fair]
+        self._random.shuffle(queue)
+        seen: dict[Hashable, int] = {}
+        for _ in range(steps):
+            action = next((action for action in queue if self._take(walk, action, is_random=False)), None)
+            if action is None:
+                yield len(walk.edges)
+                return
+            queue.remove(action)
+            queue.append(action)
+
+            situation = self._stepper.outline(walk.last), *queue
+            if situation in seen:
+                yield seen[situation]
+                seen.clear()
+            seen[situation] = len(walk.edges)
+
+    def disturb(self, walk: Walk) -> None:
+        """Add a fault or another optional step, if one is enabled. Each rule is equally likely."""
+        actions = [action for action in self._stepper.actions if not action.rule.is_fair]
+        ranks = {action.rule.name: self._random.random() for action in actions}
+        self._random.shuffle(actions)
+        actions.sort(key=lambda action: ranks[action.rule.name])
+        any(self._take(walk, action, is_random=True) for action in actions)
 
     def _count_messages(self, state: State) -> int:
         model = self._stepper.model

@@ -49,6 +49,16 @@ class Work:
         if self.steps < 0:
             raise OutOfWork
 
+    @contextmanager
+    def separately(self, steps: float) -> Iterator[None]:
+        """Give a block its own number of steps."""
+        remaining = self.steps
+        self.steps = steps
+        try:
+            yield
+        finally:
+            self.steps = remaining
+
 
 @dataclass(frozen=True, eq=False)
 class Action:

@@ -25,6 +25,7 @@ from conclave.language.classes.marks import MEASURE, marked_names
 from conclave.language.formulas.formula import is_ctl
 from conclave.language.lemmas import has_dedicated_lemma, needs_history
 from conclave.language.properties import NO_MODEL_ERROR, Property, TemporalProperty
+from conclave.language.rules import RuleKind
 from conclave.runs.engine_names import EXPLORER
 from conclave.runs.limits import Limit
 from conclave.runs.random_loops import refutable_by_one_run
@@ -378,16 +379,18 @@ def lasso_verdict(
 def _holds_at_horizon(query: SymbolicQuery, formula: Formula, effort: Effort) -> bool:
     """Return whether the formula also holds for runs cut off by the horizon, if they stutter there forever.
 
-    If no finite run can show the formula, some run must also end before the horizon.
+    If no finite run can show the formula, some run without faults must also end before the horizon.
     """
-    from conclave.checking.engines.symbolic.finite_runs import FinalStateCheck
+    from conclave.checking.engines.symbolic.finite_runs import FinalStateCheck, ends_without_faults
     from conclave.language.formulas.formula import FALSE
     from conclave.liveness.horizon.formulas import has_eventuality, may_have_bad_prefix
     from conclave.liveness.horizon.obligations import progress_obligations
 
-    if has_eventuality(formula) and not may_have_bad_prefix(~formula):
+    if has_eventuality(formula) and not may_have_bad_prefix(~formula) and not ends_without_faults(query.model):
         goes_on = FinalStateCheck(query.engines.system, FALSE).predicate
-        if query.engines.decide_by_final_states(goes_on, effort).outcome is not Outcome.VIOLATED:
+        ending = query.engines.decide_by_final_states(goes_on, effort)
+        faults = {rule.name for rule in query.model.rules if rule.kind is RuleKind.FAULT}
+        if ending.outcome is not Outcome.VIOLATED or any(step.rule in faults for step in ending.steps):
             return False
     if not progress_obligations(formula):
         return True

@@ -5,13 +5,24 @@ such as "eventually always p".
 """
 
 from functools import cached_property
+from itertools import islice
+from random import Random
 
 from conclave.language.formulas.final_conditions import final_condition
 from conclave.language.formulas.formula import Formula
 from conclave.language.formulas.negation_normal_form import to_nnf
+from conclave.language.model import Model, State
+from conclave.language.rules import RuleKind
+from conclave.language.steps import Step
 from conclave.runs.horizon import HORIZONS
+from conclave.runs.interpreter import Interpreter, StepOutcome
+from conclave.runs.random_states import random_initial_state
+from conclave.runs.swarm import random_run
 from conclave.transitions.state_formulas import StateFormulas
 from conclave.transitions.system import Predicate, TransitionSystem
+
+_RUNS = 30
+_RUN_STEPS = 500
 
 
 class FinalStateCheck:
@@ -35,3 +46,21 @@ class FinalStateCheck:
         value = formulas.terms.or_(*fair_guards, formulas.value(final_condition(self._formula)))
         checks = tuple(check for predicate in formulas.predicates.values() for check in predicate.checks)
         return Predicate("ends well", value, checks, formulas.error)
+
+
+def ends_without_faults(model: Model) -> bool:
+    """Return whether one of some random runs without faults may end before the horizon."""
+    interpreter = Interpreter(model)
+    random = Random(0)
+    faults = {rule.name for rule in model.rules if rule.kind is RuleKind.FAULT}
+    fair = [rule for rule in model.rules if rule.is_fair]
+
+    def perform(state: State, step: Step) -> StepOutcome | None:
+        return None if step.rule in faults else interpreter.perform(state, step)
+
+    for _ in range(_RUNS):
+        run = random_run(interpreter, random_initial_state(model, random), random, perform)
+        for state, _ in islice(run, _RUN_STEPS):
+            if not any(interpreter.is_enabled(state, step) for step in interpreter.steps(state, fair)):
+                return True
+    return False
