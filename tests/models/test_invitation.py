@@ -34,7 +34,7 @@ def test_eventually_one_group_remains(faults: dict[str, Any]) -> None:
 
 
 def test_impatient_coordinators_may_invite_each_other_forever() -> None:
-    assert refuted(Invitation(n=3, patient=False)) == {"assertion 4"}
+    assert refuted(Invitation(n=3, patient=False)) == {"assertion 4", "recovery"}
 
 
 @pytest.mark.middle

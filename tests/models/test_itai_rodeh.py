@@ -46,7 +46,10 @@ def test_the_highest_number_leads_if_nobody_else_has_it(n: int, numbers: int) ->
 @pytest.mark.sample(2)
 def test_only_infinitely_many_ties_prevent_termination(given: dict[str, int]) -> None:
     run = run_of(ItaiRodeh(**given))
-    assert {verdict.property for verdict in run.verdicts if verdict.outcome.value != "holds"} == {"termination"}
+    assert {verdict.property for verdict in run.verdicts if verdict.outcome.value != "holds"} == {
+        "termination",
+        "recovery",
+    }
     figures = run.figures
     assert figures is not None
     assert figures.terminal == given["n"], "an end for each leader"
@@ -61,7 +64,7 @@ def test_a_node_alone_leads() -> None:
 
 
 def test_order_is_needed_from_three_numbers_on() -> None:
-    assert refuted(ItaiRodeh(n=3, order=ANY)) == {"termination"}
+    assert refuted(ItaiRodeh(n=3, order=ANY)) == {"termination", "recovery"}
     assert length_of_refutation(ItaiRodeh(n=3, numbers=3, order=ANY), "agreement") > 0
 
 

@@ -69,7 +69,10 @@ def test_rounds_drift_apart_by_one_at_most(order: dict[str, Any]) -> None:
 @pytest.mark.sample(1)
 def test_only_infinitely_many_ties_prevent_termination(given: dict[str, Any]) -> None:
     run = run_of(Randomized(**given))
-    assert {verdict.property for verdict in run.verdicts if verdict.outcome.value != "holds"} == {"termination"}
+    assert {verdict.property for verdict in run.verdicts if verdict.outcome.value != "holds"} == {
+        "termination",
+        "recovery",
+    }
     figures = run.figures
     assert figures is not None
     assert figures.terminal == given["n"], "an end for each leader"
@@ -97,4 +100,4 @@ def test_what_the_assumptions_are_needed_for(given: dict[str, Any], broken: str)
 
 
 def test_three_round_numbers_identify_duplicates_on_fifo_links() -> None:
-    assert refuted(Randomized(n=2, numbers=3, duplicates=1, rounds=3)) == {"termination"}
+    assert refuted(Randomized(n=2, numbers=3, duplicates=1, rounds=3)) == {"termination", "recovery"}

@@ -12,7 +12,7 @@ from tests.models.verdicts import length_of_refutation, refuted
 @pytest.mark.sample(1)
 def test_a_node_leads_if_the_stores_cannot_be_split(stores: int) -> None:
     """Two nodes can have half of the stores each if their number is even."""
-    assert refuted(Redlock(n=2, stores=stores)) == (set() if stores % 2 else {"termination"})
+    assert refuted(Redlock(n=2, stores=stores)) == (set() if stores % 2 else {"termination", "recovery"})
 
 
 @pytest.mark.parametrize("stores", [1, 3, 5])

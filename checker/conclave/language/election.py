@@ -124,7 +124,7 @@ class Election(FailureDetector, Clocks, UnreliableLinks):
     def can_hear(self, i: int, leader: int) -> bool:
         """Return whether node ``i`` has to follow ``leader`` if links stay broken: their link works both ways.
 
-        Override it if other nodes forward the leader's messages. Like ``can_elect``, read only the environment.
+        Define it if other nodes forward the leader's messages. Like ``can_elect``, read only the environment.
         """
         return self.reaches(leader, i) and self.reaches(i, leader)
 
