@@ -10,12 +10,13 @@ import pytest
 from conclave import ANY, UNLIMITED
 from conclave.language.model import State
 from conclave.models.lamport import Lamport, LamportLiteral, Status
+from conclave.models.plain.lamport import PlainLamport
 from conclave.runs.interpreter import Interpreter
 from tests.models.verdicts import length_of_refutation, refuted, run_of
 from tests.random_cases import large
 
 
-def reachable(model: LamportLiteral) -> dict[State, bool]:
+def reachable(model: PlainLamport) -> dict[State, bool]:
     """Every reachable state, by the interpreter, and whether nothing but faults can happen in it."""
     interpreter = Interpreter(model)
     faults = {"tick", "crash", "restart", "lose", "duplicate", "suspect_wrongly"}
@@ -33,7 +34,7 @@ def reachable(model: LamportLiteral) -> dict[State, bool]:
     return found
 
 
-def final_statuses(model: LamportLiteral) -> set[tuple[Status, ...]]:
+def final_statuses(model: PlainLamport) -> set[tuple[Status, ...]]:
     """What the nodes may be in the end."""
     statuses = set()
     for state, is_quiescent in reachable(model).items():
@@ -52,7 +53,7 @@ def test_taken_literally_both_win_or_neither() -> None:
     assert (Status.WAITING, Status.WAITING) in final_statuses(LamportLiteral(n=2, idle_ticks=2))
 
 
-def after(model: LamportLiteral, *names: str) -> LamportLiteral:
+def after(model: PlainLamport, *names: str) -> PlainLamport:
     """The model after the steps named, from its only initial state."""
     interpreter = Interpreter(model)
     (state,) = interpreter.initial_states()

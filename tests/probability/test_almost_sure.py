@@ -22,6 +22,7 @@ from conclave import (
     rule,
     when,
     with_probability_1,
+    within,
 )
 from conclave.checking.saved.replaying import replay_saved
 from conclave.checking.saved.saved_run import save
@@ -77,6 +78,21 @@ class Coins(Election):
 
 class SureCoins(Coins):
     claims = all_but()
+
+
+class BoundedCoins(Coins):
+    """The bound ends every series of ties, and every series of vetoes."""
+
+    round = Var(Range(4))
+
+    def count(self, is_vetoed: bool) -> None:
+        super().count(is_vetoed)
+        within(self.round < 3 or self.leader is not None)
+
+
+class WornCoins(BoundedCoins):
+    def toss(self, i: int, heads: bool) -> None:
+        super().toss(i, heads and self.round < 5)
 
 
 class AlmostSure(Randomized):
@@ -155,6 +171,14 @@ def test_a_run_that_ends_refutes_the_claim_although_ties_come_first() -> None:
 
     replayed = replay_saved(result.model, save(result, verdict))
     assert replayed.verdict is not None and replayed.verdict.outcome is Outcome.VIOLATED
+
+
+@pytest.mark.parametrize(
+    ("model", "may_veto", "outcome"),
+    [(BoundedCoins, False, Outcome.HOLDS), (BoundedCoins, True, Outcome.VIOLATED), (WornCoins, False, Outcome.UNKNOWN)],
+)
+def test_a_bound_on_the_rounds_hides_no_trap(model: type[Coins], may_veto: bool, outcome: Outcome) -> None:
+    assert check(model, n=2, may_veto=may_veto, properties="termination").verdict("termination").outcome is outcome
 
 
 def test_a_symmetric_model_is_decided_on_all_states(monkeypatch: pytest.MonkeyPatch) -> None:

@@ -11,6 +11,7 @@ from conclave.base.deadline import Cause
 from conclave.base.errors import ModelFault
 from conclave.checking.beyond.bad_prefixes import BadPrefixSearch
 from conclave.checking.beyond.bad_states import BadStateSearch, ViolationSearch
+from conclave.checking.beyond.chance import without_unsupported_chances
 from conclave.checking.beyond.counting import Counted, with_counted_verdicts
 from conclave.checking.beyond.findings import ESCAPE_NOTE, Findings
 from conclave.checking.beyond.lifting import extensible_capacities, extensible_ranges, first_passed_bound, lift, lift_by
@@ -62,7 +63,7 @@ def look_beyond(result: Run, names: Collection[str], counted: Counted | None = N
     names = [name for name in names if name not in counted.proved]
     if names:
         result = _look_for_violations(result, names, counted)
-    return with_counted_verdicts(result, counted)
+    return with_counted_verdicts(without_unsupported_chances(result, counted), counted)
 
 
 def _look_for_violations(result: Run, names: Collection[str], counted: Counted) -> Run:
