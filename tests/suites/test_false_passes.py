@@ -33,8 +33,8 @@ from tests.suites.seats import BOUNDS, GUARDS, Seat
 CHANGES = st.one_of(
     st.fixed_dictionaries({field: st.sampled_from(values)})
     for field, values in {
-        "guard": list(GUARDS),
         "can_lead": [False, True],
+        "guard": list(GUARDS),
         "has_error": [True, False],
         "is_fair": [False, True],
         "claims": [("termination",), ("uniqueness",), ("uniqueness", "termination")],
