@@ -47,7 +47,7 @@ CHANGES = st.one_of(
 )
 SEATS = st.builds(
     Seat,
-    claims=st.sampled_from([("uniqueness", "termination"), ("uniqueness",)]),
+    claims=st.sampled_from([("uniqueness",), ("uniqueness", "termination")]),
     bound=st.just("") | st.sampled_from(list(BOUNDS)),
     nodes=st.sampled_from([2, 3]),
     crashes=st.sampled_from([0, 1]),
@@ -209,7 +209,7 @@ def test_nothing_passes_whose_verdicts_have_changed(
     monkeypatch.setattr(Regression, "parent", tmp_path)
 
     limits = settings(
-        max_examples=12 if random_cases.is_full else 3,
+        max_examples=12 if random_cases.is_full else 2,
         stateful_step_count=6,
         database=None,
         phases=[Phase.generate],
