@@ -124,9 +124,9 @@ EXITS = [
 @pytest.mark.parametrize("ending", [EXITS[0], *map(large, EXITS[1:])])
 def test_a_process_ends_with_the_status_of_linux_and_does_not_lead(tmp_path, ending):
     result = run(tmp_path, f"{KEPT}; time.sleep(1); {ending}", SHARED, "uniqueness", "agreement")
-    assert outcomes(result) == ["holds", "holds"]
-
     real = subprocess.run([sys.executable, "-c", f"{TOP}; {ending}"], capture_output=True, check=False).returncode
+    assert outcomes(result) == ["holds", "violated" if real else "holds"]
+
     statuses = {local.machine.exit_status for local in result.model._tables.numbering.states}
     assert statuses == {None, real if real >= 0 else 128 - real}
 
@@ -144,6 +144,43 @@ def test_a_process_ends_with_the_status_of_linux_and_does_not_lead(tmp_path, end
 )
 def test_an_election_whose_processes_exit_is_judged(tmp_path, main, expected):
     assert outcomes(run(tmp_path, main, "", "uniqueness", "agreement", "termination")) == expected
+
+
+@pytest.mark.parametrize(("status", "expected"), [("1", "violated"), middle("0", "holds"), middle("self.me", "holds")])
+def test_leaders_that_all_fail_have_not_finished_an_election(tmp_path, status, expected):
+    main = f"{KEPT}; time.sleep(1); sys.exit({status})"
+    result = run(tmp_path, main, f"{SHARED}; leader_within = 2", "recovery", "leader_within")
+    assert outcomes(result) == [expected] * 2
+
+
+HESITANT = """
+while True:
+    try: socket.create_connection(("cache", 6379)).close(); self.leader = 0
+    except OSError: self.leader = None
+    time.sleep(1)
+"""
+CACHE = "cache = Party('cache', actor=RedisServer, crashes=1)"
+
+
+@pytest.mark.parametrize(
+    ("members", "expected"),
+    [
+        (f"{CACHE}; {SHARED}", "violated"),
+        (CACHE, "holds"),
+        middle(f"{CACHE}; leader_needs = ()", "violated"),
+        middle(f"{CACHE}; {SHARED}; leader_needs = ('cache',)", "holds"),
+        middle("cache = Party('cache', count=3, actor=RedisServer, crashes=1)", "violated"),
+    ],
+)
+def test_only_a_party_that_a_leader_needs_stops_the_count(tmp_path, members, expected):
+    result = run(tmp_path, HESITANT, f"{members}; leader_within = 2", "leader_within", n=1)
+    assert outcomes(result) == [expected]
+    assert any("while cache is down (see leader_needs" in line for line in result.assumptions) == (expected == "holds")
+
+
+def test_leader_needs_names_parties(tmp_path):
+    with pytest.raises(ModelMistake, match="leader_needs has 'store', which is no party"):
+        run(tmp_path, "pass", f"{CACHE}; leader_needs = 'store'")
 
 
 CLEANER = "Cleaner(path)"
@@ -221,7 +258,7 @@ def test_a_pid_file_is_stale_exactly_if_its_process_has_ended(tmp_path, probe):
     ("main", "expect"),
     [
         middle(KEPT, 'agreement = "violated"'),
-        large(f"{KEPT}; time.sleep(1); sys.exit(1)", 'no_model_error = "model error", agreement = "unknown"'),
+        large(f"{KEPT}; time.sleep(1); sys.exit(self.me)", 'no_model_error = "model error", agreement = "unknown"'),
     ],
 )
 def test_a_recorded_false_alarm_passes_only_from_an_earlier_machine(tmp_path, capsys, main, expect):

@@ -39,7 +39,7 @@ from conclave.programs.machine.gaps import as_failure
 from conclave.programs.machine.packets import Alarm, Reset
 from conclave.programs.machine.peers import has_silence
 from conclave.programs.machine.scheduler import Machine, Unshown
-from conclave.programs.network_scope import describe_network
+from conclave.programs.network_scope import describe_network, describe_outages
 from conclave.programs.process import ProgramProcess, Remains, ServerProcess, as_guest, script_mistakes
 from conclave.programs.program import Program, SharedDirectory
 from conclave.programs.servers.parties import servers_of
@@ -145,7 +145,8 @@ class ProgramBehavior(Behavior):
 
     def describe_assumptions(self) -> list[str]:
         hidden = "a process depends only on the objects that it can reach (tested with live objects, not proved)"
-        return [hidden, *self.world.describe_assumptions(), *describe_network(self.config)]
+        scope = *describe_network(self.config), *describe_outages(self.config)
+        return [hidden, *self.world.describe_assumptions(), *scope]
 
     def portability_notes(self) -> Sequence[str]:
         return ()

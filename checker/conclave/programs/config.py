@@ -8,7 +8,7 @@ from typing import Any
 from conclave.actors.config import ActorConfig, declarations
 from conclave.base.errors import ModelMistake
 from conclave.language.diagnostics.source_positions import class_position
-from conclave.programs.program import Program
+from conclave.programs.program import SHARED_PARTY, Program
 from conclave.programs.world import World
 
 ADDED_SETTINGS = {"preemptions": 0, "skew": 0, "hash_seeds": 4, "late_starts": 0, "tcp_timeout": 0}
@@ -54,6 +54,23 @@ class ProgramConfig(ActorConfig):
             raise ModelMistake(f"leader_within is {seconds!r}", remedy, class_position(node_class))
         return round(float(seconds) * 1000)
 
+    def needed_parties(self) -> dict[str, tuple[int, ...]]:
+        """Return the members of each party without which no node can lead. By default, only a sole party is needed."""
+        node_class: Any = self.classes[0]
+        members = {name: _members(self.values[name]) for name in self.parties}
+        members = {name: group for name, group in members.items() if group}
+        names = getattr(node_class, "leader_needs", None)
+        if not isinstance(names, str | tuple | list | set):  # anything else is an attribute of the user's own
+            return members if len(members) == 1 else {}
+
+        names = [names] if isinstance(names, str) else names
+        declared = [name for name in self.parties if name != SHARED_PARTY]
+        for name in names:
+            if name not in declared:
+                remedy = f"name attributes of the class that are parties: {', '.join(declared) or 'it has none'}"
+                raise ModelMistake(f"leader_needs has {name!r}, which is no party", remedy, class_position(node_class))
+        return {name: group for name, group in members.items() if name in names}
+
     def has_absolute_time(self, me: int) -> bool:
         """Return whether a process counts time from the beginning, and not from its last step."""
         cls = self.classes[me]
@@ -62,6 +79,10 @@ class ProgramConfig(ActorConfig):
     def is_timed_server(self, me: int) -> bool:
         cls = self.classes[me]
         return hasattr(cls, "__keeps_time__") or clock_feature(cls) in self.world.features
+
+
+def _members(party: int | range) -> tuple[int, ...]:
+    return (party,) if isinstance(party, int) else tuple(party)
 
 
 def clock_feature(server: type) -> str:

@@ -13,7 +13,7 @@ from conclave.programs.machine.packets import Datagram
 from conclave.programs.machine.peers import has_link_faults, has_silence
 from conclave.programs.program import Program, SharedDirectory
 
-SPAN, LISTENS, AWAITED, LATE, ENDED, LAST_LEADER, PEERS = range(7)
+SPAN, LISTENS, AWAITED, LATE, ENDED, FAILED, LAST_LEADER, PEERS = range(8)
 """Fields of a machine's row. For each process, one more says whether the machine has a connection with it."""
 LEADER, TERM = range(2)
 """Fields of a timed view's row."""
@@ -34,7 +34,7 @@ class ProgramConstants(ActorConstants):
 
         tick_bits = tables.shape.ticks.bit_length()
         member_bits = self.size.bit_length()
-        widths = [tick_bits, 1, member_bits, tick_bits, 1, member_bits, *[1] * self.size]
+        widths = [tick_bits, 1, member_bits, tick_bits, 1, 1, member_bits, *[1] * self.size]
         self.machines = Table(self._machine, widths, is_total=True)
         self.segments = Table(self._is_segment, [1], is_total=True)
         self.timed_views = Table(self._timed_view, [member_bits, _TERM_BITS], "leader or term raises an exception")
@@ -59,6 +59,7 @@ class ProgramConstants(ActorConstants):
         """Whether it is left to the runs to show if nodes learn who leads."""
         self.is_lock = self.may_be_lock and not self.world.rely_on_followers()
         self.leader_within = behavior.config.leader_within()
+        self.needed_parties = tuple(behavior.config.needed_parties().values())
         self.allowed_ticks = (self.leader_within or 0) // self.world.tick
         self.world.compared.note(STORE, (self.leader_within or 0) / 1000)  # the last tick has to lie beyond it
 
@@ -67,7 +68,8 @@ class ProgramConstants(ActorConstants):
         awaited = 0 if view.awaited is None else view.awaited + 1
         last_leader = 0 if view.last_leader is None else view.last_leader + 1
         peers = (view.peers >> j & 1 for j in range(self.size))
-        return [view.span, view.listens, awaited, view.late, view.exit_status is not None, last_leader, *peers]
+        has_ended = view.exit_status is not None
+        return [view.span, view.listens, awaited, view.late, has_ended, bool(view.exit_status), last_leader, *peers]
 
     def _is_segment(self, number: int) -> list[int]:
         return [not isinstance(self._numbering.messages[number].value, Datagram)]

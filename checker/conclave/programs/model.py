@@ -14,7 +14,7 @@ from conclave.language.rules import fault, receive, when, within
 from conclave.language.tables import look_up
 from conclave.language.timers import Ticks, skip_ticks
 from conclave.programs.config import ADDED_SETTINGS
-from conclave.programs.constants import AWAITED, ENDED, LAST_LEADER, LATE, LEADER, SPAN, TERM, ProgramConstants
+from conclave.programs.constants import AWAITED, ENDED, FAILED, LAST_LEADER, LATE, LEADER, SPAN, TERM, ProgramConstants
 from conclave.programs.links import ProgramLinks
 
 
@@ -104,12 +104,12 @@ class ProgramSystem(ProgramLinks):
         return not is_led and self.can_elect() and not self._does_fault_last()
 
     def _does_fault_last(self) -> bool:
-        """A node that is down and a link that is cut do not count: the others have to do without them."""
+        """The nodes have to do without a node that is down, a link that is cut, and a party that no leader needs."""
         return (
             self._is_any_broken()
             or any(self.is_paused(i) or self.start_is_late[i] for i in self.Member)
             or any(self.suspected[i][j] for i in self.Node for j in self.Node)
-            or any(not self.is_up(i) for i in range(self.n, self._constants.size))
+            or any(2 * sum(self.is_up(i) for i in group) <= len(group) for group in self._constants.needed_parties)
         )
 
     def _is_counting(self) -> bool:
@@ -137,8 +137,9 @@ class ProgramSystem(ProgramLinks):
         return super().can_elect() and not any(self._is_concluded(leader) for leader in self.Node)
 
     def _is_concluded(self, leader: int) -> bool:
-        """Return whether all processes have ended, and have agreed on a leader by then."""
-        return self._machine(leader, LAST_LEADER) == leader + 1 and all(
+        """Return whether all processes have ended, and have agreed by then on a leader that has not failed."""
+        has_succeeded = self._machine(leader, LAST_LEADER) == leader + 1 and self._machine(leader, FAILED) == 0
+        return has_succeeded and all(
             not self.is_alive(i)
             or self._machine(i, LAST_LEADER) == leader + 1
             or (self.__has_ended__(i) and self.__is_lock__())

@@ -4,7 +4,7 @@ from collections.abc import Iterable, Iterator
 
 from conclave.programs.config import ProgramConfig
 from conclave.programs.machine.endpoints import LOOPBACK
-from conclave.programs.machine.peers import CONNECTS, has_link_faults
+from conclave.programs.machine.peers import CONNECTS, has_link_faults, may_crash
 from conclave.programs.program import Program, SharedDirectory
 from conclave.programs.servers.server import Server
 from conclave.programs.world import World
@@ -32,6 +32,15 @@ def describe_network(config: ProgramConfig) -> Iterator[str]:
         yield f"a connection that is cut off may time out {moment} (see tcp_timeout=)"
     if has_tcp and (has_link_faults(values) or values["losses"]):
         yield f"a connection that hangs is reset if more than {values['held_writes']} writes wait (see held_writes=)"
+
+
+def describe_outages(config: ProgramConfig) -> Iterator[str]:
+    if config.leader_within() is None:
+        return
+    for name, members in config.needed_parties().items():
+        if may_crash(config, members[0]):
+            outage = f"{config.names[members[0]]} is down" if len(members) == 1 else f"no majority of {name} is up"
+            yield f"the time without a leader does not count while {outage} (see leader_needs in the class)"
 
 
 def _has_several_ports(config: ProgramConfig) -> bool:

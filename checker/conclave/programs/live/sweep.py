@@ -183,7 +183,8 @@ class Sweep:
         self._expects_leader = bool(run.leaders() or run.violations)
         if _is_quiescent(run):
             run.end()
-            if run.first_leader is not None:  # programs that do a job and end owe no further leader
+            has_failed = any(run.queue.local(i).machine.exit_status for i in run.rules.model.Node)
+            if run.first_leader is not None and not has_failed:  # programs that do a job and end owe no further leader
                 self.given_up = None
 
     def _may_be_tied(self, run: LiveRun) -> bool:
