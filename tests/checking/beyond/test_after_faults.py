@@ -3,7 +3,7 @@
 import pytest
 
 from conclave import check
-from conclave.checking.beyond.loops import LoopSearch
+from conclave.checking.beyond.findings import Findings
 from conclave.runs.verdict import Outcome
 from tests.checking.beyond.elections import SOURCE
 from tests.language.own_names import define
@@ -94,6 +94,8 @@ def test_probability_1_is_the_same_with_a_bound_and_with_a_counter(goes_on, expe
 
 
 def test_nothing_holds_that_the_counted_copy_refutes(monkeypatch):
-    monkeypatch.setattr(LoopSearch, "examine_trapped", lambda *_: None)
-    verdict = recovery_by_draws("True")
+    monkeypatch.setattr(Findings, "_confirmed", lambda *_: None)
+    source = DRAWS.format(term="Var(int)", bound="within(self.term < 3)", goes_on="True")
+    in_every_run = define(source.replace('with_probability_1("recovery", besides=())', '("recovery",)'))["Draws"]
+    verdict = check(in_every_run, n=2, engine="explorer").verdict("recovery")
     assert verdict.outcome is Outcome.UNKNOWN and "if term is a Counter" in verdict.reason
