@@ -93,7 +93,7 @@ def test_each_row_names_its_properties(tmp_path: Path) -> None:
     assert table.row("no fault").result_text.endswith("(checked: uniqueness, validity, termination, recovery)")
     assert "no effect on the model: it never asks suspects" in table.row("wrong suspicion").result_text
     assert table.row("crash").result_text.startswith("recovery violated")
-    assert table.coverage[0] == "checked in every row: uniqueness, validity, termination, recovery"
+    assert table.coverage[0] == "properties of every row: uniqueness, validity, termination, recovery"
     assert table.coverage[1].startswith("not checked: no dead leader, agreement")
 
 

@@ -7,6 +7,7 @@ from dataclasses import dataclass, field
 from typing import Any, NoReturn
 
 from conclave.base.errors import UsageError
+from conclave.base.numerals import plural
 from conclave.language.diagnostics.warnings import ModelWarning
 from conclave.language.model import Model
 from conclave.language.properties import NO_MODEL_ERROR
@@ -211,19 +212,18 @@ class FaultTable:
 
     @property
     def coverage(self) -> list[str]:
-        """Lines that name each property that the rows have checked, and the rows that have left it out."""
-        checked = dict.fromkeys(name for row in self.rows for name in row.checked)
-        everywhere = [name for name in checked if not any(name in row.left_out for row in self.rows)]
-        lines = [f"checked in every row: {', '.join(everywhere)}"] if everywhere else []
-        for name in checked:
-            if name not in everywhere:
-                lines.append(f"checked only in {', '.join(r.fault for r in self.rows if name in r.checked)}: {name}")
+        """Lines that name the properties of all rows, and those that rows have left out."""
+        left_out = {name: reason for row in self.rows for name, reason in row.left_out.items()}
+        asked = dict.fromkeys(name for row in self.rows for name in row.checked)
+        common = [name for name in asked if name not in left_out]
+        lines = [f"properties of every row: {', '.join(common)}"] if common else []
 
-        by_reason: dict[str, list[str]] = {}
-        for name, reason in {name: why for row in self.rows for name, why in row.left_out.items()}.items():
-            if name not in checked:
-                by_reason.setdefault(reason, []).append(name)
-        return [*lines, *(f"not checked: {', '.join(names)} ({reason})" for reason, names in by_reason.items())]
+        groups: dict[tuple[str, str], list[str]] = {}
+        for name, reason in left_out.items():
+            faults = [row.fault for row in self.rows if name in row.left_out]
+            place = f" in {plural(len(faults), 'row')}" if name in asked else ""
+            groups.setdefault((place, reason), []).append(name)
+        return lines + [f"not checked{place}: {', '.join(names)} ({why})" for (place, why), names in groups.items()]
 
     @property
     def not_tried_by_reason(self) -> dict[str, list[str]]:
