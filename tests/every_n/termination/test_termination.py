@@ -6,7 +6,7 @@ from typing import Any
 
 import pytest
 
-from conclave import ANY, Election, check, eventually, eventually_always, lemma, measure, rule, temporal
+from conclave import ANY, Election, Map, check, eventually, eventually_always, lemma, measure, rule, temporal
 from conclave.base.errors import ModelMistake
 from conclave.every_n.termination.conditions import TerminationConditions
 from conclave.every_n.termination.prover import NotProved, TerminationProof, TerminationProver
@@ -198,11 +198,14 @@ def test_invalid_measures_and_lemmas_are_reported_with_a_remedy(of: type[Model],
 class Unmeasured(Election):
     """Nothing is said of why its runs end."""
 
+    is_awake = Map(Election.Node, bool)
+
     @rule(i=Election.Node)
-    def rest(self, i: int) -> None: ...
+    def wake(self, i: int) -> None:
+        self.is_awake[i] = True
 
     def is_leader(self, i: int) -> bool:
-        return i == 0
+        return i == 0 and self.is_awake[i]
 
     def leader_of(self, i: int) -> int | None:
         return 0

@@ -27,7 +27,7 @@ from conclave.every_n.translation.translator import RuleTranslator
 from conclave.every_n.validation.refinement import EndConditions
 from conclave.language.formulas.final_conditions import excusing_steps, final_condition, witness_condition
 from conclave.language.formulas.formula import Atom, Formula, atom, eventually_always
-from conclave.language.formulas.negation_normal_form import Literal, Nnf, NnfAnd, NnfConstant, NnfOr, to_nnf
+from conclave.language.formulas.negation_normal_form import NNF_FALSE, Literal, Nnf, NnfAnd, NnfConstant, NnfOr, to_nnf
 from conclave.language.model import Model, Rule
 from conclave.language.network import Order
 from conclave.language.properties import Property, is_checked_if_enabled
@@ -36,6 +36,8 @@ from conclave.language.timers import tick
 
 RLIMIT = 1_000_000
 """Z3's resource limit for showing that delivery does not depend on the content of a message."""
+
+FULFILLED_INITIALLY = "every initial state fulfills the property"
 
 
 @dataclass(frozen=True, eq=False)
@@ -88,6 +90,14 @@ class TerminationConditions:
     def is_fulfilled(self) -> Term:
         """The condition on a state under which every run through it satisfies the property, even an infinite one."""
         return self._translate(self.fulfilled)
+
+    def initial_condition(self) -> VerificationCondition | None:
+        """Return that every initial state fulfills the property, which then needs no measure. None if no state can."""
+        if self.fulfilled == NNF_FALSE:
+            return None
+        initially = self._rules.initially
+        is_open = [initially.guard, z3.Not(initially.after(self.is_fulfilled))]
+        return VerificationCondition(FULFILLED_INITIALLY, "an initial state may not fulfill the property", is_open)
 
     def is_assumed_finite(self, name: str) -> bool:
         """Return whether a step need not decrease a measure: a bounded network fault, or a fault assumed to stop."""

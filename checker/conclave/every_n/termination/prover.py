@@ -15,6 +15,7 @@ from conclave.every_n.invariants.patterns import with_patterns
 from conclave.every_n.invariants.proof import Proof, ProofGap, prove_inductive
 from conclave.every_n.invariants.small_instance import describe_example
 from conclave.every_n.termination.conditions import (
+    FULFILLED_INITIALLY,
     EndLemma,
     QuiescenceConditions,
     TerminationConditions,
@@ -29,12 +30,12 @@ from conclave.language.classes.binding import hiding_parameters
 from conclave.language.classes.marks import END_LEMMA
 from conclave.language.diagnostics.source_positions import position_of
 from conclave.language.formulas.formula import Formula
-from conclave.language.lemmas import lemmas_for
+from conclave.language.lemmas import lemmas_for, needs_tally
 from conclave.language.model import Model
 from conclave.language.params import PerNodeParameter
 from conclave.language.properties import LeftOut, Property, TemporalProperty
 from conclave.liveness.resolve import resolve_atoms
-from conclave.runs.limits import Limit
+from conclave.runs.limits import WITHOUT_MODEL_ERRORS, Limit
 from conclave.smt.certificate import CertificateSubject
 from conclave.smt.limits import Limits
 from conclave.smt.script import CertificateCheck
@@ -53,6 +54,7 @@ class TerminationProof:
     lemmas: Proof
     end_lemmas: Sequence[EndLemma]
     limits: tuple[Limit, ...]
+    is_initial: bool = False  # the only condition is that every initial state fulfills the property
 
 
 class NotProved(Exception):
@@ -73,7 +75,8 @@ class TerminationProver:
         self._model = model
         rules = translate_rules(model, counts_messages=True)
         cls = type(model)
-        self._stated = {name: translate_lemmas(rules.vocabulary, getattr(cls, name)) for name in model.lemma_names}
+        names = [name for name in model.lemma_names if not needs_tally(model, name)]  # these are about invariants
+        self._stated = {name: translate_lemmas(rules.vocabulary, getattr(cls, name)) for name in names}
         histories = rules.vocabulary.histories.values()
         self._history_lemmas = [history_lemma(rules.vocabulary, history) for history in histories]
         self._rules = with_histories(rules) if histories else rules
@@ -89,6 +92,13 @@ class TerminationProver:
         if isinstance(prop, Property):
             return QuiescenceConditions(self._model, self._rules, prop)
         return TerminationConditions(self._model, self._rules, self._measures, formula_for_every_n(self._model, prop))
+
+    def prove_initially(self, conditions: TerminationConditions) -> TerminationProof | None:
+        """Return a proof that every initial state fulfills the property, or None if a short attempt finds none."""
+        vc = conditions.initial_condition()
+        if vc is None or self._selector.refute_quickly(vc.formulas, ()) is None:
+            return None
+        return TerminationProof(conditions, [(vc, ())], {}, (), (WITHOUT_MODEL_ERRORS,), is_initial=True)
 
     def prove(self, name: str, conditions: TerminationConditions) -> TerminationProof:
         """Prove the property called ``name``. Raises ``NotProved``."""
@@ -106,7 +116,7 @@ class TerminationProver:
         return TerminationProof(conditions, discharged, result, end_lemmas, self._limits(name, conditions))
 
     def _lemmas(self, name: str) -> list[Lemma]:
-        stated = [part for method in lemmas_for(self._model, name) for part in self._stated[method]]
+        stated = [part for method in lemmas_for(self._model, name) for part in self._stated.get(method, ())]
         return [*stated, *self._history_lemmas]
 
     def _limits(self, name: str, conditions: TerminationConditions) -> tuple[Limit, ...]:
@@ -151,12 +161,16 @@ class TerminationProver:
 
     def describe(self, proof: TerminationProof) -> list[str]:
         """Describe the measures of a proof in order, and then its lemmas."""
+        if proof.is_initial:
+            return [f"fact that {FULFILLED_INITIALLY}"]
         measures = [f"measure: {measure.description}" for measure in proof.conditions.measures]
         lemmas = dict.fromkeys(f"lemma: {lemma.description}" for lemma in proof.lemmas)
         return [*measures, *lemmas, *(f"lemma about the end: {lemma.description}" for lemma in proof.end_lemmas)]
 
     def validate(self, proof: TerminationProof) -> str:
         """Run translation validation, and describe the checks that passed. Raises ``NotValidated``."""
+        if proof.is_initial:
+            return self._validator.check(proof.conditions.predicates, ())
         summary = self._validate(proof.conditions, [*proof.lemmas])
         self._validator.sampled.check_lemmas([*proof.lemmas])
         return summary
@@ -172,6 +186,9 @@ class TerminationProver:
     def check(self, text: str, prop: Property | TemporalProperty, limits: Limits) -> CertificateCheck:
         """Check that a certificate proves the property, and validate its formulas against the model."""
         conditions = self.conditions_for(prop)
+        if f'(echo "{FULFILLED_INITIALLY}")' in text and (proof := self.prove_initially(conditions)):
+            initial = [vc for vc, _ in proof.discharged]
+            return verify(text, self._rules, None, limits, initial, validate=lambda _: self.validate(proof))
 
         # Each condition is checked in the variant that the certificate has proved.
         required = []

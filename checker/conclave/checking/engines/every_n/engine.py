@@ -13,7 +13,7 @@ from conclave.base.shared_work import sharing_work
 from conclave.checking.engine import Engine, PortfolioRole, timed_run
 from conclave.checking.engines.every_n.failed_proofs import with_diagnosis
 from conclave.checking.engines.every_n.lemma_file import LEMMAS, check_lemma_file, write_lemma_file
-from conclave.checking.engines.every_n.small_instances import small_counterexamples, small_violations
+from conclave.checking.engines.every_n.small_instances import FIRST_SIZES, SmallInstances, small_violations
 from conclave.checking.engines.every_n.termination import TerminationVerdicts
 from conclave.checking.engines.every_n.timeouts import prove_under_any_timing, without_timing
 from conclave.checking.engines.symbolic.engine import CERTIFICATE, cores_for_proofs, has_fitting_lemmas
@@ -115,29 +115,37 @@ class EveryNEngine(Engine):
         check_lemma_targets(request.model, names)
 
         builder = self._builder(request.model)
-        verdicts: list[Verdict] = []
+        termination = termination or TerminationVerdicts(request, builder, BUG_NOTICE)
+        small = SmallInstances(request)
+        properties = [*invariants, *liveness]
+        decided: dict[str, Verdict] = {}
         notes: list[str] = []
         certificates: dict[str, CertificateWriter] = {}
         gaps: dict[str, ProofGap] = {}
         proofs: dict[str, Proof] = {}
         interrupted = False
+
+        def record(verdict: Verdict, proof_notes: list[str]) -> None:
+            decided[verdict.property] = verdict
+            notes.extend(proof_notes)
+
         try:
             with interruptible(request.deadline), session():
+                # Refusals and cheap answers come first, since one proof may use up the time.
                 if invariants:
                     prover = InvariantProver(request.model)
-                    for invariant in invariants:
-                        verdict, proof_notes = _prove_invariant(prover, invariant, builder, request, proofs, gaps)
-                        verdicts.append(verdict)
-                        notes += proof_notes
-                    certificates |= {name: partial(prover.certificate, proof) for name, proof in proofs.items()}
-
-                termination = termination or TerminationVerdicts(request, builder, BUG_NOTICE)
+                if not request.is_beside_explorer:
+                    decided |= small.counterexamples([prop.name for prop in properties], FIRST_SIZES)
                 for prop in liveness:
-                    verdict, proof_notes = termination.decide(prop)
-                    verdicts.append(verdict)
-                    notes += proof_notes
-                certificates |= termination.certificates
-                gaps |= termination.gaps
+                    if prop.name not in decided and (answer := termination.decide_at_once(prop)):
+                        record(*answer)
+
+                for invariant in invariants:
+                    if invariant.name not in decided:
+                        record(*_prove_invariant(prover, invariant, builder, request, small, proofs=proofs, gaps=gaps))
+                for prop in liveness:
+                    if prop.name not in decided:
+                        record(*termination.decide(prop))
         except ModelMistake as mistake:
             if request.is_beside_explorer:
                 raise
@@ -147,18 +155,20 @@ class EveryNEngine(Engine):
         except GaveUp as problem:
             stop = stopped_by(problem, request.deadline)
             interrupted = stop.cause is Cause.INTERRUPT
-            # The verdicts come in the order of the properties, so those at the end are missing.
-            undecided = [*invariants, *liveness][len(verdicts) :]
-            verdicts += [builder.unknown(prop, stop) for prop in undecided]
+            decided |= {prop.name: builder.unknown(prop, stop) for prop in properties if prop.name not in decided}
 
-        verdicts = list(withdraw_uncovered(verdicts))
+        certificates |= {name: partial(prover.certificate, proof) for name, proof in proofs.items()}
+        certificates |= termination.certificates
+        gaps |= termination.gaps
+
+        verdicts = list(withdraw_uncovered([decided[prop.name] for prop in properties]))
         if not request.is_beside_explorer:
             if any(verdict.cause is Cause.INCONCLUSIVE for verdict in verdicts):
                 _check_predicates(request)
             if not interrupted:
-                verdicts = _refute_unproved(request, verdicts)
+                verdicts = _refute_unproved(small, verdicts)
                 verdicts = [with_diagnosis(request, verdict, gaps.get(verdict.property)) for verdict in verdicts]
-        verdicts = _test_proofs(request, verdicts)
+        verdicts = _test_proofs(request, small, verdicts)
 
         if lemma_path is not None:
             name = verdicts[0].property
@@ -245,7 +255,7 @@ def _check_predicates(request: Request) -> None:
             raise
 
 
-def _test_proofs(request: Request, verdicts: list[Verdict]) -> list[Verdict]:
+def _test_proofs(request: Request, small: SmallInstances, verdicts: list[Verdict]) -> list[Verdict]:
     """Downgrade to "unknown" the proofs that a small instance refutes. May raise ``AuditError``.
 
     Beside the explorer, the small instances have been searched before the proof.
@@ -253,7 +263,7 @@ def _test_proofs(request: Request, verdicts: list[Verdict]) -> list[Verdict]:
     from conclave.audit.random_runs import RandomRunAudit
 
     proved = [v.property for v in verdicts if v.outcome is Outcome.HOLDS]
-    violated = small_violations(request.model, proved) if proved and not request.is_beside_explorer else {}
+    violated = small.violations(proved) if proved and not request.is_beside_explorer else {}
     unrefuted = [name for name in proved if name not in violated]
     if unrefuted:
         states = [prop for prop in request.selection.states if prop.name in unrefuted]
@@ -266,17 +276,12 @@ def _test_proofs(request: Request, verdicts: list[Verdict]) -> list[Verdict]:
     return [refuted(v) if v.property in violated else v for v in verdicts]
 
 
-def _refute_unproved(request: Request, verdicts: list[Verdict]) -> list[Verdict]:
+def _refute_unproved(small: SmallInstances, verdicts: list[Verdict]) -> list[Verdict]:
     """Replace "unknown" by the counterexample of a small instance, since no lemma or measure helps a false claim."""
     unproved = [v.property for v in verdicts if v.outcome is Outcome.UNKNOWN]
-    refuted = _counterexamples(request, unproved)
+    refuted = small.counterexamples(unproved)
 
     return [refuted.get(verdict.property, verdict) for verdict in verdicts]
-
-
-def _counterexamples(request: Request, names: list[str]) -> dict[str, Verdict]:
-    found = small_counterexamples(request, names)
-    return {name: replace(verdict, engine=EVERY_N) for name, verdict in found.items()}
 
 
 def _describe_gap(prover: InvariantProver, prop: Property, gap: ProofGap) -> str:
@@ -297,6 +302,8 @@ def _prove_invariant(
     prop: Property,
     builder: VerdictBuilder,
     request: Request,
+    small: SmallInstances,
+    *,
     proofs: dict[str, Proof],
     gaps: dict[str, ProofGap],
 ) -> tuple[Verdict, list[str]]:
@@ -308,12 +315,12 @@ def _prove_invariant(
     started = time.perf_counter()
 
     def is_false() -> bool:
-        return not request.is_beside_explorer and bool(_counterexamples(request, [prop.name]))
+        return not request.is_beside_explorer and bool(small.counterexamples([prop.name]))
 
     try:
         proof = prover.prove(prop.function, is_false)
     except LemmasNeeded:
-        if not request.is_beside_explorer and (refuted := _counterexamples(request, [prop.name])):
+        if not request.is_beside_explorer and (refuted := small.counterexamples([prop.name])):
             return refuted[prop.name], []
         raise
     evidence: dict[str, Any] = {"seconds": time.perf_counter() - started}

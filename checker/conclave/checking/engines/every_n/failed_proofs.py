@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING
 
 from conclave.base.deadline import GaveUp, interruptible
 from conclave.base.numerals import plural
-from conclave.checking.engines.every_n.small_instances import small_counterexamples
+from conclave.checking.engines.every_n.small_instances import SmallInstances
 from conclave.language.diagnostics.source_positions import position_of
 from conclave.language.lemmas import lemmas_for, needs_history
 from conclave.language.properties import Property, TemporalProperty
@@ -42,7 +42,7 @@ def _with_false_lemma(request: Request, verdict: Verdict) -> Verdict | None:
     """No further lemma helps if a small instance violates one of those that are stated."""
     model = request.model
     names = [name for name in lemmas_for(model, verdict.property) if not needs_history(model, name)]
-    refuted = small_counterexamples(request, [normalize_property_name(name) for name in names])
+    refuted = SmallInstances(request).counterexamples([normalize_property_name(name) for name in names])
     for name in names:
         refutation = refuted.get(normalize_property_name(name))
         if refutation is not None and (trace := refutation.trace) is not None:

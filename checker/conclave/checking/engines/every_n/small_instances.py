@@ -1,16 +1,21 @@
 """Explicit-state searches of the smallest instances: they test a proof for every n, and refute what has none."""
 
 from collections.abc import Sequence
+from dataclasses import replace
 
 from conclave.base.deadline import Cause, Deadline, GaveUp
 from conclave.base.errors import ConclaveError, ModelMistake
 from conclave.checking.run_engine import dispatch
 from conclave.language.model import Model
-from conclave.runs.engine_names import EXPLORER
+from conclave.runs.engine_names import EVERY_N, EXPLORER
 from conclave.runs.request import Request
 from conclave.runs.verdict import Outcome, Verdict
 
 MAX_NODES = 4
+ALL_SIZES = range(1, MAX_NODES + 1)
+
+FIRST_SIZES = (1, 2)
+"""These instances are searched before a proof is tried, since they take less time than a proof that fails."""
 
 SECONDS_PER_INSTANCE = 0.5
 
@@ -18,31 +23,56 @@ MAX_STATES = 20_000
 """Limit of a search for a counterexample. Once an instance exceeds it, larger ones are not tried."""
 
 
-def small_counterexamples(request: Request, names: Sequence[str]) -> dict[str, Verdict]:
-    """Map each property that a small instance violates to its verdict in the smallest such instance."""
-    from conclave.audit.discrepancy import AuditError
+class SmallInstances:
+    """The searches for one request. No instance is searched twice for the same property."""
 
-    found: dict[str, Verdict] = {}
-    for n in range(1, MAX_NODES + 1):
-        remaining = [name for name in names if name not in found]
-        if not remaining or request.deadline.remaining == 0:
-            break
+    def __init__(self, request: Request) -> None:
+        self._request = request
+        self._verdicts: dict[int, dict[str, Verdict]] = {n: {} for n in ALL_SIZES}
 
-        try:
-            small = type(request.model)(**{**request.model.parameters, "n": n})
-            verdicts = search_instance(request, small, remaining)
-        except AuditError:
-            raise
-        except GaveUp:
-            break
-        except ConclaveError:  # the model may reject this number of nodes
-            continue
+    def counterexamples(self, names: Sequence[str], sizes: Sequence[int] = ALL_SIZES) -> dict[str, Verdict]:
+        """Map each property that a small instance violates to its verdict in the smallest such instance."""
+        found: dict[str, Verdict] = {}
+        for n in sizes:
+            remaining = [name for name in names if name not in found]
+            if not remaining or self._request.deadline.remaining == 0:
+                break
 
-        found |= {v.property: v for v in verdicts if v.outcome is Outcome.VIOLATED and v.trace is not None}
-        if any(verdict.cause in (Cause.TIME, Cause.MEMORY, Cause.INTERRUPT) for verdict in verdicts):
-            break
+            try:
+                verdicts = self._search(n, remaining)
+            except GaveUp:
+                break
 
-    return found
+            refuted = (v for v in verdicts if v.outcome is Outcome.VIOLATED and v.trace is not None)
+            found |= {verdict.property: replace(verdict, engine=EVERY_N) for verdict in refuted}
+            if any(verdict.cause in (Cause.TIME, Cause.MEMORY, Cause.INTERRUPT) for verdict in verdicts):
+                break
+
+        return found
+
+    def violations(self, names: Sequence[str]) -> dict[str, int]:
+        """Like ``small_violations``, without the instances in which the properties are known to hold."""
+        sizes = [n for n in ALL_SIZES if not all(self._holds(n, name) for name in names)]
+        return small_violations(self._request.model, names, sizes)
+
+    def _holds(self, n: int, name: str) -> bool:
+        verdict = self._verdicts[n].get(name)
+        return verdict is not None and verdict.outcome is Outcome.HOLDS
+
+    def _search(self, n: int, names: Sequence[str]) -> list[Verdict]:
+        from conclave.audit.discrepancy import AuditError
+
+        model = self._request.model
+        known = self._verdicts[n]
+        if new := [name for name in names if name not in known]:
+            try:
+                small = type(model)(**{**model.parameters, "n": n})
+                known |= {verdict.property: verdict for verdict in search_instance(self._request, small, new)}
+            except AuditError:
+                raise
+            except ConclaveError:  # the model may reject this number of nodes
+                pass
+        return [known[name] for name in names if name in known]
 
 
 def search_instance(request: Request, small: Model, names: Sequence[str]) -> list[Verdict]:
@@ -65,12 +95,12 @@ def search_instance(request: Request, small: Model, names: Sequence[str]) -> lis
         return [verdict for name in names for verdict in search_instance(request, small, [name])]
 
 
-def small_violations(model: Model, names: Sequence[str]) -> dict[str, int]:
+def small_violations(model: Model, names: Sequence[str], sizes: Sequence[int] = ALL_SIZES) -> dict[str, int]:
     """Map each property that a small instance violates to the smallest such number of nodes."""
     from conclave.audit.discrepancy import AuditError
 
     smallest: dict[str, int] = {}
-    for n in range(1, MAX_NODES + 1):
+    for n in sizes:
         try:
             small = type(model)(**{**model.parameters, "n": n})
             for name in _violated(small, names):

@@ -8,7 +8,7 @@ from dataclasses import replace
 
 from conclave.base.deadline import Cause
 from conclave.base.errors import ModelMistake
-from conclave.checking.engines.every_n.small_instances import small_counterexamples
+from conclave.checking.engines.every_n.small_instances import SmallInstances
 from conclave.checking.timing.more_early_timeouts import FALLBACK_BUDGET
 from conclave.language.classes.referenced_names import is_mentioned
 from conclave.language.diagnostics.source_positions import class_position
@@ -21,7 +21,7 @@ from conclave.language.timeouts.budget import (
     budget_of,
     with_early_timeouts,
 )
-from conclave.runs.engine_names import EVERY_N, EXPLORER
+from conclave.runs.engine_names import EXPLORER
 from conclave.runs.request import Request
 from conclave.runs.verdict import Outcome, Run, Verdict
 
@@ -44,11 +44,11 @@ def prove_under_any_timing(request: Request, prove: Callable[[Request], Run]) ->
     model = request.model
     if isinstance(budget_of(model), UnstatedBudget):
         model = with_early_timeouts(model, FALLBACK_BUDGET)
-    timed = small_counterexamples(replace(request, model=model), refuted)
+    timed = SmallInstances(replace(request, model=model)).counterexamples(refuted)
 
     def with_timing(verdict: Verdict) -> Verdict:
         if verdict.property in timed:
-            return replace(timed[verdict.property], engine=EVERY_N)
+            return timed[verdict.property]
         if verdict.property in refuted:
             return replace(verdict, outcome=Outcome.UNKNOWN, cause=Cause.UNSUPPORTED, reason=_NEEDS_TIMING, trace=None)
         return verdict
