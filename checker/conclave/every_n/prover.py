@@ -2,6 +2,7 @@
 
 from collections.abc import Callable, Iterable, Iterator
 from functools import cached_property, partial
+from itertools import product
 from typing import Any
 
 import z3
@@ -130,6 +131,18 @@ class InvariantProver:
         steps = (step for step in self._rules.steps if step.changes(goal.formula))
         violations = ([step.guard, *goal.violation_after(step)] for step in steps)
         return all(selector.refute_quickly(violation, [goal]) is not None for violation in violations)
+
+    def first_gap(self, function: Callable[[Any], bool]) -> ProofGap | None:
+        """Return a step for which the stated lemmas do not suffice in a short attempt, without guessing others."""
+        theory = self._detailed if self._needs_detail else self._plain
+        goal = theory.goal(function)
+        lemmas = [goal, *theory.stated_lemmas(function)]
+        selector = LemmaSelector(theory.rules)
+        for lemma, step in product(lemmas, theory.rules.steps):
+            gap = ProofGap(step, lemma, theory.rules, lemmas)
+            if step.changes(lemma.formula) and selector.refute_quickly(gap.violation, lemmas) is None:
+                return gap
+        return None
 
     def _obstacle_to_guessing(self, function: Callable[[Any], bool], goal: Lemma) -> LemmasNeeded | None:
         if any(leaf.is_length for leaf in self._rules.leaves.values()):

@@ -117,11 +117,11 @@ class _Example:
         self._rules = instance.rules
         self._nodes = nodes
         self._gap = gap
-        self._small = _sampled_model(model, nodes)
+        self._small = sampled_model(model, nodes)
         self._sampled = [self._small]
         if nodes < SAMPLED_NODES:
             with suppress(UsageError, ModelMistake):
-                self._sampled.append(_sampled_model(model, SAMPLED_NODES))
+                self._sampled.append(sampled_model(model, SAMPLED_NODES))
         roomy = with_size(model, InstanceSize(nodes, REPLAY_NUMBERS))
         self._model = absolute_model(resized(roomy, {LIFTED: REPLAY_NUMBERS}))
         self._arguments = [constant for argument in gap.step.arguments for constant in constants_of(argument)]
@@ -215,7 +215,7 @@ class _Example:
 
     def _shown(self, read: set[str], facts: Sequence[Fact], taken: TraceStep) -> set[str]:
         """Leave out the budgets of faults, and those variables of the environment that show no fault."""
-        unusual = {fact.part.entry.variable for fact in facts if not _is_initial(fact)}
+        unusual = {fact.part.entry.variable for fact in facts if not is_initial(fact)}
         unusual |= {change.variable for change in taken.changes}
         return read - budget_names(self._model) - (environment_names(self._model) - unusual)
 
@@ -232,13 +232,13 @@ class _Example:
                 yield "history", Wording(self._rules).literal(place)
 
 
-def _sampled_model(model: Model, nodes: int) -> Model:
+def sampled_model(model: Model, nodes: int) -> Model:
     small = absolute_model(with_size(model, InstanceSize(nodes)), COUNTER_VALUES)
     vars(small)[IGNORES_BOUNDS] = True  # as a proof does
     return small
 
 
-def _is_initial(fact: Fact) -> bool:
+def is_initial(fact: Fact) -> bool:
     return fact is fact.part.facts[0]
 
 
@@ -251,7 +251,7 @@ def _smallest_feature(reachable: ReachableFacts, facts: Sequence[Fact], read: Co
 
     def rank(fact: Fact) -> tuple[bool, bool, bool]:
         is_absent_message = isinstance(fact.part, InTransit) and not fact.value
-        return is_absent_message, fact.part.entry.variable not in read, _is_initial(fact)
+        return is_absent_message, fact.part.entry.variable not in read, is_initial(fact)
 
     ranked = sorted(facts, key=rank)
     return next((found for size in range(1, MAX_FEATURE_SIZE + 1) for found in reachable.features(ranked, size)), ())

@@ -65,7 +65,7 @@ def plausible_state(
 
     ``roles``: the nodes that take the step and violate the claim.
     """
-    if not query.require(and_(*(or_(*(fact.formula for fact in part.facts)) for part in parts))):
+    if not require_state(query, parts):
         return None
     unseen = [fact for part in parts for fact in reversed(part.facts) if not reachable.states_with(fact)]
     query.prefer([not_(fact.formula) for fact in unseen])
@@ -79,6 +79,11 @@ def plausible_state(
     return best if query.require(and_(*(fact.formula for fact in best))) else None
 
 
+def require_state(query: Narrowing, parts: Sequence[Part]) -> bool:
+    """Narrow the query to the states that the types of the instance have, and return whether there is one."""
+    return query.require(and_(*(or_(*(fact.formula for fact in part.facts)) for part in parts)))
+
+
 def _states_in_turn(
     query: Narrowing, parts: Sequence[Part], reachable: ReachableFacts
 ) -> Iterator[tuple[int, list[Fact]]]:
@@ -86,7 +91,7 @@ def _states_in_turn(
     tried: set[Feature] = set()
     for _ in range(MAX_ROUNDS):
         with query.tentatively():
-            facts = _smallest_state(query, parts)
+            facts = smallest_state(query, parts)
         pairs = list(reachable.features([fact for fact in facts if reachable.states_with(fact)], 2))
         yield len(pairs), facts
         if tried.issuperset(pairs):
@@ -95,6 +100,6 @@ def _states_in_turn(
         tried.update(pairs)
 
 
-def _smallest_state(query: Narrowing, parts: Sequence[Part]) -> list[Fact]:
+def smallest_state(query: Narrowing, parts: Sequence[Part]) -> list[Fact]:
     query.prefer([part.facts[0].formula for part in parts])
     return [part.facts[query.choose([fact.formula for fact in part.facts])] for part in parts]

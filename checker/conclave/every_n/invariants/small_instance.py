@@ -141,9 +141,16 @@ class SmallInstance:
 
     def solver_with(self, step: GuardedTransition, lemma: Lemma, assumed: Sequence[Lemma]) -> Any:
         """Return a new solver whose solutions are the counterexamples to induction."""
+        return self._solver_assuming(self._violation(step, lemma, assumed), assumed)
+
+    def solver_for(self, formulas: Sequence[Term], assumed: Sequence[Lemma]) -> Any:
+        """Return a new solver whose solutions are the states that satisfy ``formulas`` and ``assumed``."""
+        return self._solver_assuming([self._flag(object(), self._constraints(formulas))], assumed)
+
+    def _solver_assuming(self, flags: Sequence[Term], assumed: Sequence[Lemma]) -> Any:
         solver = z3.SimpleSolver()
         solver.set("rlimit", 5 * RLIMIT)
-        solver.add(*self._violation(step, lemma, assumed), *self._assume(assumed))
+        solver.add(*flags, *self._assume(assumed))
         solver.add(self._solver.assertions())
         return solver
 

@@ -8,6 +8,7 @@ from typing import TYPE_CHECKING, cast
 from conclave.base.errors import ModelMistake
 from conclave.every_n.certificate import certificate_text, verify, with_limits
 from conclave.every_n.coverage import Coverage
+from conclave.every_n.diagnosis.ends import explain_end
 from conclave.every_n.invariants.goals import description_of, history_lemma, translate_lemmas, translate_predicate
 from conclave.every_n.invariants.lemma_selection import LemmaSelector
 from conclave.every_n.invariants.lemmas import Lemma
@@ -83,6 +84,7 @@ class TerminationProver:
         self._measures = measures_of(model, self._rules)
         self._selector = LemmaSelector(self._rules)
         self._proved: dict[tuple[Lemma, ...], Proof] = {}  # properties often share their lemmas
+        self.pending = ""  # what ``prove`` has last tried to rule out
 
     def conditions_for(self, prop: Property | TemporalProperty) -> TerminationConditions:
         """Return the conditions for a temporal property or a property of quiescent states.
@@ -102,10 +104,12 @@ class TerminationProver:
 
     def prove(self, name: str, conditions: TerminationConditions) -> TerminationProof:
         """Prove the property called ``name``. Raises ``NotProved``."""
+        self.pending = ""
         lemmas = self._lemmas(name)
         end_lemmas = self._end_lemmas(name)
-        discharged = [self._discharge(vc, lemmas) for vc in conditions.conditions(end_lemmas)]
+        discharged = [self._discharge(conditions, vc, lemmas) for vc in conditions.conditions(end_lemmas)]
 
+        self.pending = "a step may violate a lemma"
         used = list(dict.fromkeys(lemma for _, core in discharged for lemma in core))
         earlier = self._proved.setdefault(tuple(lemmas), {})
         result = prove_inductive(self._rules, used, lemmas, self._selector, earlier)
@@ -138,9 +142,10 @@ class TerminationProver:
         return lemmas
 
     def _discharge(
-        self, vc: VerificationCondition, lemmas: Sequence[Lemma]
+        self, conditions: TerminationConditions, vc: VerificationCondition, lemmas: Sequence[Lemma]
     ) -> tuple[VerificationCondition, Sequence[Lemma]]:
         """Return the variant of ``vc`` that was refuted, and the lemmas used. Raises ``NotProved``."""
+        self.pending = vc.problem
         refute = self._selector.refute_lazily if vc.is_about_end else self._selector.refute
         for variant in (vc.easier, vc):
             if variant is None:
@@ -148,13 +153,15 @@ class TerminationProver:
             used = refute(variant.formulas, lemmas)
             if used is not None:
                 return variant, used
+        if vc.is_about_end:
+            raise NotProved(explain_end(self._model, self._rules, vc, lemmas, conditions.prevents_end))
         raise self._failure(vc.problem, vc.formulas, lemmas)
 
     def _failure(self, problem: str, formulas: Sequence[Term], lemmas: Sequence[Lemma]) -> NotProved:
         state = describe_example(self._rules, formulas, lemmas)
         message = f"{problem}, and no lemma rules this out"
         if state:
-            message += f". In such a state, {state}; all else is as it begins"
+            message += f". In such a state, which need not be reachable, {state}; all else is as it begins"
         elif state is not None:
             message += ". In such a state, all is as it begins"
         return NotProved(message)

@@ -7,23 +7,23 @@ from dataclasses import replace
 from functools import partial
 from typing import TYPE_CHECKING, Any
 
-from conclave.base.deadline import Cause, GaveUp, interruptible
+from conclave.base.deadline import Cause, GaveUp, OutOfTime, deadline_scope, interruptible
 from conclave.base.errors import ConclaveError, ModelMistake, UsageError
 from conclave.base.shared_work import sharing_work
 from conclave.checking.engine import Engine, PortfolioRole, timed_run
-from conclave.checking.engines.every_n.failed_proofs import with_diagnosis
+from conclave.checking.engines.every_n.failed_proofs import search_deadline, with_diagnosis
 from conclave.checking.engines.every_n.lemma_file import LEMMAS, check_lemma_file, write_lemma_file
 from conclave.checking.engines.every_n.small_instances import FIRST_SIZES, SmallInstances, small_violations
 from conclave.checking.engines.every_n.termination import TerminationVerdicts
 from conclave.checking.engines.every_n.timeouts import prove_under_any_timing, without_timing
 from conclave.checking.engines.symbolic.engine import CERTIFICATE, cores_for_proofs, has_fitting_lemmas
 from conclave.checking.verdicts.certificates import CertificateWriter, parameters_except_n, write_every_n_certificate
-from conclave.checking.verdicts.unknown import stopped_by
+from conclave.checking.verdicts.unknown import out_of_time, stop_with_remedy, stopped_by
 from conclave.language.classes.marks import MEASURE, marked_names
 from conclave.language.formulas.formula import Formula, is_ctl
 from conclave.language.lemmas import check_lemma_targets, has_dedicated_lemma
 from conclave.language.model import Model
-from conclave.language.properties import Property, Scope, TemporalProperty
+from conclave.language.properties import NO_MODEL_ERROR, Property, Scope, TemporalProperty
 from conclave.language.timeouts.expansion import is_timed
 from conclave.runs.covering import withdraw_uncovered
 from conclave.runs.engine_names import EVERY_N
@@ -38,6 +38,8 @@ if TYPE_CHECKING:
     from conclave.every_n.prover import InvariantProver
 
 BUG_NOTICE = "This is a bug in Conclave: please report it"
+
+_ASSUMES_NO_MODEL_ERROR = "a proof for every n is about the runs without a model error; use --engine explorer"
 
 
 class EveryNEngine(Engine):
@@ -192,7 +194,9 @@ class EveryNEngine(Engine):
         given = request.model.parameters.get("n")
         if given != getattr(request.model.declared_parameters.get("n"), "default", given):
             notes.append(f"n={given} is ignored: the proof is for every n")
-        left_out = request.selection.left_out
+        left_out = dict(request.selection.left_out)
+        if verdicts and request.selection.errors and not request.properties:
+            left_out[NO_MODEL_ERROR.name] = _ASSUMES_NO_MODEL_ERROR
         result = timed_run(request, request.model, verdicts, notes, interrupted=interrupted, left_out=left_out)
         return replace(result, parameters=parameters_except_n(request.model))
 
@@ -284,11 +288,23 @@ def _refute_unproved(small: SmallInstances, verdicts: list[Verdict]) -> list[Ver
     return [refuted.get(verdict.property, verdict) for verdict in verdicts]
 
 
-def _describe_gap(prover: InvariantProver, prop: Property, gap: ProofGap) -> str:
-    subject = prop.name
-    if gap.lemma.description:
-        subject = f'the lemma "{gap.lemma.description}"'
+def _claim_of(prop: Property, gap: ProofGap) -> str:
+    return f'the lemma "{gap.lemma.description}"' if gap.lemma.description else prop.name
 
+
+def _out_of_time(prover: InvariantProver, prop: Property, builder: VerdictBuilder, request: Request) -> Verdict:
+    """Return "unknown" with a step that still lacks a lemma and, if the time suffices, with a state before it."""
+    gap = prover.first_gap(prop.function)
+    if gap is None:
+        return builder.unknown(prop, out_of_time(request.deadline))
+
+    search = f"the search for lemmas with which step {gap.step.name} preserves {_claim_of(prop, gap)}"
+    stop = stop_with_remedy(Cause.TIME, f"{OutOfTime.after(request.deadline)}, in {search}", "write a @lemma")
+    return with_diagnosis(request, builder.unknown(prop, stop), gap)
+
+
+def _describe_gap(prover: InvariantProver, prop: Property, gap: ProofGap) -> str:
+    subject = _claim_of(prop, gap)
     if gap.step.is_first:
         return f"no proof found: an initial state may violate {subject}"
     reason = f"no proof found: step {gap.step.name} may violate {subject}, and no lemma rules this out"
@@ -318,7 +334,12 @@ def _prove_invariant(
         return not request.is_beside_explorer and bool(small.counterexamples([prop.name]))
 
     try:
-        proof = prover.prove(prop.function, is_false)
+        with deadline_scope(search_deadline(request)):
+            proof = prover.prove(prop.function, is_false)
+    except OutOfTime:
+        if request.is_beside_explorer:
+            raise
+        return _out_of_time(prover, prop, builder, request), []
     except LemmasNeeded:
         if not request.is_beside_explorer and (refuted := small.counterexamples([prop.name])):
             return refuted[prop.name], []

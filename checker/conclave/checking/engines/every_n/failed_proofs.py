@@ -6,7 +6,7 @@ from contextlib import suppress
 from dataclasses import replace
 from typing import TYPE_CHECKING
 
-from conclave.base.deadline import GaveUp, interruptible
+from conclave.base.deadline import Deadline, GaveUp, interruptible
 from conclave.base.numerals import plural
 from conclave.checking.engines.every_n.small_instances import SmallInstances
 from conclave.language.diagnostics.source_positions import position_of
@@ -18,6 +18,18 @@ from conclave.runs.verdict import Outcome, Verdict
 
 if TYPE_CHECKING:
     from conclave.every_n.invariants.proof import ProofGap
+
+DIAGNOSIS_SHARE = 0.15
+MAX_DIAGNOSIS_SECONDS = 5.0
+"""The end of the time is kept for the diagnosis. A proof that is found that late would seldom be validated in time."""
+
+
+def search_deadline(request: Request) -> Deadline:
+    """Return the limit of a search for lemmas, which leaves time to show where it is stuck."""
+    remaining = request.deadline.remaining
+    if remaining is None or request.is_beside_explorer:
+        return Deadline()
+    return Deadline(remaining - min(DIAGNOSIS_SHARE * remaining, MAX_DIAGNOSIS_SECONDS))
 
 
 def with_diagnosis(request: Request, verdict: Verdict, gap: ProofGap | None) -> Verdict:

@@ -6,9 +6,10 @@ import time
 from functools import cached_property, partial
 from typing import TYPE_CHECKING
 
-from conclave.base.deadline import Cause
+from conclave.base.deadline import Cause, OutOfTime
 from conclave.base.errors import ModelMistake, Position, UsageError
 from conclave.checking.verdicts.certificates import CertificateWriter
+from conclave.checking.verdicts.unknown import stop_with_remedy
 from conclave.language.classes.marks import MEASURE, marked_names
 from conclave.language.lemmas import has_dedicated_lemma
 from conclave.language.properties import Property, TemporalProperty, forgets_nothing
@@ -88,6 +89,11 @@ class TerminationVerdicts:
             if failure.gap is not None:
                 self.gaps[prop.name] = failure.gap
             return self._unknown(prop, f"no proof found: {failure}", started, cause=Cause.INCONCLUSIVE)
+        except OutOfTime:
+            if not self._termination.pending or self._request.is_beside_explorer:
+                raise
+            problem = f"{OutOfTime.after(self._request.deadline)}, while ruling out that {self._termination.pending}"
+            return self._unknown(prop, stop_with_remedy(Cause.TIME, problem).reason, started, cause=Cause.TIME)
         return self._validated(prop, proof, started)
 
     def _missing_argument(self, prop: Property | TemporalProperty) -> str | None:
