@@ -201,7 +201,7 @@ class Unmeasured(Election):
     is_awake = Map(Election.Node, bool)
 
     @rule(i=Election.Node)
-    def wake(self, i: int) -> None:
+    def get_up(self, i: int) -> None:
         self.is_awake[i] = True
 
     def is_leader(self, i: int) -> bool:

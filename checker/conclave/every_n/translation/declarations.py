@@ -185,6 +185,9 @@ def _queue(
 ) -> StateVariable:
     """Translate a queue to a length function and functions from positions to the parts of the elements."""
     kind = translator.kind(declared.of)
+    if declared.capacity is None:
+        problem = "a sequence of varying length without a capacity cannot be translated for every n"
+        raise ModelMistake(problem, "declare it as Fifo(..., capacity=4), or use a Set", declared.position)
     end = z3.simplify(bound(translator, declared.capacity, declared) + 1)
     place = translator.vocabulary.declared[id(declared)] = ScalarKind("place", z3.IntSort(), z3.IntVal(0), end)
     length = Leaf(f"{name}.len()", tuple(keys), place, is_length=True)

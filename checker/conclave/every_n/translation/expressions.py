@@ -13,6 +13,7 @@ from conclave.every_n.translation import objects, operators, symbolic_values, va
 from conclave.every_n.translation.formulas import subterms
 from conclave.every_n.translation.frames import merge_names
 from conclave.every_n.translation.kinds import declared_value
+from conclave.every_n.translation.least import element_at
 from conclave.every_n.translation.objects import from_python
 from conclave.every_n.translation.operators import choose, is_boolean, is_concrete, is_sequence, number, term, truth
 from conclave.every_n.translation.records import RecordKind, RecordValue, SetLiteral, as_tuple, is_object
@@ -157,6 +158,8 @@ def index(ctx: RuleTranslator, node: core.Index) -> Any:
         # A negative index counts from the end.
         return operators.select(ctx, [(z3.Or(key == k, key == k - len(base)), item) for k, item in enumerate(base)])
 
+    if isinstance(base, symbolic_values.SymbolicCollection | Image):
+        return element_at(ctx, base, key)
     if type(base) is dict and base and all(map(is_concrete, base)):
         entries = [(term(operators.equal(ctx, key, k)), from_python(item)) for k, item in base.items()]
         return operators.select(ctx, entries)

@@ -27,7 +27,17 @@ from conclave.language.timers import Ticks
 if TYPE_CHECKING:
     from conclave.every_n.translation.translator import RuleTranslator
 
-_REMEDIES = {"Bag": "use a Set, or a Map from elements to counts", "Optional": "let the empty one stand for None"}
+_INSIDE = "inside a record, a message or a set"
+_OWN_VARIABLE = "give the collection a variable of its own: Map(Node, Set(...))"
+
+# A type is named by what it is, since an annotation such as tuple[int, ...] also declares one.
+_REFUSALS = {
+    "Bag": ("a Bag", "use a Set, or a Map from elements to counts"),
+    "Optional": ("an optional collection", "let the empty one stand for None"),
+    "Fifo": (f"a sequence of varying length {_INSIDE}", "use Set(Node), and a field of its own for the first element"),
+    "Map": (f"a map {_INSIDE}", _OWN_VARIABLE),
+    "Set": ("a set of records or tuples inside another value", _OWN_VARIABLE),
+}
 
 
 def kind_of(ctx: RuleTranslator, declared: Domain[Any]) -> Any:
@@ -86,8 +96,7 @@ def _declare_number_kind(ctx: RuleTranslator, declared: Domain[Any]) -> ScalarKi
 
 def _unsupported(declared: Domain[Any]) -> ModelMistake:
     name = type(declared).__name__.strip("_").removesuffix("Of")
-    subject = "an optional collection" if name == "Optional" else f"this use of {name}"
-    remedy = _REMEDIES.get(name, "give the collection a variable of its own: Map(Node, Set(...))")
+    subject, remedy = _REFUSALS.get(name, (f"this use of {name}", _OWN_VARIABLE))
     return ModelMistake(f"{subject} cannot be translated for every n", remedy, declared.position)
 
 

@@ -76,6 +76,8 @@ def number(value: Any) -> Any:
         if isinstance(value, Enum) and (method := special_method(type(value))):
             raise Untranslatable(f"on {type(value).__name__}, which defines {method}", "compute with .value")
         return int(value)
+    if value is None:  # such as an optional number that no step has been found to change yet
+        return NIL
     if is_term(value) and z3.is_int(value):
         return value
     if is_boolean(value):

@@ -1,10 +1,9 @@
-"""Translates reductions (any, all, sum, len, min, max, next) and set and list comprehensions."""
+"""Translates reductions (any, all, sum, len) and set and list comprehensions. See ``least.py`` for the others."""
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator, Sequence
-from contextlib import contextmanager
-from dataclasses import dataclass, replace
+from collections.abc import Callable, Sequence
+from dataclasses import replace
 from functools import partial
 from typing import TYPE_CHECKING, Any
 
@@ -13,186 +12,39 @@ import z3
 from conclave.every_n.translation import symbolic_values
 from conclave.every_n.translation.cardinality import MessageTotal, fresh_cardinality, number_of_copies
 from conclave.every_n.translation.evidence import SumWitness
-from conclave.every_n.translation.frames import poisoned
-from conclave.every_n.translation.operators import choose, compare_order, equal, is_boolean, number, term, truth
-from conclave.every_n.translation.records import SetLiteral, parts_of, substitute
-from conclave.every_n.translation.signature import TRUE, N, ScalarKind, Term, as_bool, is_term
-from conclave.every_n.translation.statements import store
+from conclave.every_n.translation.generators import (
+    Case,
+    Source,
+    as_generator,
+    bind_target,
+    cases_of_reduction,
+    eager_argument,
+    elements_of,
+    generator_scope,
+)
+from conclave.every_n.translation.least import extreme, first_yielded, sorted_by_value, sorted_list
+from conclave.every_n.translation.operators import is_boolean, number, term, truth
+from conclave.every_n.translation.records import AnyKind, SetLiteral, substitute
+from conclave.every_n.translation.signature import N, ScalarKind, Term, as_bool, is_term
 from conclave.every_n.translation.symbolic_state import TranslatorState
 from conclave.every_n.translation.symbolic_values import Image, ListValue, SymbolicCollection, Untranslatable, all_of
-from conclave.every_n.translation.writes import LoopVariable
 from conclave.frontend import core
 
 if TYPE_CHECKING:
     from conclave.every_n.translation.translator import RuleTranslator
 
-_MISSING = object()
-"""Stands for an absent default or result. None cannot, because it is a valid default."""
 _ONE_TYPE = "choose among the elements of one type: {j for j in self.Node if ...}"
 
 
-@dataclass(frozen=True, eq=False)
-class _Source:
-    """A collection of unknown size that a clause iterates over. ``element`` stands for an arbitrary element."""
-
-    items: SymbolicCollection
-    element: Any
-    parts: tuple[Term, ...]
-    in_range: Term
-
-    def at(self, value: Any, element: Any) -> Any:
-        """Return what ``value``, which was computed for the arbitrary element, is for the given one."""
-        return substitute(value, *zip(self.parts, parts_of(self.items.kind, element), strict=True))
-
-
-@dataclass(frozen=True, eq=False)
-class _Case:
-    """The value that a generator yields for all elements of ``sources`` that satisfy ``conditions``."""
-
-    sources: tuple[_Source, ...]
-    conditions: tuple[Term, ...]
-    value: Any
-
-    @property
-    def variables(self) -> list[Term]:
-        return [part for source in self.sources for part in source.parts]
-
-    @property
-    def guard(self) -> Term:
-        return z3.And([*(source.in_range for source in self.sources), *self.conditions])
-
-    def as_piece(self) -> tuple[SymbolicCollection, Callable[[Any], Any]]:
-        """Return the selected elements of the only source, and the function that gives their values."""
-        (source,) = self.sources
-        is_whole = source.items.is_whole and not self.conditions
-        selected = replace(source.items, contains=partial(source.at, self.guard), is_whole=is_whole)
-        return selected, partial(source.at, self.value)
-
-    def yields(self, ctx: TranslatorState, element: Term) -> Term:
-        """State that ``element`` is among the values. Fresh variables avoid capturing those in ``element``."""
-        pairs = [(variable, ctx.fresh("x", ctx.vocabulary.kinds[str(variable)])) for variable in self.variables]
-        guard, value = substitute((self.guard, term(self.value)), *pairs)
-        is_hit = z3.And(guard, value == element)
-        return z3.Exists([fresh for _, fresh in pairs], is_hit) if pairs else is_hit
-
-
 def reduction(ctx: RuleTranslator, node: core.Reduce) -> Any:
-    if node.reverse is not None or (node.key is not None and node.kind not in ("min", "max")):
-        raise Untranslatable(remedy="use min(..., key=...) or max(..., key=...)")
     return REDUCTIONS[node.kind](ctx, node)
-
-
-# Generators.
-
-
-def _generator(iterable: core.Expression) -> core.Generator:
-    if isinstance(iterable, core.Generator):
-        return iterable
-    element = core.Local(iterable.at, "%x")
-    return core.Generator(iterable.at, (core.Clause(iterable.at, element, iterable, ()),), element)
-
-
-@contextmanager
-def _scope(ctx: RuleTranslator, generator: core.Generator) -> Iterator[None]:
-    """Open the scope of a generator. Python may stop it early, so it must not write state or outer names."""
-    frame = ctx.frame
-    assigned = poisoned(core.assigned(generator), "which a comprehension assigns", generator)
-    outside = frame.names
-    frame.names = frame.names | assigned
-    with ctx.read_only():
-        yield
-    frame.names = outside | assigned
-
-
-@contextmanager
-def _bind_target(
-    ctx: RuleTranslator, clause: core.Clause, value: Any, source: _Source | None = None
-) -> Iterator[list[Term]]:
-    """Bind the target of a clause, and yield its conditions up to the first that is false."""
-    names = ctx.frame.names
-    loop_vars = ctx.loop_vars
-    filters = ctx.filters
-
-    ctx.frame.names = dict(names)
-    if source is not None:
-        ctx.loop_vars += tuple(LoopVariable(part, source.in_range) for part in source.parts)
-    store(ctx, clause.target, value)
-
-    conditions: list[Term] = []
-    for test in clause.conditions:
-        if not conditions or as_bool(conditions[-1]) is not False:
-            conditions.append(ctx.condition(test))
-            ctx.filters = (*ctx.filters, conditions[-1])
-    yield conditions
-
-    ctx.frame.names = names
-    ctx.loop_vars = loop_vars
-    ctx.filters = filters
-
-
-def _elements(ctx: RuleTranslator, clause: core.Clause, may_repeat: bool) -> list[tuple[Any, _Source | None, Term]]:
-    """Return the values of a clause's target, each with its source and the condition that it is present.
-
-    ``may_repeat``: the consumer does not mind if an element of a set comes more than once.
-    """
-    items = ctx.collection(clause.over)
-    if isinstance(items, SetLiteral):  # equal elements count once
-        repeats = (z3.Or([term(equal(ctx, a, b)) for b in items[:k]]) for k, a in enumerate(items))
-        return [(item, None, z3.simplify(z3.Not(repeat))) for item, repeat in zip(items, repeats, strict=True)]
-    if isinstance(items, tuple):
-        return [(item, None, TRUE) for item in items]
-    if isinstance(items, SymbolicCollection):
-        items = Image([(items, lambda element: element)], is_set=False)
-    if not isinstance(items, Image) or (items.is_set and not may_repeat):
-        raise Untranslatable(subject=f"going through {clause.over.text}", remedy="go through self.Node or a Set")
-
-    elements: list[tuple[Any, _Source | None, Term]] = []
-    for source, result in items.pieces:
-        if source is None:
-            elements.append((result[0], None, result[1]))
-            continue
-        name = clause.target.name if isinstance(clause.target, core.Local) else "x"
-        element, parts = ctx.fresh_value(name, source.kind)
-        elements.append((result(element), _Source(source, element, parts, source.contains(element)), TRUE))
-    return elements
-
-
-def _cases(ctx: RuleTranslator, node: core.Reduce, then: Callable[[Any], Any] = lambda value: value) -> list[_Case]:
-    """Return the cases of a collection or generator in order, applying ``then`` in the scope of each."""
-    over = node.over
-    generator = _generator(node.over)
-
-    def expand(clauses: Sequence[core.Clause]) -> list[_Case]:
-        if not clauses:
-            ctx.branch(generator.element)
-            return [_Case((), (), then(ctx.value(generator.element)))]
-
-        cases = []
-        for value, source, is_present in _elements(ctx, clauses[0], node.kind in ("set", "frozenset")):
-            with _bind_target(ctx, clauses[0], value, source) as conditions:
-                guards = [guard for guard in (is_present, *conditions) if as_bool(guard) is not True]
-                if any(as_bool(guard) is False for guard in guards):
-                    continue  # Python never evaluates the later clauses for this element
-                for case in expand(clauses[1:]):
-                    sources = case.sources if source is None else (source, *case.sources)
-                    cases.append(_Case(sources, (*guards, *case.conditions), case.value))
-        return cases
-
-    if isinstance(over, core.CollectionLiteral):  # as in max(a, b): Python evaluates every item, once
-        values = ctx.value(over)
-        if not isinstance(values, SetLiteral):
-            with ctx.read_only():
-                return [_Case((), (), then(item)) for item in values]
-        generator = _generator(core.Constant(over.at, values))
-    with _scope(ctx, generator):
-        return expand(generator.clauses)
 
 
 # any and all.
 
 
 def _quantified(ctx: RuleTranslator, node: core.Reduce) -> Term:
-    generator = _generator(node.over)
+    generator = as_generator(node.over)
     is_all = node.kind == "all"
 
     def expand(clauses: Sequence[core.Clause]) -> Term:
@@ -200,8 +52,8 @@ def _quantified(ctx: RuleTranslator, node: core.Reduce) -> Term:
             ctx.branch(generator.element)
             return truth(ctx, ctx.value(generator.element))
         operands = []
-        for value, source, _ in _elements(ctx, clauses[0], may_repeat=True):
-            with _bind_target(ctx, clauses[0], value, source) as conditions:
+        for value, source, _ in elements_of(ctx, clauses[0], may_repeat=True):
+            with bind_target(ctx, clauses[0], value, source) as conditions:
                 is_never = any(as_bool(test) is False for test in conditions)
                 body = term(is_all) if is_never else expand(clauses[1:])
             if conditions and not is_never:
@@ -216,7 +68,7 @@ def _quantified(ctx: RuleTranslator, node: core.Reduce) -> Term:
             return operands[0]
         return z3.And(operands) if is_all else z3.Or(operands)
 
-    with _scope(ctx, generator):
+    with generator_scope(ctx, generator):
         return expand(generator.clauses)
 
 
@@ -224,18 +76,10 @@ def _quantified(ctx: RuleTranslator, node: core.Reduce) -> Term:
 
 
 def _sum(ctx: RuleTranslator, node: core.Reduce) -> Any:
-    totals = [_total(ctx, case) for case in _cases(ctx, node)]
+    totals = [_total(ctx, case) for case in cases_of_reduction(ctx, node)]
     if node.default is not None:
-        totals.append(number(_eager_argument(ctx, node.default)))
+        totals.append(number(eager_argument(ctx, node.default)))
     return sum(totals[1:], totals[0]) if totals else 0
-
-
-def _eager_argument(ctx: RuleTranslator, node: core.Expression) -> Any:
-    """Evaluate a key or default. Python does so before the generator, which is equivalent if it has no effects."""
-    if core.assigned(node):
-        raise Untranslatable("with := in its last argument")
-    with ctx.read_only():
-        return ctx.value(node)
 
 
 def length(ctx: TranslatorState, items: SymbolicCollection) -> Term:
@@ -243,10 +87,10 @@ def length(ctx: TranslatorState, items: SymbolicCollection) -> Term:
         size = z3.simplify(items.kind.high - items.kind.low)
         return size if ctx.is_valid(size >= 0) else z3.If(size < 0, 0, size)
     element, parts = ctx.fresh_value("x", items.kind)
-    return _total(ctx, _Case((_Source(items, element, parts, items.contains(element)),), (), 1))
+    return _total(ctx, Case((Source(items, element, parts, items.contains(element)),), (), 1))
 
 
-def _total(ctx: TranslatorState, case: _Case) -> Any:
+def _total(ctx: TranslatorState, case: Case) -> Any:
     conditions = case.conditions
     addend = 1
     if is_term(case.value) and is_boolean(case.value):
@@ -273,7 +117,7 @@ def _total(ctx: TranslatorState, case: _Case) -> Any:
     return count if addend == 1 else addend * count
 
 
-def _count(ctx: TranslatorState, case: _Case, guard: Term, selector: Term) -> Term:
+def _count(ctx: TranslatorState, case: Case, guard: Term, selector: Term) -> Term:
     """Return the number of elements of the sources that satisfy ``guard``."""
     source = case.sources[0]
     variables = case.variables
@@ -286,7 +130,7 @@ def _count(ctx: TranslatorState, case: _Case, guard: Term, selector: Term) -> Te
     return _with_witness(ctx, count, case, guard, None)
 
 
-def _with_witness(ctx: TranslatorState, total: Term, case: _Case, guard: Term, summand: Term | None) -> Term:
+def _with_witness(ctx: TranslatorState, total: Term, case: Case, guard: Term, summand: Term | None) -> Term:
     """Record the Python value of a havoc sum. A ``summand`` of None means 1."""
     weight = term(1) if summand is None else summand
     bound = term(1) if summand is None else None
@@ -309,92 +153,11 @@ def _with_witness(ctx: TranslatorState, total: Term, case: _Case, guard: Term, s
     return ctx.witness(total, SumWitness(case.variables, guard, weight, bound))
 
 
-# min, max and next.
-
-
-def _extreme(ctx: RuleTranslator, node: core.Reduce) -> Any:
-    key = None if node.key is None else _eager_argument(ctx, node.key)
-    cases = _cases(ctx, node, lambda item: (item, item if key is None else ctx.apply(key, [item])))
-    if node.key is not None and any(not source.items.is_in_order for case in cases for source in case.sources):
-        raise Untranslatable("whose result may depend on the order of a set or a link", "go through self.Node, with if")
-    return _best(ctx, node, cases, "<" if node.kind == "min" else ">")
-
-
-def _next(ctx: RuleTranslator, node: core.Reduce) -> Any:
-    """Translate ``next`` as the element with the least position."""
-    if not isinstance(node.over, core.Generator):
-        raise Untranslatable("of something that is no generator")
-    cases = _cases(ctx, node)
-    if any(not source.items.is_in_order for case in cases for source in case.sources):
-        raise Untranslatable("whose result may depend on the order of a set or a link", "use min(...) or max(...)")
-    keyed = [replace(case, value=(case.value, case.variables[0] if case.sources else 0)) for case in cases]
-    return _best(ctx, node, keyed, "<")
-
-
-def _best(ctx: RuleTranslator, node: core.Reduce, cases: Sequence[_Case], order: str) -> Any:
-    """Return the first value whose key is extreme under ``order``. Each case yields a (value, key) pair."""
-    default = _MISSING if node.default is None else _eager_argument(ctx, node.default)
-    if any(case.sources for case in cases):
-        if len(cases) > 1 or len(cases[0].variables) > 1:
-            raise Untranslatable("over more than one simple variable", "nest the calls: max(max(...) for j in ...)")
-        is_empty, best = _best_quantified(ctx, cases[0], order, has_ties=node.key is not None)
-    else:
-        is_empty, best = _best_unrolled(ctx, cases, order)
-
-    if default is _MISSING and best is _MISSING:
-        raise Untranslatable("of no values", "give it a default")
-    if default is _MISSING or best is _MISSING:  # the extreme of no values is a model error
-        return best if default is _MISSING else default
-    return choose(ctx, is_empty, default, best)
-
-
-def _best_unrolled(ctx: TranslatorState, cases: Sequence[_Case], order: str) -> tuple[Term, Any]:
-    """Return the condition that there is no value, and the best value, for a fixed list of cases."""
-    if not cases:
-        return TRUE, _MISSING
-
-    best = cases[0].value
-    is_empty = z3.simplify(z3.Not(cases[0].guard))
-    for case in cases[1:]:
-        keys = case.value[1], best[1]
-        if all(is_term(key) or type(key) is int for key in keys) and all(z3.is_int(term(key)) for key in keys):
-            is_better = term(keys[0] < keys[1] if order == "<" else keys[0] > keys[1])  # no rewriting of havoc values
-        else:
-            is_better = term(compare_order(ctx, order, *keys))
-        if case.conditions or as_bool(is_empty) is not False:
-            is_better = z3.And(case.guard, z3.Or(is_empty, is_better))
-        best = choose(ctx, is_better, case.value, best)
-        is_empty = z3.simplify(z3.And(is_empty, z3.Not(case.guard)))
-    return is_empty, best[0]
-
-
-def _best_quantified(ctx: TranslatorState, case: _Case, order: str, has_ties: bool) -> tuple[Term, Any]:
-    """Return the condition that there is no value, and the best value, for a collection of unknown size."""
-    (variable,) = case.variables
-    value, key = case.value
-
-    best = ctx.havoc(variable.sort(), is_determined=True)
-    loop_vars = ctx.loop_vars
-    ctx.loop_vars = (*ctx.loop_vars, LoopVariable(variable, case.sources[0].in_range))
-    is_best = term(compare_order(ctx, f"{order}=", substitute(key, (variable, best)), key))
-    if has_ties:
-        # Among equal keys Python returns the first, so the best element must beat all earlier ones strictly.
-        is_better = term(compare_order(ctx, order, substitute(key, (variable, best)), key))
-        is_best = z3.If(variable < best, is_better, is_best)
-    ctx.loop_vars = loop_vars
-
-    is_optimal = z3.ForAll([variable], z3.Implies(case.guard, is_best))
-    is_empty = z3.ForAll([variable], z3.Not(case.guard))
-    constraint = z3.Or(z3.And(substitute(case.guard, (variable, best)), is_optimal), is_empty)
-    ctx.require_choice(best, ctx.vocabulary.kinds[str(variable)], constraint)
-    return is_empty, substitute(value, (variable, best))
-
-
 # Comprehensions.
 
 
 def _comprehension(ctx: RuleTranslator, node: core.Reduce) -> Any:
-    cases = _cases(ctx, node)
+    cases = cases_of_reduction(ctx, node)
     is_set = node.kind in ("set", "frozenset")
     if not any(case.sources or case.conditions for case in cases):
         values = (case.value for case in cases)
@@ -419,7 +182,7 @@ def _comprehension(ctx: RuleTranslator, node: core.Reduce) -> Any:
     if items.is_set and not is_set:
         raise Untranslatable(remedy=_ONE_TYPE)
     if is_set:
-        return SymbolicCollection(kind, items.contains, is_set=True)
+        return SymbolicCollection(_set_kind(ctx, case), items.contains, is_set=True)
 
     copies = None
     if items.copies is not None:
@@ -428,7 +191,18 @@ def _comprehension(ctx: RuleTranslator, node: core.Reduce) -> Any:
     return selected if is_filter else Image([(selected, result)], is_set=False)
 
 
-def _image_set(ctx: RuleTranslator, cases: Sequence[_Case]) -> Any:
+def _set_kind(ctx: RuleTranslator, case: Case) -> AnyKind:
+    """Return the type of the elements that a filter selects. Those of a ``range`` are nodes if they all can be."""
+    (source,) = case.sources
+    kind = source.items.kind
+    vocabulary = ctx.vocabulary
+    if kind in vocabulary.declared.values() or not all_of(kind).is_in_order:
+        return kind
+    are_nodes = z3.Implies(case.guard, vocabulary.node_kind.contains(source.element))
+    return vocabulary.node_kind if ctx.is_valid(are_nodes, on_path=True) else kind
+
+
+def _image_set(ctx: RuleTranslator, cases: Sequence[Case]) -> Any:
     """Return the set of the values of ``cases``: a collection if one type has all of them, and else an ``Image``."""
     if all(is_term(case.value) or type(case.value) is int for case in cases):
         for kind in _element_kinds(ctx, [term(case.value) for case in cases]):
@@ -453,22 +227,27 @@ def _refused(ctx: RuleTranslator, node: core.Reduce) -> Any:
 
 
 def _sorted(ctx: RuleTranslator, node: core.Reduce) -> Any:
-    """Translate ``sorted`` for distinct integers, which only fixes the order of iteration."""
-    is_generator = isinstance(node.over, core.Generator)
-    items = _comprehension(ctx, replace(node, kind="list")) if is_generator else ctx.collection(node.over)
+    """Translate ``sorted``. For distinct integers in ascending order, it only fixes the order of iteration."""
+    if node.key is not None or node.reverse is not None:
+        return sorted_list(ctx, node)
+    if isinstance(node.over, core.Generator):
+        items = _comprehension(ctx, replace(node, kind="list"))
+    else:
+        items = ctx.collection(node.over)
+
     if isinstance(items, tuple) and all(type(item) is int for item in items):
         return ListValue(sorted(set(items) if isinstance(items, SetLiteral) else items))
-    if not isinstance(items, SymbolicCollection) or items.may_repeat or not all_of(items.kind).is_in_order:
-        raise Untranslatable("which sorts more than a set of numbers", "use min(...) or max(...), or count with sum")
-    return replace(items, is_set=False, is_in_order=True)
+    if isinstance(items, SymbolicCollection) and not items.may_repeat and all_of(items.kind).is_in_order:
+        return replace(items, is_set=False, is_in_order=True)
+    return sorted_by_value(items)
 
 
 REDUCTIONS: dict[str, Callable[[RuleTranslator, core.Reduce], Any]] = {
     **dict.fromkeys(("any", "all"), _quantified),
-    **dict.fromkeys(("min", "max"), _extreme),
+    **dict.fromkeys(("min", "max"), extreme),
     **dict.fromkeys(("set", "frozenset", "list", "tuple"), _comprehension),
     "sum": _sum,
-    "next": _next,
+    "next": first_yielded,
     "sorted": _sorted,
     "dict": _refused,
 }

@@ -105,6 +105,19 @@ def all_of(kind: AnyKind) -> SymbolicCollection:
 
 
 @dataclass(frozen=True, eq=False)
+class Sorting:
+    """The order of a list. ``entry`` maps each of ``items`` to a (value, key) pair.
+
+    ``may_tie``: different values may have the same key. They stay in the order of ``items``, which is then ascending.
+    """
+
+    items: SymbolicCollection
+    entry: Callable[[Any], Any]
+    is_reversed: bool
+    may_tie: bool
+
+
+@dataclass(frozen=True, eq=False)
 class Image:
     """The result of a comprehension that computes new values from a collection of unknown size.
 
@@ -115,6 +128,7 @@ class Image:
 
     pieces: Sequence[tuple[SymbolicCollection | None, Any]]
     is_set: bool
+    sorting: Sorting | None = None  # of a result of ``sorted``
 
 
 class ListValue(tuple[Any, ...]):

@@ -1,0 +1,208 @@
+"""Translates what means "the least element such that": min, max, next, and the first or last element of a list.
+
+With an unknown number of elements, that element is a havoc value which the guard determines.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Sequence
+from dataclasses import replace
+from typing import TYPE_CHECKING, Any, Literal
+
+import z3
+
+from conclave.every_n.translation.generators import (
+    Case,
+    Source,
+    cases_of_reduction,
+    eager_argument,
+)
+from conclave.every_n.translation.operators import choose, compare_order, term
+from conclave.every_n.translation.records import substitute
+from conclave.every_n.translation.signature import TRUE, Term, as_bool, is_term
+from conclave.every_n.translation.symbolic_state import TranslatorState
+from conclave.every_n.translation.symbolic_values import (
+    Image,
+    Sorting,
+    SymbolicCollection,
+    Untranslatable,
+)
+from conclave.every_n.translation.writes import LoopVariable
+from conclave.frontend import core
+
+if TYPE_CHECKING:
+    from conclave.every_n.translation.translator import RuleTranslator
+
+_MISSING = object()
+"""Stands for an absent default or result. None cannot, because it is a valid default."""
+
+Tie = Literal["first", "last"] | None
+"""Which of several elements with the best key is taken. None if it makes no difference."""
+
+_UNORDERED = "whose result may depend on the order of a set or a link"
+_NOT_ONE_COLLECTION = "which does not go through one collection, such as self.Node"
+_USE_EXTREME = "use min(...) or max(...), or count with sum"
+
+
+def extreme(ctx: RuleTranslator, node: core.Reduce) -> Any:
+    cases = _keyed_cases(ctx, node)
+    tie: Tie = None
+    if node.key is not None and _may_tie(cases):
+        tie = "first"
+    return _best(ctx, node, cases, "<" if node.kind == "min" else ">", tie)
+
+
+def _keyed_cases(ctx: RuleTranslator, node: core.Reduce) -> list[Case]:
+    """Return cases that yield (value, key) pairs."""
+    key = None if node.key is None else eager_argument(ctx, node.key)
+    return cases_of_reduction(ctx, node, lambda item: (item, item if key is None else ctx.apply(key, [item])))
+
+
+def _may_tie(cases: Sequence[Case]) -> bool:
+    """Return whether two elements may have the same key. If so, their order decides, and has to be known."""
+    if len(cases) == 1 and len(cases[0].variables) == 1:
+        _, key = cases[0].value
+        parts = key if type(key) is tuple else (key,)
+        if any(is_term(part) and part.eq(cases[0].variables[0]) for part in parts):
+            return False
+
+    if any(not source.items.is_in_order for case in cases for source in case.sources):
+        raise Untranslatable(_UNORDERED, "end the key with the element itself: key=lambda j: (..., j)")
+    return True
+
+
+def first_yielded(ctx: RuleTranslator, node: core.Reduce) -> Any:
+    """Translate ``next`` as the element with the least position."""
+    if not isinstance(node.over, core.Generator):
+        raise Untranslatable("of something that is no generator")
+    cases = cases_of_reduction(ctx, node)
+    if any(not source.items.is_in_order for case in cases for source in case.sources):
+        raise Untranslatable(_UNORDERED, "use min(...) or max(...)")
+    keyed = [replace(case, value=(case.value, case.variables[0] if case.sources else 0)) for case in cases]
+    return _best(ctx, node, keyed, "<", tie=None)
+
+
+def sorted_list(ctx: RuleTranslator, node: core.Reduce) -> Image:
+    """Translate ``sorted`` with a key or with ``reverse``."""
+    is_reversed = node.reverse is not None and as_bool(term(eager_argument(ctx, node.reverse)))
+    if is_reversed is None:
+        raise Untranslatable("whose reverse= is no constant", "sort in each branch of an if")
+
+    cases = _keyed_cases(ctx, node)
+    if len(cases) != 1 or len(cases[0].sources) != 1:
+        raise Untranslatable(_NOT_ONE_COLLECTION, _USE_EXTREME)
+    items, entry = cases[0].as_piece()
+    return _sorted(Sorting(items, entry, is_reversed, may_tie=node.key is not None and _may_tie(cases)))
+
+
+def sorted_by_value(collection: Any) -> Image:
+    piece = _only_piece(collection)
+    if piece is None:
+        raise Untranslatable(_NOT_ONE_COLLECTION, _USE_EXTREME)
+    items, value = piece
+    return _sorted(Sorting(items, lambda element: (value(element), value(element)), is_reversed=False, may_tie=False))
+
+
+def _sorted(sorting: Sorting) -> Image:
+    """Return a list whose order only ``element_at`` knows. Whatever else depends on the order refuses it."""
+    unordered = replace(sorting.items, is_set=False, is_in_order=False)
+    return Image([(unordered, lambda element: sorting.entry(element)[0])], is_set=False, sorting=sorting)
+
+
+def _only_piece(collection: Any) -> tuple[SymbolicCollection, Callable[[Any], Any]] | None:
+    """Return the elements from which a collection of unknown size is computed, and the function that does so."""
+    if isinstance(collection, SymbolicCollection):
+        return collection, lambda element: element
+    if isinstance(collection, Image) and not collection.is_set and len(collection.pieces) == 1:
+        ((items, value),) = collection.pieces
+        if items is not None:
+            return items, value
+    return None
+
+
+def element_at(ctx: RuleTranslator, collection: SymbolicCollection | Image, index: Any) -> Any:
+    """Translate ``collection[0]`` or ``collection[-1]``. An empty list is a model error, so any value will do."""
+    if type(index) is not int or index not in (0, -1):
+        raise Untranslatable("which is neither the first nor the last element of a list", _USE_EXTREME)
+    is_first = index == 0
+
+    sorting = collection.sorting if isinstance(collection, Image) else None
+    sorting = sorting or _by_position(collection)
+    element, parts = ctx.fresh_value("x", sorting.items.kind)
+    if len(parts) != 1:
+        raise Untranslatable("of a collection of records", "choose among nodes, and look up their records")
+    source = Source(sorting.items, element, parts, sorting.items.contains(element))
+
+    tie: Tie = None
+    if sorting.may_tie:  # sorting is stable, also in reverse
+        tie = "first" if is_first else "last"
+    order = "<" if is_first != sorting.is_reversed else ">"
+    _, best = _best_quantified(ctx, Case((source,), (), sorting.entry(element)), order, tie)
+    return best
+
+
+def _by_position(collection: SymbolicCollection | Image) -> Sorting:
+    piece = _only_piece(collection)
+    if piece is None or not piece[0].is_in_order:
+        raise Untranslatable("of a collection whose order a proof does not know", _USE_EXTREME)
+    items, value = piece
+    return Sorting(items, lambda element: (value(element), element), is_reversed=False, may_tie=False)
+
+
+def _best(ctx: RuleTranslator, node: core.Reduce, cases: Sequence[Case], order: str, tie: Tie) -> Any:
+    """Return the value whose key is extreme under ``order``. Each case yields a (value, key) pair."""
+    default = _MISSING if node.default is None else eager_argument(ctx, node.default)
+    if any(case.sources for case in cases):
+        if len(cases) > 1 or len(cases[0].variables) > 1:
+            raise Untranslatable("over more than one simple variable", "nest the calls: max(max(...) for j in ...)")
+        is_empty, best = _best_quantified(ctx, cases[0], order, tie)
+    else:
+        is_empty, best = _best_unrolled(ctx, cases, order)
+
+    if default is _MISSING and best is _MISSING:
+        raise Untranslatable("of no values", "give it a default")
+    if default is _MISSING or best is _MISSING:  # the extreme of no values is a model error
+        return best if default is _MISSING else default
+    return choose(ctx, is_empty, default, best)
+
+
+def _best_unrolled(ctx: TranslatorState, cases: Sequence[Case], order: str) -> tuple[Term, Any]:
+    """Return the condition that there is no value, and the best value, for a fixed list of cases."""
+    if not cases:
+        return TRUE, _MISSING
+
+    best = cases[0].value
+    is_empty = z3.simplify(z3.Not(cases[0].guard))
+    for case in cases[1:]:
+        keys = case.value[1], best[1]
+        if all(is_term(key) or type(key) is int for key in keys) and all(z3.is_int(term(key)) for key in keys):
+            is_better = term(keys[0] < keys[1] if order == "<" else keys[0] > keys[1])  # no rewriting of havoc values
+        else:
+            is_better = term(compare_order(ctx, order, *keys))
+        if case.conditions or as_bool(is_empty) is not False:
+            is_better = z3.And(case.guard, z3.Or(is_empty, is_better))
+        best = choose(ctx, is_better, case.value, best)
+        is_empty = z3.simplify(z3.And(is_empty, z3.Not(case.guard)))
+    return is_empty, best[0]
+
+
+def _best_quantified(ctx: TranslatorState, case: Case, order: str, tie: Tie) -> tuple[Term, Any]:
+    """Return the condition that there is no value, and the best value, for a collection of unknown size."""
+    (variable,) = case.variables
+    value, key = case.value
+
+    best = ctx.havoc(variable.sort(), is_determined=True)
+    loop_vars = ctx.loop_vars
+    ctx.loop_vars = (*ctx.loop_vars, LoopVariable(variable, case.sources[0].in_range))
+    is_best = term(compare_order(ctx, f"{order}=", substitute(key, (variable, best)), key))
+    if tie is not None:
+        # The best element must strictly beat those that a tie would favor.
+        is_better = term(compare_order(ctx, order, substitute(key, (variable, best)), key))
+        is_best = z3.If(variable < best if tie == "first" else variable > best, is_better, is_best)
+    ctx.loop_vars = loop_vars
+
+    is_optimal = z3.ForAll([variable], z3.Implies(case.guard, is_best))
+    is_empty = z3.ForAll([variable], z3.Not(case.guard))
+    constraint = z3.Or(z3.And(substitute(case.guard, (variable, best)), is_optimal), is_empty)
+    ctx.require_choice(best, ctx.vocabulary.kinds[str(variable)], constraint)
+    return is_empty, substitute(value, (variable, best))

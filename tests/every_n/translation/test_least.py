@@ -1,0 +1,133 @@
+"""The ways to write "the least element such that" are translated as Python runs them, and no more loosely."""
+
+from collections.abc import Iterator
+from itertools import product
+from random import Random
+from typing import Any
+
+import pytest
+
+from conclave.base.errors import ModelMistake
+from conclave.every_n.translation import least, reductions
+from conclave.every_n.translation.transitions import translate_rules
+from conclave.every_n.validation import sampled
+from conclave.every_n.validation.errors import TranslationMismatch
+from conclave.every_n.validation.validator import Validator
+from conclave.language.model import Model
+from conclave.runs.interpreter import Interpreter
+from tests.every_n.against_interpreter import Instance, compare
+from tests.every_n.validation.test_refinement import mistaken
+from tests.random_models import RandomModel
+
+SOURCE = """\
+from conclave import *
+class M(Model):
+    n = Param(3, least=1)
+    Node = Range(n)
+    on = Map(Node, Bool, initial=Anything)
+    rank = Map(Node, Range(2), initial=Anything)
+    seen = Map(Node, Optional(Range(2)))
+    some = Set(Node)
+    {declaration}
+    @rule(i=Node)
+    def see(self, i):
+        self.seen[i] = self.rank[i]
+        self.some.add(i)
+    @rule(i=Node, guess=Node)
+    def go(self, i, guess):
+        live = [j for j in self.Node if self.on[j]]
+        ring = [(i + k) % self.n for k in range(1, self.n + 1)]
+        when(live and self.some)
+        when({condition})
+"""
+
+LISTS = ("live", "[j for j in ring if self.on[j]]", "[self.n - 1 - j for j in live]")
+KEYS = ("", ", key=lambda j: self.rank[j]", ", key=lambda j: (self.rank[j], -j)")
+
+IDIOMS = [
+    "guess == live[0]",
+    "guess == [j for j in ring if self.on[j]][-1]",
+    "guess == sorted(live, key=lambda j: self.rank[j], reverse=True)[-1]",
+    "guess == max(self.some, key=lambda j: (self.rank[j], j))",
+    "all(self.seen[j] is not None for j in live) and guess == max(self.seen[j] for j in live)",
+    "self.some == set(range(guess + 1))",
+    "guess in set(range(i)) | set(range(i + 1, self.n))",
+    "guess == sorted(self.some)[-1]",
+    "guess == sorted(self.some, reverse=True)[0]",
+    "guess == sorted((self.rank[j], j) for j in live)[0][1]",
+    "guess == min(live, key=lambda j: (self.rank[j], self.on[j]))",
+    "guess == next((j for j in ring if self.on[j] and j != i), i)",
+    "guess == [j for j in ring if j >= [k for k in live if k >= j or k == live[0]][-1]][0]",
+    "any(j == guess for j in sorted(live, key=lambda j: -j))",
+]
+
+
+def generated() -> Iterator[str]:
+    for items, key, reverse, index in product(LISTS, KEYS, ("", ", reverse=True"), (0, -1)):
+        yield f"guess == sorted({items}{key}{reverse})[{index}]"
+
+
+def model_with(condition: str = "True", declaration: str = "") -> Model:
+    return RandomModel(SOURCE.format(condition=condition, declaration=declaration), ()).model()
+
+
+@pytest.mark.sample(6)
+@pytest.mark.parametrize("condition", [*IDIOMS, *generated()])
+def test_the_formulas_have_the_steps_of_python_and_no_others(condition: str, monkeypatch: pytest.MonkeyPatch) -> None:
+    model = model_with(condition)
+    rules = translate_rules(model)
+    random = Random(condition)
+    interpreter = Interpreter(model)
+    states = random.sample([*model.initial_states()], 8)
+    for _ in range(3):
+        states = [random.choice([o.state for o in interpreter.outcomes(s) if o.step.rule == "see"]) for s in states]
+
+    instance = Instance(model, rules.vocabulary, rules.leaves)
+    _, missing, extra = compare(instance, {step.name: step for step in rules.steps}, states)
+    assert (missing, extra) == ([], [])
+
+    monkeypatch.setattr(sampled, "MAX_NODES", 1)
+    assert Validator(model, rules).check([], []).endswith("in all states of n = 1, 2, 3")
+
+
+@pytest.mark.parametrize(
+    ("condition", "function", "right", "wrong"),
+    [
+        (IDIOMS[0], least.element_at, "index == 0", "index != 0"),
+        (IDIOMS[1], least._by_position, "(value(element), element)", "(value(element), value(element))"),
+        (IDIOMS[2], least.element_at, '"first" if is_first else "last"', '"first"'),
+        (IDIOMS[2], least.element_at, "is_first != sorting.is_reversed", "is_first"),
+        (IDIOMS[5], reductions._comprehension, "case), items.contains", "case), kind.bare.low.__eq__"),
+    ],
+)
+def test_validation_finds_a_wrong_translation(
+    condition: str, function: Any, right: str, wrong: str, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    mistaken(monkeypatch, function, right, wrong)
+    model = model_with(condition)
+    with pytest.raises(TranslationMismatch):
+        Validator(model, translate_rules(model)).check([], [])
+
+
+@pytest.mark.parametrize(
+    ("condition", "reason"),
+    [
+        ("live[1] == guess", "neither the first nor the last"),
+        ("live[i] == guess", "neither the first nor the last"),
+        ("sorted(self.some, key=lambda j: self.rank[j])[0] == guess", "may depend on the order"),
+        ("[j for j in sorted(live, reverse=True) if j != i][0] == guess", "whose order a proof does not know"),
+        ("next(j for j in sorted(live, reverse=True)) == guess", "may depend on the order"),
+        ("sorted(live, reverse=self.on[i])[0] == guess", "no constant"),
+    ],
+)
+def test_an_order_that_the_formulas_lack_is_refused(condition: str, reason: str) -> None:
+    with pytest.raises(ModelMistake, match=reason):
+        translate_rules(model_with(condition))
+
+
+@pytest.mark.parametrize("annotation", ["tuple[int, ...]", "list[int]"])
+@pytest.mark.parametrize("use", ["Network(Node, carries=Record(ids={}))", "Network(Node, carries={})", "Map(Node, {})"])
+def test_a_refusal_names_no_type_that_the_model_lacks(use: str, annotation: str) -> None:
+    with pytest.raises(ModelMistake, match="a sequence of varying length") as refusal:
+        translate_rules(model_with("self.other is None", declaration=f"other = {use.format(annotation)}"))
+    assert "Fifo" not in refusal.value.problem
