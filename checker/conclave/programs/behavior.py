@@ -31,6 +31,7 @@ from conclave.base.errors import ModelMistake
 from conclave.language.diagnostics.mistakes import raise_all
 from conclave.language.diagnostics.source_positions import class_position, position_of
 from conclave.language.tables import ROW_LOCK
+from conclave.programs import departures
 from conclave.programs.config import ProgramConfig
 from conclave.programs.directory import DirectoryProcess, sharing_mistakes
 from conclave.programs.formatting import format_option, format_packet, format_program
@@ -144,9 +145,8 @@ class ProgramBehavior(Behavior):
         return {"disk": dict(process.disk), "globals": variables, "locals": process.locals.in_use()}, 4
 
     def describe_assumptions(self) -> list[str]:
-        hidden = "a process depends only on the objects that it can reach (tested with live objects, not proved)"
         scope = *describe_network(self.config), *describe_outages(self.config)
-        return [hidden, *self.world.describe_assumptions(), *scope]
+        return [departures.HIDDEN_STATE, *self.world.describe_assumptions(), *scope]
 
     def portability_notes(self) -> Sequence[str]:
         return ()

@@ -14,6 +14,7 @@ from typing import Any
 
 from conclave.actors.frames import variables_of
 from conclave.actors.process import CheckedProcess
+from conclave.programs import departures
 from conclave.programs.identity.fingerprint import is_guest, is_host_class
 from conclave.programs.loading.modules import Modules
 from conclave.programs.machine.finalizers import DISABLED
@@ -21,7 +22,6 @@ from conclave.programs.machine.scheduler import Machine, Phrase, Thread, Unshown
 from conclave.programs.machine.sockets import Socket
 from conclave.programs.world import World
 
-_ASSUMPTION = "garbage in a cycle is finalized at the end of a step, at the latest when there is more of it, or never"
 _OF_CHECKER = (CheckedProcess, FrameType, Machine, Modules, Thread, World)
 _FRAMES = {GeneratorType: "gi_frame", CoroutineType: "cr_frame", AsyncGeneratorType: "ag_frame"}
 _call_finalizer = ctypes.PYFUNCTYPE(None, ctypes.py_object)(("PyObject_CallFinalizer", ctypes.pythonapi))
@@ -36,7 +36,7 @@ def may_collect(machine: Machine) -> None:
     if not garbage:
         return
 
-    machine.world.assumptions.add(_ASSUMPTION)
+    machine.world.assumptions.add(departures.GARBAGE)
     names = ", ".join(dict.fromkeys(map(_name_of, garbage)))
     is_collected = machine.process.choose([Unshown, Phrase(f"to finalize garbage that nothing keeps ({names})")], False)
 

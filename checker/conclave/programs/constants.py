@@ -10,7 +10,7 @@ from conclave.language.tables import Table
 from conclave.programs.behavior import ProgramBehavior
 from conclave.programs.compared import STORE
 from conclave.programs.machine.packets import Datagram
-from conclave.programs.machine.peers import has_link_faults, has_silence
+from conclave.programs.machine.peers import has_link_faults, has_silence, keeps_orphans
 from conclave.programs.program import Program, SharedDirectory
 
 SPAN, LISTENS, AWAITED, LATE, ENDED, FAILED, LAST_LEADER, PEERS = range(8)
@@ -47,6 +47,7 @@ class ProgramConstants(ActorConstants):
         self.has_tcp = "tcp" in self.world.features
         self.has_udp = "udp" in self.world.features
         self.has_link_faults = has_link_faults(parameters)
+        self.keeps_orphans = tuple(keeps_orphans(cls, parameters) for cls in behavior.config.classes)
         self.has_silence = has_silence(parameters, self.world)
         self.has_resets = self.has_tcp and (any(behavior.may_crash) or self.has_link_faults)
         self.has_timed_views = "clock in views" in self.world.features

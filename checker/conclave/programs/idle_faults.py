@@ -5,10 +5,10 @@ from collections.abc import Iterator
 from conclave.language.diagnostics.warnings import ModelWarning, warn
 from conclave.language.faults.links import NoEffect
 from conclave.language.network import ANY
+from conclave.programs import departures
 from conclave.programs.config import ProgramConfig
 from conclave.programs.machine.peers import CONNECTS
-from conclave.programs.machine.scheduler import NO_PREEMPTION, PREEMPTION_POINTS
-from conclave.programs.machine.traits import CLOCKS_AGREE, SKEWED
+from conclave.programs.machine.traits import SKEWED
 from conclave.programs.model import ProgramSystem
 from conclave.programs.world import World
 from conclave.runs.verdict import Outcome, Run
@@ -47,9 +47,9 @@ def unnoticed_faults(world: World, n: int) -> dict[str, str]:
         reasons["delays"] = "no process has used the network"
 
     # Where a program relies on the absence of these two, the assumptions of its verdicts name them.
-    if SKEWED not in world.features and CLOCKS_AGREE not in world.assumptions:
+    if SKEWED not in world.features and departures.CLOCKS_AGREE not in world.assumptions:
         reasons["skew"] = "no process has read the wall clock"
-    if world.assumptions.isdisjoint((NO_PREEMPTION, PREEMPTION_POINTS)):
+    if world.assumptions.isdisjoint((departures.NO_PREEMPTION, departures.PREEMPTION_POINTS)):
         reasons["preemptions"] = "no process has started a thread"
     return reasons
 

@@ -53,7 +53,7 @@ class LeaderlessSystem(ProgramSystem):
             self._skip_ticks(stride)
 
     def _take(self, i: int, kind: int, payload: int, sender: int, way: int) -> None:
-        is_fault = kind >= CRASH or self.tcp_is_lossy[i]
+        is_fault = kind >= CRASH or (self.tcp_is_lossy[i] and self._constants.is_program[i])
         super()._take(i, kind, payload, sender, way)
         if is_fault or (i < self.n and self.is_leader(i)):
             self.leaderless_ticks = 0

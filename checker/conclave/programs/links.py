@@ -46,7 +46,7 @@ class ProgramLinks(ActorSystem):
     cut_for_good = Map(Member, Map(Member, Bool))
     tcp_overflowed = Map(Member, Map(Member, Bool))  # [i][j]: more than held_writes have been sent from i to j
     tcp_timed_out = Map(Member, Map(Member, Bool))  # [i][j]: i gives up on j; the reset from j needs no link
-    tcp_is_lossy = Map(Member, Bool)  # the next step of the process may lose a segment
+    tcp_is_lossy = Map(Member, Bool)  # the next step of a program may lose a segment; that of a server is its timeout
     tcp_ticks_left = Var(Ticks(lambda m: max(m._constants.tcp_timeout_ticks, 1)), initial=0)  # of tcp_timeout
     start_is_late = Map(Member, Bool)
 
@@ -288,6 +288,8 @@ class ProgramLinks(ActorSystem):
         when(self._may_pass(sender, i))
         # A process may be paused just before its call on the shared directory.
         when(self._constants.is_networked[i] or not self.is_paused(sender))
+        if self._constants.keeps_orphans[i] and self.tcp_timed_out[i][sender]:
+            self.tcp_is_lossy[i] = True
         self.tcp_timed_out[i][sender] = False
 
     def _has_messages(self) -> bool:

@@ -2,9 +2,10 @@
 
 from collections.abc import Iterable, Iterator
 
+from conclave.programs import departures
 from conclave.programs.config import ProgramConfig
 from conclave.programs.machine.endpoints import LOOPBACK
-from conclave.programs.machine.peers import CONNECTS, has_link_faults, may_crash
+from conclave.programs.machine.peers import CONNECTS, has_link_faults, keeps_orphans, may_crash
 from conclave.programs.program import Program, SharedDirectory
 from conclave.programs.servers.server import Server
 from conclave.programs.world import World
@@ -15,23 +16,25 @@ def describe_network(config: ProgramConfig) -> Iterator[str]:
     has_tcp = CONNECTS in config.world.features
     if config.size > 1 and not config.setting("late_starts"):
         parties = ", parties first" if any(cls is not SharedDirectory for cls in config.classes[config.n :]) else ""
-        yield f"all processes start in the first tick{parties} (see late_starts=)"
+        yield departures.FIRST_TICK.format(order=parties)
     if config.setting("late_starts") and any(issubclass(cls, Server) for cls in config.classes):
-        yield "servers are up first (see crashes= and restarts= of their Party)"
+        yield departures.SERVERS_FIRST
     if SharedDirectory in config.classes and has_link_faults(values):
-        yield "no process is cut off from the shared directory"
+        yield departures.DIRECTORY_IN_REACH
     if has_tcp:
-        yield "TCP has unlimited buffers, and what one process writes to another arrives whole and in order"
+        yield departures.UNLIMITED_BUFFERS
     if has_tcp and _has_several_ports(config):
-        yield "a process that listens on one of its TCP ports accepts connections on all of them"
+        yield departures.ANY_PORT
     if has_tcp and values["crashes"] and not has_link_faults(values):
-        yield "the peers of a process that crashes are told at once (see partitions=)"
+        yield departures.TOLD_OF_CRASHES
     if has_tcp and has_link_faults(values):
         seconds = config.setting("tcp_timeout")
         moment = f"after {seconds} s or later" if seconds else "at any moment"
-        yield f"a connection that is cut off may time out {moment} (see tcp_timeout=)"
+        yield departures.TCP_TIMEOUT.format(moment=moment)
     if has_tcp and (has_link_faults(values) or values["losses"]):
-        yield f"a connection that hangs is reset if more than {values['held_writes']} writes wait (see held_writes=)"
+        yield departures.HELD_WRITES.format(count=values["held_writes"])
+        has_orphans = any(keeps_orphans(cls, values) for cls in config.classes)
+        yield departures.NO_HALF_OPEN.format(exception=", unless that is PostgreSQL" if has_orphans else "")
 
 
 def describe_outages(config: ProgramConfig) -> Iterator[str]:
@@ -40,7 +43,7 @@ def describe_outages(config: ProgramConfig) -> Iterator[str]:
     for name, members in config.needed_parties().items():
         if may_crash(config, members[0]):
             outage = f"{config.names[members[0]]} is down" if len(members) == 1 else f"no majority of {name} is up"
-            yield f"the time without a leader does not count while {outage} (see leader_needs in the class)"
+            yield departures.OUTAGE.format(outage=outage)
 
 
 def _has_several_ports(config: ProgramConfig) -> bool:

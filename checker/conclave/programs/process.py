@@ -28,6 +28,7 @@ from conclave.actors.sandbox import Retuned, StepAborted
 from conclave.actors.snapshot import Snapshot
 from conclave.base.errors import ModelMistake, Position
 from conclave.language.diagnostics.source_positions import class_position
+from conclave.programs import departures
 from conclave.programs.collector import finalize_garbage, known_tasks, left_at_exit, may_collect, take_garbage
 from conclave.programs.config import ProgramConfig
 from conclave.programs.identity.fingerprint import Fingerprint, live_variables
@@ -41,6 +42,7 @@ from conclave.programs.machine.file_system import FileSystem, home_of
 from conclave.programs.machine.gaps import as_failure
 from conclave.programs.machine.network import Network
 from conclave.programs.machine.packets import Alarm, FileCall, FileResult, Reset, Segment
+from conclave.programs.machine.peers import has_timed_out, keeps_orphans
 from conclave.programs.machine.scheduler import (
     Machine,
     Phrase,
@@ -59,6 +61,8 @@ _TOKENS_PER_WORK = 2
 """Tokens of a fingerprint that count like one object of a snapshot."""
 GARBAGE_SAMPLING = 4
 """One in so many seeds of a step looks for garbage."""
+_MANY_REQUESTS = 100
+"""Fewer requests in a row are taken for a handshake, or for one round of work."""
 _LEADERS_EXIT = "leaders exit"
 """A feature of the world."""
 _FINALIZING = "runs its last finalizers"
@@ -173,6 +177,8 @@ class ServerProcess(VirtualProcess):
         if isinstance(message, Reset):
             for connection in sorted(connection for connection in self._connections if connection[0] == sender):
                 self._connections.remove(connection)
+                if keeps_orphans(type(server), self.config.values) and not has_timed_out(self):
+                    server.__before_reset__(connection)
                 server.on_close(connection)
             return
 
@@ -235,6 +241,7 @@ class ProgramProcess(VirtualProcess):
         self.changes: list[Change] = []
         self.globals: dict[str, Any] = {}
         self._ending: Ending | None = None
+        self._requests_in_row = 0
 
     @contextmanager
     def entered(self, is_looking: bool = True) -> Iterator[None]:
@@ -306,6 +313,7 @@ class ProgramProcess(VirtualProcess):
         machine = self.machine
         version = self.world.version
         has_led = _LEADERS_EXIT in self.world.features and self._followed() == self.me
+        began = machine.now
         self._advance_clock(event)
         self.network.begin_step()
 
@@ -318,6 +326,8 @@ class ProgramProcess(VirtualProcess):
                     may_collect(machine)
         machine.is_early = False
         self.world.notes.update(self.modules.notes, self.modules.compiled.notes())
+        if self.modules.has_shared_package:
+            self.world.assumptions.add(departures.SHARED_IMPORTS)
 
         # A thread only records its exception, and a late import raises none, so the version is compared.
         if self.world.version != version:
@@ -327,6 +337,7 @@ class ProgramProcess(VirtualProcess):
         if machine.error is not None:
             raise as_failure(machine.error)
 
+        self._count_request(event, is_same_tick=machine.now == began)
         self.disk = self.files.contents()
         if event.kind is EventKind.CRASH or (move.cut and machine.is_halted):
             self.crash(self.remains())
@@ -339,6 +350,24 @@ class ProgramProcess(VirtualProcess):
         self._set_alarm([0] if self._ending and not self._ending.is_complete else waits)
         # The sort is stable: each link keeps its order, and the order between links makes no difference.
         self.sent.sort(key=lambda item: item[0])
+
+    def _count_request(self, event: ActorEvent, is_same_tick: bool) -> None:
+        """Notice a loop that answers each reply with another request. One that ends by a count is no timelock."""
+        packet = getattr(event.payload, "value", None)
+        is_reply = isinstance(packet, FileResult) or (isinstance(packet, Segment) and not packet.from_client)
+        if not (is_reply and is_same_tick and any(target == event.sender for target, _ in self.sent)):
+            self._requests_in_row = 0
+            return
+
+        self._requests_in_row += 1
+        if self.schedules is None:  # outside of the search, a process may go round a cycle of states for any time
+            return
+        if self._requests_in_row >= _MANY_REQUESTS:
+            self.world.assumptions.add(departures.INSTANT_REQUESTS.format(count=_MANY_REQUESTS))
+        # A request through a library takes about a millisecond.
+        limit = max(_MANY_REQUESTS, self.world.tick)
+        if self._requests_in_row >= limit:
+            self.world.doubts.add(departures.LONG_POLLING.format(process=self.config.names[self.me], count=limit))
 
     def _looks_for_garbage(self) -> bool:
         """That is costly. A move that is repeated has a choice left if there was any, and live runs take samples."""
@@ -524,7 +553,7 @@ class ProgramProcess(VirtualProcess):
         """A step with many threads or draws is no mistake of the program, but only its first choices are varied."""
         if len(self.chosen) < MAX_EFFECTS or len(options) == 1:
             return super().choose(options, at_random)
-        self.world.assumptions.add(f"only the first {MAX_EFFECTS} choices of a step are varied")
+        self.world.assumptions.add(departures.FIRST_CHOICES.format(count=MAX_EFFECTS))
         self._late_choices += 1
         return Random(self._late_choices).randrange(len(options))
 

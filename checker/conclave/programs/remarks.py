@@ -7,11 +7,11 @@ from dataclasses import replace
 
 from conclave.base.deadline import Cause
 from conclave.language.properties import NO_MODEL_ERROR
-from conclave.programs.machine.pids import NO_REUSE
+from conclave.programs import departures
 from conclave.programs.machine.scheduler import is_users
 from conclave.programs.model import ProgramSystem
 from conclave.programs.world import World
-from conclave.runs.verdict import Outcome, Run
+from conclave.runs.verdict import Outcome, Run, Stop, withheld
 from conclave.specs.election import ABOUT_FOLLOWERS
 
 LOCK_NOTE = (
@@ -43,6 +43,16 @@ def with_remarks(result: Run, worlds: Sequence[World]) -> Run:
 
     result = with_tiny_tick(result, describe_tiny_tick(min(worlds, key=lambda world: world.tick)))
     return replace(result, notes=(*result.notes, *notes))
+
+
+def withhold_if_in_doubt(result: Run) -> Run:
+    """Nothing holds if the search has used a departure that hides runs."""
+    assert isinstance(result.model, ProgramSystem)
+    doubts = result.model._constants.world.doubts
+    if not doubts:
+        return result
+    stop = Stop(Cause.UNSUPPORTED, min(doubts))
+    return withheld(result, stop, lambda verdict: verdict.outcome is Outcome.HOLDS and not verdict.has_witness)
 
 
 def with_tiny_tick(result: Run, advice: str) -> Run:
@@ -78,7 +88,7 @@ def corrections_since(machine_version: int, model: ProgramSystem) -> dict[str, s
         reasons |= dict.fromkeys(ABOUT_FOLLOWERS, "a process that has ended follows nobody")
     if any(local.machine.last_leader == local.me for local in ended):
         reasons |= dict.fromkeys(("uniqueness", "validity"), "a process that has ended does not lead")
-    if NO_REUSE in model._constants.world.assumptions:
+    if departures.NO_REUSE in model._constants.world.assumptions:
         reasons["uniqueness"] = "/proc shows the processes that run"
     if model.__is_lock__():
         reasons |= dict.fromkeys(ABOUT_FOLLOWERS, "nodes that wait for a lock need not know its holder")

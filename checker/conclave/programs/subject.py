@@ -38,7 +38,7 @@ from conclave.programs.live.binding import LiveBinder, LiveSystem, can_run_live,
 from conclave.programs.live.simulation import warmed_up
 from conclave.programs.model import ProgramSystem
 from conclave.programs.network_scope import shared_port_notes
-from conclave.programs.remarks import corrections_since, describe_leaderless, with_remarks
+from conclave.programs.remarks import corrections_since, describe_leaderless, with_remarks, withhold_if_in_doubt
 from conclave.programs.replaying import replay_tuned
 from conclave.programs.servers.parties import missing_servers
 from conclave.programs.swallowed import remedy_for
@@ -70,7 +70,7 @@ class ProgramSubject(ActorSubject):
     """Unmodified programs, each an actor on a virtual machine."""
 
     can_explain_assertions = False
-    machine_version = 4  # raise it in each release that changes the states of programs
+    machine_version = 5  # raise it in each release that changes the states of programs
     hidden_variables = frozenset({"stopwatch", "party_stopwatch", "preempting", *BOOKKEEPING, *leaderless.COUNTERS})
     system = ProgramSystem
     has_timeline = True
@@ -130,7 +130,7 @@ class ProgramSubject(ActorSubject):
         while True:
             try:
                 with without_collector():
-                    return reject_idle_faults(search(replace(request, model=model)))
+                    return reject_idle_faults(withhold_if_in_doubt(search(replace(request, model=model))))
             except Retuned:
                 with interruptible(request.deadline):
                     model = rebind(model)

@@ -13,6 +13,7 @@ from conclave.actors.last_tick import MAX_EXTENDED_TICK, Duration, last_tick_for
 from conclave.actors.rewriting import HIDDEN
 from conclave.actors.sandbox import Retuned, user_position
 from conclave.base.errors import Position
+from conclave.programs import departures
 from conclave.programs.compared import ComparedDurations
 from conclave.programs.swallowed import SwallowedErrors
 
@@ -53,7 +54,9 @@ class World:
         self._binders: defaultdict[tuple[str, int], set[tuple[int, str]]] = defaultdict(set)
         self._looked_up: set[tuple[str, int]] = set()
         self.assumptions: set[str] = set()
-        """What a verdict assumes of the features in use: one line each, which ends with "(see parameter=)" if any."""
+        """What a verdict assumes of the features in use: lines of ``departures.py``."""
+        self.doubts: set[str] = set()
+        """The departures in use under which nothing holds, each with its remedy."""
         self.has_plain_times = False
         """Whether clocks return exact floats, which cannot tell with what they are compared."""
         self.private_paths: defaultdict[str, set[int]] = defaultdict(set)
@@ -101,9 +104,9 @@ class World:
             place = ""
             if self.absolute_at:
                 place = f" ({os.path.basename(self.absolute_at.file)}:{self.absolute_at.line})"
-            parts.append(f"a program needs the exact time{place}, so runs end at last_tick={self.horizon - 1}")
+            parts.append(departures.LAST_TICK.format(place=place, tick=self.horizon - 1))
         if self._divisor:
-            parts.append(f"a step takes no time, and time passes in ticks of {self.tick / 1000:g} s (see tick_ms=)")
+            parts.append(departures.TICKS.format(seconds=f"{self.tick / 1000:g}"))
         return parts
 
     def rely_on_followers(self) -> bool:
@@ -179,7 +182,7 @@ class World:
             self.version += 1
         elif not self.has_plain_times:
             self.has_plain_times = True
-            self.assumptions.add("a duration that is only compared is a multiple of the tick (see tick_ms=)")
+            self.assumptions.add(departures.COMPARED_DURATIONS)
             self.version += 1
 
     def use(self, feature: str) -> None:

@@ -17,6 +17,7 @@ from psycopg.pq import abc
 from psycopg.pq._enums import ConnStatus, ExecStatus, PipelineStatus, PollingStatus, TransactionStatus
 from psycopg.pq.misc import ConninfoOption
 
+from conclave.programs import departures
 from conclave.programs.drivers import conninfo, hooks
 from conclave.programs.servers.postgres import wire
 
@@ -233,7 +234,7 @@ class PGconn(_Partial):
             if options.get(name) not in (None, "any", "primary", "read-write"):
                 hooks.unsupported(f"the option {name}={options[name]}")
         if options.get("sslmode", "").startswith(("require", "verify")):
-            hooks.assume("psycopg's TLS handshake succeeds")
+            hooks.assume(departures.PSYCOPG_TLS)
 
         self = cls(options)
         self._link = sockets.socket()

@@ -13,6 +13,7 @@ from typing import Any
 
 from psycopg import errors
 
+from conclave.programs import departures
 from conclave.programs.drivers import hooks
 
 _DEFAULT_CONNECT_TIMEOUT = 130
@@ -57,7 +58,7 @@ async def wait_conn_async(gen: _Operation, interval: float = 0, timeout: float |
 def _unless_default(timeout: float | None) -> float | None:
     if timeout != _DEFAULT_CONNECT_TIMEOUT:
         return timeout
-    hooks.assume(f"psycopg's default connect_timeout of {timeout} s does not expire")
+    hooks.assume(departures.PSYCOPG_TIMEOUT.format(seconds=timeout))
     return None
 
 

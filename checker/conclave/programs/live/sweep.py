@@ -11,12 +11,12 @@ from conclave.actors.process import MAX_EFFECTS
 from conclave.base.numerals import plural
 from conclave.language.rules import RuleKind
 from conclave.language.steps import Step
+from conclave.programs import departures
 from conclave.programs.live.behavior import DEVIATION, SPARING
 from conclave.programs.live.places import CHOICE, WITHIN_STEPS, Place, Survey, with_seed
 from conclave.programs.live.races import Race, Races
 from conclave.programs.live.run import Choice, LiveRun
 from conclave.programs.live.swarm import idle, is_recovery, seeded
-from conclave.programs.machine.entropy import ENDS_OF_RANGES
 from conclave.programs.machine.network import RETRANSMISSION_INTERVAL
 from conclave.programs.process import GARBAGE_SAMPLING
 from conclave.programs.world import World
@@ -190,7 +190,7 @@ class Sweep:
     def _may_be_tied(self, run: LiveRun) -> bool:
         """With first options, all nodes draw the same timeout. Some elections never get over that."""
         is_leaderless = run.first_leader is None and len(run.steps) == _SURVEY_STEPS and not run.violations
-        return is_leaderless and not self._is_staggered and ENDS_OF_RANGES in self._world.assumptions
+        return is_leaderless and not self._is_staggered and departures.ENDS_OF_RANGES in self._world.assumptions
 
     def _end_of_survey(self, run: LiveRun) -> int:
         """The places of a leader matter most, and nodes that poll or tie take many steps to elect one."""

@@ -20,6 +20,7 @@ from conclave.actors.rewriting import HIDDEN
 from conclave.actors.sandbox import StepAborted, restart_watchdog
 from conclave.base.errors import ModelMistake
 from conclave.language.diagnostics.source_positions import LIBRARY_DIRS, is_checker_file
+from conclave.programs import departures
 from conclave.programs.drivers import hooks as drivers
 from conclave.programs.loading import kernel
 from conclave.programs.loading.code import is_installed
@@ -131,7 +132,7 @@ class CompiledPackages:
             sys.dont_write_bytecode = before[1]
             if guard := kernel.guard():
                 guard.listen(listener)
-            machine.world.assumptions.update(f"the compiled package {name} only computes" for name in self.imported)
+            machine.world.assumptions.update(departures.COMPILED_PACKAGE.format(name=name) for name in self.imported)
 
     def switch_on(self) -> None:
         """Guard the rest of the step. Until a compiled package is imported, that is not needed, and costs nothing."""

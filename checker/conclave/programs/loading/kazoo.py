@@ -7,11 +7,15 @@ from collections.abc import Callable
 from types import SimpleNamespace
 from typing import Any
 
-from conclave.programs.machine.scheduler import current, refuse
+from conclave.programs import departures
+from conclave.programs.machine.scheduler import Draw, current, of_process, refuse
 
+_MIN_JITTER = 10
 _MAX_JITTER = 400
 """Milliseconds by which kazoo may send a ping early."""
 _GRIDS = (1000, 500, 250)
+_JITTER = "end of the jitter of kazoo's retries"
+"""A trait of a process."""
 
 
 def _early(milliseconds: float) -> float:
@@ -20,11 +24,17 @@ def _early(milliseconds: float) -> float:
     return next((one for one in rounded if one > 0 and milliseconds - one <= _MAX_JITTER), milliseconds)
 
 
+def _ping_interval(milliseconds: int) -> float:
+    """Return the longest interval in whole ticks: with it, a client is the latest to notice that it is cut off."""
+    tick = current().world.tick
+    return max((milliseconds - _MIN_JITTER) // tick * tick, _early(milliseconds))
+
+
 def _adjust_connection(module: Any) -> None:
     def connect(self: Any, *address: Any) -> tuple[float, float]:
-        current().world.assumptions.add("the jitter of kazoo's pings has one value, which makes their interval round")
+        current().world.assumptions.add(departures.KAZOO_PINGS)
         read_timeout, connect_timeout = exact_connect(self, *address)
-        return 2 * _early(round(read_timeout / 2)), _early(connect_timeout)
+        return 2 * _ping_interval(round(read_timeout / 2)), _early(connect_timeout)
 
     def invoke(self: Any, timeout: float, *request: Any, **options: Any) -> Any:
         # With three hosts, the handshake has a third of the session's timeout.
@@ -55,10 +65,19 @@ class _Sleeper:
 
     def __call__(self, seconds: float) -> None:
         world = current().world
-        world.assumptions.add("kazoo backs off without jitter, and for whole ticks")
         ticks, self.owed = divmod(self.owed + round(seconds * 1000), world.tick)
         if ticks:
             self.sleep(ticks * world.tick / 1000)
+
+
+def _jitter(least: float, most: float) -> float:
+    """One choice serves a whole life. Each delay follows from the last, so more choices would multiply the states."""
+    machine = of_process()
+    machine.world.assumptions.add(departures.KAZOO_BACKOFF)
+    if least != most and _JITTER not in machine.traits:
+        options = [Draw("the longest jitter for retries"), Draw("the shortest jitter for retries")]
+        machine.traits[_JITTER] = machine.process.choose(options, False)
+    return least if machine.traits.get(_JITTER) else most
 
 
 def _adjust_retry(module: Any) -> None:
@@ -74,7 +93,7 @@ def _adjust_retry(module: Any) -> None:
 
     exact = module.KazooRetry.__call__
     module.KazooRetry.__call__ = call
-    module.random = SimpleNamespace(uniform=lambda least, most: 1.0)
+    module.random = SimpleNamespace(uniform=_jitter)
 
 
 def _adjust_stat(module: Any) -> None:

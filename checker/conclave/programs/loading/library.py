@@ -11,14 +11,17 @@ import os
 import signal
 import sys
 from collections.abc import Callable
+from copy import copy
 from types import SimpleNamespace
 from typing import Any
 
 from conclave.actors.import_draws import is_stdlib
 from conclave.actors.rewriting import HIDDEN
 from conclave.base.annotations import ANNOTATION_READERS
+from conclave.programs import departures
 from conclave.programs.drivers import hooks as drivers
 from conclave.programs.loading.kazoo import KAZOO
+from conclave.programs.loading.logs import adjust_logging
 from conclave.programs.loading.packages import PACKAGES
 from conclave.programs.loading.pydantic import PYDANTIC
 from conclave.programs.machine import entropy, finalizers, gaps, pids, signals, traits, users
@@ -30,7 +33,16 @@ from conclave.programs.machine.file_control import FCNTL, lock_section
 from conclave.programs.machine.files import FILES, adjust_streams
 from conclave.programs.machine.observed import OBSERVERS
 from conclave.programs.machine.polling import SELECT, adjust_selectors
-from conclave.programs.machine.scheduler import current, note_swallowed, of_process, quiet, refuse, shown
+from conclave.programs.machine.scheduler import (
+    Machine,
+    current,
+    is_users,
+    note_swallowed,
+    of_process,
+    quiet,
+    refuse,
+    shown,
+)
 from conclave.programs.machine.sockets import SOCKET
 from conclave.programs.machine.threads import THREAD, Sentinels, set_generator_hooks
 from conclave.programs.machine.tls import SSL
@@ -76,6 +88,17 @@ def refusal(name: str, deed: str, remedy: str) -> Callable[..., Any]:
 
 def _nothing(*arguments: Any, **keywords: Any) -> None:
     return None
+
+
+def _assuming(line: str, function: Callable[..., Any], only_own: bool = True) -> Callable[..., Any]:
+    """Return a function whose departure the verdict names if the user's own code calls it, or if any code does."""
+
+    def call(*arguments: Any, **keywords: Any) -> Any:
+        if Machine.current is not None and (not only_own or is_users(sys._getframe(1).f_code.co_filename)):
+            Machine.current.world.assumptions.add(line)
+        return function(*arguments, **keywords)
+
+    return call
 
 
 def _unsupported(*arguments: Any, **keywords: Any) -> None:
@@ -147,10 +170,18 @@ class _CatchWarnings:
         self._record = record
 
     def __enter__(self) -> list[Any] | None:
-        return [] if self._record else None
+        if not self._record:
+            return None
+        current().world.assumptions.add(departures.WARNINGS)
+        return []
 
     def __exit__(self, *error: object) -> None:
         return None
+
+
+def _filter_warnings(action: str, *arguments: Any, **keywords: Any) -> None:
+    if action == "error":
+        current().world.assumptions.add(departures.WARNINGS)
 
 
 def _cached(function: Any, limit: int | None, is_typed: bool, info: Any) -> Any:
@@ -168,7 +199,11 @@ def _cached(function: Any, limit: int | None, is_typed: bool, info: Any) -> Any:
             del results[next(iter(results))]
         return result
 
-    vars(wrapper).update(cache_clear=results.clear, cache_info=lambda: info(0, 0, limit, len(results)))
+    def cache_info() -> Any:
+        current().world.assumptions.add(departures.CACHE_COUNTS)
+        return info(0, 0, limit, len(results))
+
+    vars(wrapper).update(cache_clear=results.clear, cache_info=cache_info)
     return wrapper
 
 
@@ -197,6 +232,8 @@ def _let_others_run(hook: Any) -> None:
     """Stands for ``sys.settrace``, which a new thread calls just before ``run``: its starter may go on first."""
     if hook is _let_others_run:
         current().suspend(None)
+    elif hook is not None:
+        current().world.assumptions.add(departures.NO_TRACING)
 
 
 BUILTINS: dict[str, Any] = {
@@ -240,14 +277,14 @@ VIRTUAL: dict[str, dict[str, Any]] = {
         **{name: getattr(os, name) for name in ("fspath", "strerror", "terminal_size")},
         **dict.fromkeys(("putenv", "unsetenv"), _change_variable),
         "register_at_fork": _nothing,
-        **dict.fromkeys(("getppid", "cpu_count"), lambda: 1),
+        **dict.fromkeys(("getppid", "cpu_count"), _assuming(departures.HOST_FACTS, lambda: 1, only_own=False)),
         "_exit": lambda status: of_process().process.exit(status),
         "abort": lambda: of_process().process.exit(128 + signal.SIGABRT),
-        "confstr": lambda name: "",
+        "confstr": _assuming(departures.HOST_FACTS, lambda name: ""),
         "getpid": traits.getpid,
         "kill": pids.kill,
-        "sched_getaffinity": lambda pid: {0},
-        "sysconf": lambda name: 1024,
+        "sched_getaffinity": _assuming(departures.HOST_FACTS, lambda pid: {0}, only_own=False),
+        "sysconf": _assuming(departures.HOST_FACTS, lambda name: 1024),
         "uname": lambda: os.uname_result(
             ("Linux", f"node{process.me}" if (process := current().process) else "", "", "", "")
         ),
@@ -292,13 +329,15 @@ REPLACED: dict[str, dict[str, Any]] = {
     "ssl": SSL,
     "sys": {
         **dict.fromkeys(("stdout", "stderr", "__stdout__", "__stderr__"), CONSOLE),
-        **dict.fromkeys(("setprofile", "setrecursionlimit", "setswitchinterval"), _nothing),
+        **dict.fromkeys(("setprofile", "setrecursionlimit"), _assuming(departures.NO_TRACING, _nothing)),
+        "setswitchinterval": _nothing,
         **dict.fromkeys(("stdin", "__stdin__"), TERMINAL),
         "set_asyncgen_hooks": set_generator_hooks,
         "settrace": _let_others_run,
     },
     "warnings": {
-        **dict.fromkeys(("warn", "simplefilter", "filterwarnings", "resetwarnings", "_deprecated"), _nothing),
+        **dict.fromkeys(("warn", "resetwarnings", "_deprecated"), _nothing),
+        **dict.fromkeys(("simplefilter", "filterwarnings"), _filter_warnings),
         "catch_warnings": _CatchWarnings,
     },
 }
@@ -337,6 +376,8 @@ def _adjust_contextlib(contextlib: Any) -> None:
 
 def _adjust_threading(threading: Any) -> None:
     threading._counter = lambda: 1  # numbered names would make the states endless
+    name = threading.Thread.name
+    threading.Thread.name = name.getter(_assuming(departures.THREAD_NAMES, name.fget))
     threading._trace_hook = _let_others_run
     threading.excepthook = lambda arguments: _uncaught(arguments.exc_value)
     threading.Thread.__hash__ = lambda self: 0
@@ -344,33 +385,21 @@ def _adjust_threading(threading: Any) -> None:
         threading._shutdown_locks = Sentinels(threading._shutdown_locks)
 
 
-def _adjust_logging(logging: Any) -> None:
-    def log(self: Any, level: int, message: object, arguments: Any, *rest: Any, **keywords: Any) -> None:
-        is_mapping = len(arguments) == 1 and type(arguments[0]) is dict
-        was_quiet = quiet()
-        try:
-            if arguments:
-                line: object = str(message) % (arguments[0] if is_mapping else arguments)
-            else:
-                line = message
-        except (TypeError, ValueError, KeyError):  # as in logging itself, a wrong format stops nothing
-            line = f"{message} {arguments}"
-        print(logging.getLevelName(level), line)
-        shown(was_quiet)
-
-    logging.Logger._log = log
-    logging.Logger.isEnabledFor = lambda self, level: level >= min(logging.INFO, self.getEffectiveLevel())
-
-
 def _adjust_event_loop(events: Any) -> None:
     async def resolve(loop: Any, host: Any, port: Any, **options: Any) -> Any:
+        executor = loop._default_executor
+        if executor is not None and (executor._shutdown or len(executor._threads) >= executor._max_workers):
+            return await in_executor(loop, host, port, **options)  # it may have to wait for another job
+        current().world.assumptions.add(departures.INSTANT_RESOLVER)
         return events.socket.getaddrinfo(host, port, **options)
 
+    in_executor = events.BaseEventLoop.getaddrinfo
     adjust_timers(events)
     events.BaseEventLoop.getaddrinfo = resolve
     events.BaseEventLoop.default_exception_handler = lambda loop, context: _uncaught(context.get("exception"))
     events.math = SimpleNamespace(ulp=lambda now: 0)  # from Python 3.15 on, it asks how exact the time is
     events.tasks._task_name_counter = lambda: 1
+    events.tasks.Task.get_name = _assuming(departures.THREAD_NAMES, events.tasks.Task.get_name)
     events.futures.Future.__hash__ = lambda self: 0  # the order of a set of tasks does not depend on addresses
 
 
@@ -396,15 +425,24 @@ def _adjust_uuid(uuid: Any) -> None:
 
 
 def _adjust_backoff(retry: Any) -> None:
-    """redis-py backs off from 20 ms on, which would become the tick of everything."""
+    """redis-py backs off from 20 ms on, which would become the tick of everything. Short waits add up to ticks."""
 
     def sleep(seconds: float) -> Any:
         world = current().world
-        world.assumptions.add("redis-py backs off without jitter, and for whole ticks")
-        return exact(round(seconds * 1000 / world.tick) * world.tick / 1000)
+        world.assumptions.add(departures.REDIS_BACKOFF)
+        earlier = _backed_off(sys._getframe(1).f_locals)
+        ticks = round((earlier + seconds) * 1000 / world.tick) - round(earlier * 1000 / world.tick)
+        return exact(ticks * world.tick / 1000)
 
     exact = retry.sleep
     retry.sleep = sleep
+
+
+def _backed_off(variables: Any) -> float:
+    """Return the sum of the earlier waits of ``call_with_retry``. To keep it would add states."""
+    backoff = copy(variables["self"]._backoff)
+    backoff.reset()
+    return float(sum(max(backoff.compute(failures), 0) for failures in range(1, variables["failures"])))
 
 
 def _refuse_subprocesses(cls: str, method: str) -> Callable[[Any], None]:
@@ -420,7 +458,7 @@ ADJUSTMENTS: dict[str, Callable[[Any], None]] = {
     "concurrent.futures.process": _refuse_subprocesses("ProcessPoolExecutor", "__init__"),
     **KAZOO,
     **PACKAGES,
-    "logging": _adjust_logging,
+    "logging": adjust_logging,
     "multiprocessing.pool": _refuse_subprocesses("Pool", "_setup_queues"),
     "multiprocessing.process": _refuse_subprocesses("BaseProcess", "start"),
     "subprocess": _refuse_subprocesses("Popen", "_get_handles"),

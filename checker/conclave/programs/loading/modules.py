@@ -32,6 +32,7 @@ from conclave.programs.machine.scheduler import Impure, Machine, caught, current
 from conclave.programs.servers.mentions import mentions_in
 
 _STREAMS = ("open", "FileIO", "IOBase", "RawIOBase", "BufferedIOBase", "TextIOBase", "TextIOWrapper")
+_SETTINGS = (int, float, str, bytes, tuple, list, dict, set, type(None))
 _BUFFERS = ("BufferedReader", "BufferedWriter", "BufferedRWPair", "BufferedRandom")
 
 
@@ -48,6 +49,8 @@ class Modules:
         """Whether the owner has run, and whether any code has only looked, since ``owner.changes`` was taken."""
         self.impure: set[str] = set()
         """The libraries that each process executes for itself."""
+        self.has_shared_package = False
+        """Whether an installed package has been imported for all processes at once."""
         self._mentions: dict[str, list[str]] = {}
         self._codes: dict[tuple[str, bool], CodeType] = {}
         self._is_sharing = True
@@ -188,6 +191,9 @@ class Modules:
         variables = self.environment.variables()
         self.has_run = True
         changes = [change for change in self.changes() if type(change.collection) is dict]
+        if self._is_configured(name, changes):
+            self.impure.add(name)
+            return False
         self._replaced = {(id(one.collection), key) for one in changes for key, _ in one.entries if type(key) is str}
         self._is_sharing = True
         self.switch(None)
@@ -206,11 +212,23 @@ class Modules:
             self.switch(owner)
             self.resume()
 
+        self.has_shared_package |= not is_stdlib(name) and not self.is_checkers(name)
         if owner is not None and has_other_search:
             owner.world.version += 1  # the owner's own lists would hide what the library has added to them
         elif owner is not None:
             owner.world.note_import()
         return True
+
+    def _is_configured(self, name: str, changes: list[Change]) -> bool:
+        """Return whether a process has assigned a setting in the package of a module, which its import may read."""
+        package = name.partition(".")[0]
+        if is_stdlib(name) or self.is_checkers(name):
+            return False
+        return any(
+            str(change.collection.get("__name__")).partition(".")[0] == package
+            and any(isinstance(value, _SETTINGS) for _, value in change.entries)
+            for change in changes
+        )
 
     def _try_sharing(self, name: str, path: list[str], variables: dict[bytes, bytes]) -> bool:
         """Return False if the import has to begin again."""

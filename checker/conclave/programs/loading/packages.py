@@ -12,6 +12,7 @@ from types import SimpleNamespace
 from typing import Any
 
 from conclave.language.diagnostics.source_positions import LIBRARY_DIRS
+from conclave.programs import departures
 from conclave.programs.loading import kernel
 from conclave.programs.machine.clock import WALL
 from conclave.programs.machine.scheduler import current, of_process
@@ -113,7 +114,7 @@ def _adjust_drain(serving: Any) -> None:
     """After each response, Werkzeug discards input for 10 ms, which would become the tick of everything."""
 
     def new_selector() -> Any:
-        current().world.assumptions.add("Werkzeug closes a connection right after its response, and not 10 ms later")
+        current().world.assumptions.add(departures.WERKZEUG_DRAIN)
         selector = selectors.DefaultSelector()
         return SimpleNamespace(
             register=selector.register, select=lambda timeout: selector.select(0), close=selector.close
@@ -129,7 +130,7 @@ def _adjust_serving(serving: Any) -> None:
 
     def run_simple(hostname: str, port: int, application: Any, *options: Any, **keywords: Any) -> None:
         if keywords.pop("use_reloader", False):
-            current().world.assumptions.add("the script runs once, without Werkzeug's reloader")
+            current().world.assumptions.add(departures.WERKZEUG_RELOADER)
         keywords.pop("use_debugger", None)  # it only changes the page that shows an exception
         exact(hostname, port, application, *options, **keywords)
 
@@ -143,7 +144,7 @@ def _adjust_dates(server: Any) -> None:
 
     def date_time_string(handler: Any, timestamp: Any = None) -> Any:
         if timestamp is None and not current().world.is_absolute:
-            current().world.assumptions.add("nothing depends on the Date header of an HTTP response")
+            current().world.assumptions.add(departures.HTTP_DATE)
             timestamp = WALL
         return exact(handler, timestamp)
 

@@ -6,6 +6,9 @@ import datetime
 from collections.abc import Callable
 from typing import Any
 
+from conclave.programs import departures
+from conclave.programs.machine.scheduler import current
+
 _CONVERTED = ("date", "datetime", "time")
 
 
@@ -54,9 +57,14 @@ def _adjust_references(module: Any) -> None:
     module.id = identify
 
 
+def _no_plugins() -> tuple[()]:
+    """Looking for them would read the metadata of every installed package."""
+    current().world.assumptions.add(departures.PYDANTIC_PLUGINS)
+    return ()
+
+
 PYDANTIC: dict[str, Callable[[Any], None]] = {
     "pydantic._internal._type_refs": _adjust_references,
     "pydantic._internal._generate_schema": _adjust_schemas,
-    # Plugins only observe. Looking for them would read the metadata of every installed package.
-    "pydantic.plugin._loader": lambda module: setattr(module, "get_plugins", tuple),
+    "pydantic.plugin._loader": lambda module: setattr(module, "get_plugins", _no_plugins),
 }

@@ -19,6 +19,7 @@ from calendar import timegm
 from collections.abc import Callable
 from typing import Any, NoReturn, TypeVar
 
+from conclave.programs import departures
 from conclave.programs.machine import traits
 from conclave.programs.machine.scheduler import OVERSHOOT, Machine, caller, current, is_own_code, of_process
 from conclave.programs.machine.spinning import note_reading, yield_processor
@@ -367,7 +368,7 @@ def _elapsed(machine: Machine, epoch: int, is_own: bool) -> int:
     if not machine.is_quiet and process.setting("skew"):
         world.use(traits.SKEWED)
     elif not machine.is_quiet and process.config.size > 1:
-        world.assumptions.add(traits.CLOCKS_AGREE)
+        world.assumptions.add(departures.CLOCKS_AGREE)
 
     # No clock shows a whole second: ``isoformat`` would leave the fraction out, which Kubernetes rejects.
     place = process.me - process.config.size if machine.is_early else process.me + 1

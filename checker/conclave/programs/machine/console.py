@@ -6,6 +6,7 @@ import sys
 from collections.abc import Iterable
 from typing import Any, NoReturn
 
+from conclave.programs import departures
 from conclave.programs.machine.scheduler import current, of_process, refuse
 
 
@@ -16,7 +17,7 @@ def read_terminal(*arguments: Any) -> NoReturn:
         problem = "the program reads from the terminal with input, which is not virtual"
         refuse(problem, 'give the answers in main or arguments: sys.stdin = io.StringIO(f"{self.me}\\n")')
 
-    machine.world.assumptions.add("nobody types at the terminal")
+    machine.world.assumptions.add(departures.NO_TYPING)
     del machine  # this frame is part of the state
     while True:
         current().suspend(bool)

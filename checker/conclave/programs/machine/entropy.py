@@ -10,16 +10,16 @@ from typing import Any
 
 from conclave.actors.import_draws import is_stdlib
 from conclave.language.diagnostics.source_positions import is_checker_file
+from conclave.programs import departures
 from conclave.programs.machine.scheduler import Draw, frames_of, of_process
 
 FEW = 8
 """Up to this many options, each is tried."""
 _WIDEST_RANGE = 5000
-"""Up to this many, ``randint`` is taken for a timeout, of which both ends are tried; beyond, for an id."""
+"""Up to this many, ``randint`` is taken for a timeout, of which both ends are tried; beyond, also for an id."""
 _MOST_TIES = 1 << 32
 """If the draws of a line in one step have more outcomes than this, they are taken never to tie."""
-ENDS_OF_RANGES = "a random number from a range is its least or its greatest (self.choose tries each)"
-_SAMPLE = f"of more than {FEW} random options, one is tried that differs among processes, and one that ties"
+_OWN, _TIE, _GREATEST = range(3)
 _RANGES = ("randrange", "randint", "randbelow")
 
 Site = tuple[tuple[str, int], ...]
@@ -32,37 +32,44 @@ def _site() -> Site:
     return tuple((frame.f_code.co_name, frame.f_lineno) for frame in own)
 
 
-def _draw(limit: int) -> int:
+def _draw(limit: int, is_range: bool = False) -> int:
     """Return a number that depends on the process, the calling lines, and how often they have drawn; or a tie."""
     machine = of_process()
     process = machine.process
     site = _site()
     rounds, count = process.count_draw(site)
     fresh = machine.world.fresh_values
-    machine.world.assumptions.add(f"a random id is out of use when its line has drawn {fresh} more (see fresh_values=)")
+    machine.world.assumptions.add(departures.FRESH_IDS.format(count=fresh))
 
-    if _ties(site, limit, count):
-        return int(count - 1) % limit  # a loop that draws until it has different values has to end
+    # The count is added because a loop that draws until it has different values has to end.
+    kind = _kind_of_draw(site, limit, count, is_range)
+    if kind == _TIE:
+        return int(count - 1) % limit
+    if kind == _GREATEST:
+        return int(-count) % limit
     # Eight more bytes than the limit needs make the bias of the remainder negligible.
     data = hashlib.shake_128(repr((process.me, site, rounds, count)).encode()).digest(limit.bit_length() // 8 + 8)
     return int.from_bytes(data) % limit
 
 
-def _ties(site: Site, limit: int, count: int) -> bool:
+def _kind_of_draw(site: Site, limit: int, count: int, is_range: bool) -> int:
     """Choose once for all draws of a line in a step, which may be the letters of one id."""
     machine = of_process()
     world = machine.world
     is_id = f"id at {site[:1]}"
     if limit > _MOST_TIES or is_id in world.features or machine.running is None:
-        world.assumptions.add("random ids of more than 32 bits differ, and only one order of them is tried")
-        return False
+        world.assumptions.add(departures.WIDE_IDS)
+        return _OWN
     if limit**count > _MOST_TIES:
         world.use(is_id)
 
     if count == 1:
         options = [Draw("a random number of its own"), Draw("the same random number as others")]
-        machine.ties[site] = _choose(options, _SAMPLE) is options[1]
-    return machine.ties.get(site, False)
+        if is_range:  # it may be a timeout, whose least value is the tie
+            options.append(Draw("the greatest random number"))
+        world.assumptions.add(departures.SAMPLED_DRAWS.format(count=FEW))
+        machine.ties[site] = machine.process.choose(options, False)
+    return machine.ties.get(site, _OWN)
 
 
 def urandom(size: int) -> bytes:
@@ -71,11 +78,13 @@ def urandom(size: int) -> bytes:
     return _draw(1 << 8 * size).to_bytes(size) if size else b""
 
 
-def _choose(options: list[Any], assumption: str = "") -> Any:
-    machine = of_process()
-    if assumption:
-        machine.world.assumptions.add(assumption)
-    return options[machine.process.choose(options, False)]
+def _choose(options: list[int]) -> int:
+    return options[int(of_process().process.choose(options, False))]
+
+
+def _end_of_range(greatest: int) -> int:
+    of_process().world.assumptions.add(departures.ENDS_OF_RANGES)
+    return _choose([0, greatest])
 
 
 class Random:
@@ -90,7 +99,7 @@ class Random:
         if self._generator is not None:
             return float(self._generator.random())
         margin: float = (1 + of_process().process.me) * 1e-10  # processes differ, but not by a millisecond
-        return abs(float(_choose([0, 1], ENDS_OF_RANGES)) - margin)
+        return abs(_end_of_range(1) - margin)
 
     def getrandbits(self, bits: int) -> int:
         if self._generator is not None:
@@ -105,7 +114,8 @@ def below(self: Any, limit: int) -> int:
     if self._generator is not None:
         return int(self._randbelow_with_getrandbits(limit))
     if limit <= FEW:
-        return int(_choose(list(range(limit))))
-    if limit <= _WIDEST_RANGE and sys._getframe(1).f_code.co_name in _RANGES:
-        return int(_choose([0, limit - 1], ENDS_OF_RANGES))
-    return _draw(limit)
+        return _choose(list(range(limit)))
+    is_range = sys._getframe(1).f_code.co_name in _RANGES
+    if is_range and limit <= _WIDEST_RANGE:
+        return _end_of_range(limit - 1)
+    return _draw(limit, is_range)

@@ -11,6 +11,7 @@ from bisect import bisect_right, insort
 from types import SimpleNamespace
 from typing import Any
 
+from conclave.programs import departures
 from conclave.programs.machine.clock import Instant
 from conclave.programs.machine.scheduler import Unshown, current
 
@@ -91,7 +92,7 @@ def _take(timers: list[Any]) -> Any:
     sizes = [ties] if is_late else [ties, *range(1, ties if ties <= _SOME_TIES else 2)]
     size = sizes[_choose(len(sizes))]
     if ties > _FEW_TIES:
-        current().world.assumptions.add("asyncio's timers of one tick fire in one round, or when the loop is idle")
+        current().world.assumptions.add(departures.TIED_TIMERS)
 
     batch = []
     for taken in range(size):

@@ -8,6 +8,7 @@ import sys
 from collections.abc import Iterator, Sequence
 from typing import Any
 
+from conclave.programs import departures
 from conclave.programs.machine.descriptors import (
     Naming,
     OpenFile,
@@ -58,7 +59,7 @@ class StatResult:
 
     def _time(self, which: int) -> int:
         world = current().world
-        world.assumptions.add("files that change in one tick have the same time, and reading leaves it")
+        world.assumptions.add(departures.FILE_TIMES)
         world.use(TIMES)
         if not world.is_absolute:  # the time outlives its process, and others read it
             world.make_absolute(caller())
@@ -162,11 +163,11 @@ def _in_some_order(listing: Sequence[Any], is_shared: bool) -> Sequence[Any]:
     if is_shared:
         return choose_order(machine.process, listing, "entries of the shared directory")
     if machine.running is None or not _is_listed_by_user():
-        machine.world.assumptions.add("libraries and properties list private directories in sorted order")
+        machine.world.assumptions.add(departures.SORTED_LISTINGS)
         return listing
 
     # One choice serves a whole life: a walk through a tree would otherwise double the steps with each directory.
-    machine.world.assumptions.add("a process lists its private directories in ascending or in descending order")
+    machine.world.assumptions.add(departures.TWO_LISTINGS)
     if "lists backwards" not in machine.traits:
         options = [Phrase("directories in ascending order"), Phrase("directories in descending order")]
         machine.traits["lists backwards"] = machine.process.choose(options, False)

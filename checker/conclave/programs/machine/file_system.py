@@ -15,6 +15,7 @@ from contextlib import suppress
 from traceback import walk_stack
 from typing import Any
 
+from conclave.programs import departures
 from conclave.programs.machine import pids
 from conclave.programs.machine.clock import TIME
 from conclave.programs.machine.packets import FileCall, FileResult
@@ -28,7 +29,6 @@ INODES = "numbers of files"
 """Features of the world. So is each ``Unread`` that a program turns out to read."""
 _STAMPED = {"chmod", "link", "mkdir", "open", "rename", "rmdir", "symlink", "truncate", "unlink", "utime", "write"}
 _WITHOUT_RESULT = {"close", "exit", "rename", "rmdir", "sync", "truncate", "unlink", "unlock", "utime", "write"}
-_SHARING = "the shared directory is one local disk: calls on it are atomic, and a crash loses nothing that was written"
 
 Place = tuple[bool, Any]
 """Whether something is in the shared directory, and its path or its handle."""
@@ -176,7 +176,7 @@ class FileSystem:
     def _call_shared(self, name: str, arguments: tuple[Any, ...], waits: bool) -> Any:
         machine = of_process()
         machine.world.use("tcp")  # its links are reliable, and tell of a crash
-        machine.world.assumptions.add(_SHARING)
+        machine.world.assumptions.add(departures.SHARED_DISK)
 
         # The frame that a finalizer interrupts may have pending values, which no state would show.
         if not waits or machine.running is None or (_is_finalizing() and not _may_finalizer_wait(name)):

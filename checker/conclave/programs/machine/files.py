@@ -13,6 +13,7 @@ from functools import cache
 from typing import Any, NoReturn
 
 from conclave.base.errors import Position
+from conclave.programs import departures
 from conclave.programs.machine.descriptors import (
     STANDARD_STREAMS,
     Naming,
@@ -59,7 +60,7 @@ def _open(path: Any, flags: int, mode: int = 0o777, *, dir_fd: int | None = None
 
     if source and kind == stat.S_IFREG and is_users(source) and source not in system().given:
         name = source.removeprefix(f"{system().home}/")
-        current().world.assumptions.add(f"programs begin with the real {name}, and change only their copy")
+        current().world.assumptions.add(departures.REAL_FILE.format(name=name))
     if flags & os.O_CREAT and not flags & os.O_APPEND and kind == stat.S_IFREG:
         claim(place)
 

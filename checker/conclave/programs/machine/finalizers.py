@@ -10,6 +10,7 @@ from collections.abc import Iterator
 from typing import Any
 
 from conclave.actors.rewriting import HIDDEN
+from conclave.programs import departures
 from conclave.programs.machine.scheduler import Machine, current, is_alive, is_users
 
 DISABLED = "the garbage collector is disabled"
@@ -30,7 +31,7 @@ def track(value: Any) -> None:
         machine.finalizable[id(value)] = weakref.ref(value)
     elif is_users(getattr(getattr(type(value).__del__, "__code__", None), "co_filename", "<compiled>")):
         name = type(value).__name__
-        machine.world.assumptions.add(f"no {name} is finalized in a cycle or at the exit: its slots lack __weakref__")
+        machine.world.assumptions.add(departures.UNTRACKED_GARBAGE.format(kind=name))
 
 
 def track_generator() -> None:

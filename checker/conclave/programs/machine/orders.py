@@ -4,6 +4,7 @@ from collections.abc import Sequence
 from itertools import permutations
 from typing import Any, TypeVar
 
+from conclave.programs import departures
 from conclave.programs.machine.scheduler import Phrase
 
 MAX_PERMUTED = 4
@@ -24,7 +25,7 @@ def choose_order(process: Any, items: Sequence[Item], what: str) -> list[Item]:
     if len(items) < 2:
         return list(items)
     if len(items) > MAX_PERMUTED:
-        process.world.assumptions.add(f"more than {MAX_PERMUTED} {what} are listed in one order, rotated or reversed")
+        process.world.assumptions.add(departures.FEW_ORDERS.format(count=MAX_PERMUTED, items=what))
 
     orders = orders_of(len(items))
     options = [Phrase(f"the order {', '.join(str(k + 1) for k in order)} for the {what}") for order in orders]

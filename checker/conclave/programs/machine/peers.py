@@ -39,6 +39,16 @@ def has_silence(values: Mapping[str, Any], world: World) -> bool:
     return has_link_faults(values) or CONNECTED_UDP in world.features
 
 
+def keeps_orphans(cls: type, values: Mapping[str, Any]) -> bool:
+    """Return whether a server may miss the reset of a connection."""
+    return hasattr(cls, "__before_reset__") and has_link_faults(values)
+
+
+def has_timed_out(server: Any) -> bool:
+    """Return whether the reset in this step comes from the server's own kernel. It uses the process's own bit."""
+    return bool(server.suspects(server.me))
+
+
 def status_of(process: Any, peer: int) -> Status:
     return Status((process.suspects(peer), process.suspects(process.config.size + peer)))
 

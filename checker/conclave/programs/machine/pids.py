@@ -6,6 +6,7 @@ import errno
 import posixpath
 import re
 
+from conclave.programs import departures
 from conclave.programs.machine.scheduler import of_process, refuse
 from conclave.programs.machine.signals import raise_signal
 from conclave.programs.machine.traits import FIRST_PID, getpid
@@ -16,7 +17,6 @@ FIND = "find_pid"
 """Calls on the shared directory, whose party learns of each exit and crash, and so keeps the table of processes."""
 _TABLE = "table of processes"
 """A feature of the world."""
-NO_REUSE = "no unrelated process gets the pid of one that has ended"
 _PARENT = 1
 _IN_PROC = re.compile(r"/proc/(\d+)(/.*)?")
 _REMEDY = "test for a process with os.kill(pid, 0), or lock the PID file with fcntl.flock"
@@ -52,7 +52,7 @@ def register() -> None:
 
 
 def pid_exists(pid: int) -> bool:
-    of_process().world.assumptions.add(NO_REUSE)
+    of_process().world.assumptions.add(departures.NO_REUSE)
     if pid in (_PARENT, getpid()):
         return True
     if of_process().process.files.mount is None:

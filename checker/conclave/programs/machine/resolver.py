@@ -7,8 +7,9 @@ import operator
 import re
 from typing import Any
 
+from conclave.programs import departures
 from conclave.programs.machine.endpoints import ANY_HOST, LOOPBACK, Address, is_numeric
-from conclave.programs.machine.scheduler import of_process, refuse
+from conclave.programs.machine.scheduler import Machine, of_process, refuse
 
 _ALIASES = {"": ANY_HOST, "::": ANY_HOST, "localhost": LOOPBACK, "::1": LOOPBACK, "<broadcast>": "255.255.255.255"}
 _PROTOCOLS = {_socket.SOCK_STREAM: _socket.IPPROTO_TCP, _socket.SOCK_DGRAM: _socket.IPPROTO_UDP}
@@ -25,6 +26,8 @@ def host_of(name: Any) -> str:
         raise TypeError("host name must not contain null character")
     if _NUMBERS.fullmatch(text) and not _is_address(text):
         raise _not_found()
+    if text not in _ALIASES and not is_numeric(text) and Machine.current is not None:
+        Machine.current.world.assumptions.add(departures.HOST_NAMES)
     return _ALIASES.get(text, text)
 
 

@@ -25,13 +25,11 @@ from conclave.actors.rewriting import HIDDEN
 from conclave.actors.sandbox import StepAborted
 from conclave.base.errors import ModelMistake, Position
 from conclave.language.diagnostics.source_positions import LIBRARY_DIRS, is_checker_file
+from conclave.programs import departures
 from conclave.programs.world import World
 
 MAIN_THREAD = 1
 _MAX_SWITCHES = 10_000
-NO_PREEMPTION = "threads switch only where they wait (see preemptions=)"
-PREEMPTION_POINTS = "a thread is preempted only at a lock, a queue, a socket or a file"
-"""The assumptions about programs that have several threads."""
 _MAX_PREEMPTION_POINTS = 100
 _FINALIZERS = ("__del__", "weakref_cb")
 _BUSY_FINALIZERS = "finalizers that wait or read a clock"
@@ -139,7 +137,7 @@ class Machine:
         self.operands: dict[Hashable, Any] = {}
         self.last_age: Any = None
         """The last operand of each operator, and the last difference of timestamps: see ``arithmetic.py``."""
-        self.ties: dict[Hashable, bool] = {}
+        self.ties: dict[Hashable, int] = {}
         """For each line that has drawn random numbers in this step, whether they tie with those of others."""
         self.spun: set[Hashable] = set()
         """The states of this step in which a thread was found to spin."""
@@ -168,7 +166,8 @@ class Machine:
         thread = Thread(lowest_free((other.ident for other in self.threads), least), is_daemon, run)
         insort(self.threads, thread, key=attrgetter("ident"))
         if len(self.threads) > 1 and is_of_program:
-            self.world.assumptions.add(PREEMPTION_POINTS if self.process.setting("preemptions") else NO_PREEMPTION)
+            may_preempt = self.process.setting("preemptions")
+            self.world.assumptions.add(departures.PREEMPTION_POINTS if may_preempt else departures.NO_PREEMPTION)
         return thread
 
     def run(self) -> None:
@@ -298,8 +297,7 @@ class Machine:
 
         self._preemption_points -= 1
         if not self._preemption_points:
-            limit = f"a thread is preempted only in the first {_MAX_PREEMPTION_POINTS} calls of a step"
-            self.world.assumptions.add(limit)
+            self.world.assumptions.add(departures.EARLY_PREEMPTION.format(count=_MAX_PREEMPTION_POINTS))
 
         place = caller()
         where = f" at {os.path.basename(place.file)}:{place.line}" if place else ""

@@ -9,6 +9,7 @@ from __future__ import annotations
 from itertools import combinations
 from typing import Any
 
+from conclave.programs import departures
 from conclave.programs.machine.scheduler import Draw, Machine
 
 _ALL_ORDERS = 4
@@ -66,7 +67,7 @@ def _in_order(members: Any) -> list[Any] | None:
 
     by_name: dict[Any, Any] = {_name(member): member for member in members}
     if None in by_name or len(by_name) < len(members):
-        machine.world.assumptions.add("nothing depends on the order of a set of objects (loop over sorted(...))")
+        machine.world.assumptions.add(departures.SETS_OF_OBJECTS)
         return None
     return [by_name[name] for name in _arrange(machine, sorted(by_name))]
 
@@ -99,11 +100,10 @@ def _arrange(machine: Machine, names: list[str]) -> list[str]:
 
 def _is_backwards(machine: Machine) -> bool:
     if machine.running is None:  # a property cannot choose, but processes can still differ
-        machine.world.assumptions.add("a property sees a set of strings in one order (loop over sorted(...))")
+        machine.world.assumptions.add(departures.SETS_IN_PROPERTIES)
         return bool(machine.process.me % 2)
 
-    limit = f"a set of more than {_ALL_ORDERS} strings is in ascending or descending order (loop over sorted(...))"
-    machine.world.assumptions.add(limit)
+    machine.world.assumptions.add(departures.LARGE_SETS.format(count=_ALL_ORDERS))
     return bool(machine.process.choose([Draw("a set in ascending order"), Draw("a set in descending order")], False))
 
 

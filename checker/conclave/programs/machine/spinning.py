@@ -8,6 +8,7 @@ from collections.abc import Hashable
 from greenlet import greenlet
 
 from conclave.actors.frames import UnreadableState
+from conclave.programs import departures
 from conclave.programs.machine.scheduler import Machine, Spin, Thread, current, is_suspendable
 
 _FIRST_LOOK = 64
@@ -18,9 +19,6 @@ _READINGS_PER_TICK = 20_000
 """A thread that reads the clock so often without a wait is polling it, even if it counts its rounds."""
 _FAILURES_PER_TICK = 300
 """A thread that tries a socket so often in vain, without a wait, is polling it."""
-_FAILURES_TAKE_TIME = (
-    f"{_FAILURES_PER_TICK} failed calls of a socket without a wait take a tick, and further ones about 1 ms or more"
-)
 
 
 def next_round() -> None:
@@ -51,7 +49,7 @@ def note_reading(machine: Machine) -> None:
 
     machine.running.spin.readings += 1
     if machine.running.spin.readings > _READINGS_PER_TICK and is_suspendable(sys._getframe(1)):
-        machine.world.assumptions.add(f"{_READINGS_PER_TICK} readings of a clock without a wait take a tick")
+        machine.world.assumptions.add(departures.READINGS_TAKE_TIME.format(count=_READINGS_PER_TICK))
         machine.suspend(bool, _tick(machine))
 
 
@@ -70,7 +68,7 @@ def note_failure() -> None:
 
     machine.running.spin.failures += 1
     if machine.running.spin.failures > _FAILURES_PER_TICK and is_suspendable(sys._getframe(1)):
-        machine.world.assumptions.add(_FAILURES_TAKE_TIME)
+        machine.world.assumptions.add(departures.FAILURES_TAKE_TIME.format(count=_FAILURES_PER_TICK))
         machine.suspend(bool, _tick(machine))
         # A request through a library takes about a millisecond, so a short tick has room for only a few.
         machine.running.spin.failures = max(_FAILURES_PER_TICK - machine.world.tick, 0)

@@ -6,9 +6,9 @@ import os
 import ssl
 from typing import Any
 
+from conclave.programs import departures
 from conclave.programs.machine.scheduler import of_process, refuse
 
-_ASSUMPTION = "TLS is transparent: each handshake succeeds at once, and no certificate is checked"
 _BUNDLE_VARIABLES = ("REQUESTS_CA_BUNDLE", "CURL_CA_BUNDLE", "SSL_CERT_FILE")
 
 
@@ -39,7 +39,7 @@ class _Session:
     get_channel_binding = _nothing
 
     def __init__(self, context: Context, server_side: bool, server_hostname: str | None) -> None:
-        of_process().world.assumptions.add(_ASSUMPTION)
+        of_process().world.assumptions.add(departures.TLS)
         self.context = context
         self.server_side = server_side
         self.server_hostname = server_hostname

@@ -10,14 +10,13 @@ import sys
 from typing import Any
 
 from conclave.actors.import_draws import is_stdlib
+from conclave.programs import departures
 from conclave.programs.machine.scheduler import Machine, Phrase, Unlisted, is_own_code, of_process
 
 OWN_UPTIME = "uptime as a number"
 SKEWED = "skewed wall clocks"
 _HASH_IN_VIEWS = "hash in views"
 """Features of the world, with each of which a process chooses a trait at its start."""
-CLOCKS_AGREE = "wall clocks agree within microseconds, and that of node 0 is the earliest (see skew=)"
-"""The assumption about programs that read the wall clock without skew."""
 _HOUR = 3600
 FIRST_PID = 1000
 _HASH_BITS = 64
@@ -65,7 +64,7 @@ def getpid() -> int:
 
     if "life" not in machine.traits:
         machine.traits["life"] = process.count_draw((("pid", 0),))[0]
-        machine.world.assumptions.add("two processes never have the same pid, and a restart changes it")
+        machine.world.assumptions.add(departures.DISTINCT_PIDS)
     return int(first + machine.traits["life"] * process.config.size)
 
 
@@ -79,7 +78,7 @@ def salted_hash(value: Any, /) -> int:
         has_text = _has_text(value)
         machine.has_hashed_text |= has_text
         if has_text and caller.f_code.co_name != "__hash__" and not is_stdlib(caller.f_globals.get("__name__")):
-            machine.world.assumptions.add("in installed packages, hash() of a string is the same in all processes")
+            machine.world.assumptions.add(departures.LIBRARY_HASHES)
         return _real_hash(value)
 
     machine.has_hashed_text = _has_text(value)
@@ -109,7 +108,7 @@ def _seed(machine: Machine) -> int:
         _choose_hash_seed(machine)
 
     seeds = process.setting("hash_seeds")
-    machine.world.assumptions.add(f"hash() of strings is tried with {seeds} seeds in each process (see hash_seeds=)")
+    machine.world.assumptions.add(departures.HASH_SEEDS.format(count=seeds))
     return int(machine.traits["hash seed"])
 
 

@@ -7,6 +7,7 @@ from contextlib import suppress
 from datetime import UTC, datetime
 from typing import Any, ClassVar, cast
 
+from conclave.programs import departures
 from conclave.programs.machine.clock import WALL
 from conclave.programs.servers import kubernetes_objects as objects
 from conclave.programs.servers.choices import choose_among, in_any_order
@@ -75,7 +76,7 @@ class KubernetesServer(HttpServer):
         if not self._is_starting:
             return False
         del self._is_starting
-        self.assume("Kubernetes turns at most one request away while it starts again")
+        self.assume(departures.KUBERNETES_STARTING)
         return bool(choose_among(self, "", "to be still starting"))
 
     def _show(self) -> None:
@@ -89,7 +90,7 @@ class KubernetesServer(HttpServer):
         if request.method == "GET" and path in _HEALTH:
             return 200, b"ok"
         if request.method == "GET" and path in DISCOVERY:
-            self.assume("the discovery of Kubernetes shows only Leases and ConfigMaps")
+            self.assume(departures.KUBERNETES_DISCOVERY)
             return 200, DISCOVERY[path]
 
         route = _ROUTE.fullmatch(request.path)
@@ -102,7 +103,7 @@ class KubernetesServer(HttpServer):
             if option not in _WITHOUT_EFFECT and not (is_list and is_of_list):
                 self.refuse(f"the option {option} in {request.method} {request.path}", _SUPPORTED)
 
-        self.assume("Kubernetes has every namespace, allows every request, and counts versions without gaps")
+        self.assume(departures.KUBERNETES_ACCESS)
         try:
             if self._turns_away():
                 raise Failure(403, "Forbidden", f"{resource.name} is forbidden")
@@ -126,7 +127,7 @@ class KubernetesServer(HttpServer):
         if not limit.isdecimal() or 0 < int(limit) < len(items):
             self.refuse(f"a list in pages, as with limit={limit}", "leave the limit out")
 
-        self.assume("a list of Kubernetes has only what the programs have created")
+        self.assume(departures.KUBERNETES_LISTS)
         metadata = {"resourceVersion": str(self.disk.get("_version", 0))}
         items = in_any_order(self, items, "objects of a list")
         return {"kind": f"{resource.kind}List", "apiVersion": resource.version, "metadata": metadata, "items": items}
@@ -234,7 +235,7 @@ class KubernetesServer(HttpServer):
         if CREATION_TIME in process.world.features:
             seconds = wall_time(self) // 1_000_000
         else:
-            self.assume("no library depends on a creationTimestamp: your files name none, so all objects have the same")
+            self.assume(departures.KUBERNETES_CREATION)
         return datetime.fromtimestamp(seconds, UTC).isoformat().replace("+00:00", "Z")
 
     def _delete(self, resource: Resource, old: Json, options: Json) -> Json:

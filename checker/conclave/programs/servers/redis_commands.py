@@ -187,7 +187,8 @@ class _Client(FakeSocket):
                 func, sig = self._name_to_func("set")
                 args = [args[0], args[2], b"PX", args[1]]
             case "eval" | "evalsha":
-                self._get_server_runtime(self._server).execute(coverage.LUA_PRELUDE, self._refuse_in_lua, _sha1hex)
+                runtime = self._get_server_runtime(self._server)
+                runtime.execute(coverage.LUA_PRELUDE, self._refuse_in_lua, _sha1hex, coverage.as_cjson)
         return super()._run_command(func, sig, args, from_script)
 
     def _refuse_in_lua(self, name: bytes) -> None:

@@ -3,6 +3,7 @@
 All that a real server executes is either executed or refused. An error in its place would reach the program's handler.
 """
 
+import json
 import re
 from itertools import pairwise
 
@@ -32,11 +33,13 @@ _INFO = {
 _ALL_SECTIONS = {"all", "default", "everything"}
 
 LUA_PRELUDE = """
-local refuse, sha1hex = ...
+local refuse, sha1hex, as_cjson = ...
 local function refusing(prefix)
     return {__index = function(_, name) refuse(prefix .. tostring(name)) error("refused") end}
 end
 redis.sha1hex = function(text) return sha1hex(tostring(text)) end
+local encode = cjson.encode
+cjson.encode = function(value) return as_cjson(encode(value)) end
 redis.replicate_commands = function() return true end
 math.random, math.randomseed = nil, nil
 for _, name in ipairs({"cjson", "math", "redis"}) do setmetatable(_G[name], refusing(name .. ".")) end
@@ -48,7 +51,19 @@ setmetatable(_G, {__index = function(_, name)
     error("Script attempted to access nonexistent global variable '" .. name .. "'")
 end})
 """
-"""Adjusts the Lua of fakeredis. Its arguments are the functions that refuse a name and that hash a string."""
+"""Adjusts the Lua of fakeredis. Its arguments are the functions that refuse a name, hash a string and respell JSON."""
+_JSON_VALUE = re.compile(r'"(?:[^"\\]|\\.)*"|-?\d[\d.eE+-]*')
+
+
+def as_cjson(text: bytes) -> bytes:
+    """Spell JSON as Lua's cjson does: with 14 digits, with escaped slashes, and with other characters as they are."""
+
+    def respell(value: re.Match[str]) -> str:
+        if not value[0].startswith('"'):
+            return f"{float(value[0]):.14g}"
+        return json.dumps(json.loads(value[0]), ensure_ascii=False).replace("/", "\\/").replace("\x7f", "\\u007f")
+
+    return _JSON_VALUE.sub(respell, text.decode()).encode()
 
 
 def is_command(name: str) -> bool:

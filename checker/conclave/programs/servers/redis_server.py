@@ -6,6 +6,7 @@ from importlib import import_module
 from typing import Any
 
 from conclave.base.errors import ModelMistake
+from conclave.programs import departures
 from conclave.programs.compared import STORE
 from conclave.programs.machine.arithmetic import unit_of_wall_time
 from conclave.programs.servers.choices import choose_among, in_any_order
@@ -105,6 +106,8 @@ class RedisServer(Server):
         result = self._result_of(connection, command, attempt)
         if len(command) > 2 and command[0].lower().startswith(b"eval"):
             script = self._scripts.get(command[1], command[1])
+            if b"cjson.encode" in script:
+                self.assume(departures.REDIS_JSON)
             _unwatched(self._note_durations, script, command[3:], _commands().Use.CLOCK in result.uses)
         if _commands().Use.INFO in result.uses:
             self._refuse_statistics()
@@ -119,7 +122,7 @@ class RedisServer(Server):
         if not self._is_starting or not command or _WHILE_LOADING.fullmatch(command[0]):
             return False
         del self._is_starting
-        self.assume("after a restart, Redis answers LOADING at most once, and not within MULTI")
+        self.assume(departures.REDIS_LOADING)
         is_queued = connection in self._sessions and self._sessions[connection].setup
         return not is_queued and bool(choose_among(self, "", "to be still starting"))
 
@@ -132,11 +135,11 @@ class RedisServer(Server):
         while True:
             result = _unwatched(commands.execute, data, connection, command, attempt, given)
             if commands.Use.CLOCK in result.uses and not given.now:
-                self.assume("TIME of Redis stands still within a tick")
+                self.assume(departures.REDIS_TIME)
                 given = given._replace(now=wall_time(self), orders=())
             elif commands.Use.HASH_ORDER in result.uses and given.reverses_hashes is None:
                 # It is chosen once, since programs pair the results of HKEYS and HVALS.
-                self.assume("Redis lists the fields of all hashes from the oldest, or of all from the newest")
+                self.assume(departures.REDIS_HASHES)
                 self._reverses_hashes = bool(choose_among(self, "the oldest field first", "the newest field first"))
                 given = given._replace(reverses_hashes=self._reverses_hashes, orders=())
             elif len(result.unordered) > len(given.orders):
@@ -147,7 +150,7 @@ class RedisServer(Server):
 
     def _refuse_statistics(self) -> None:
         process: Any = self._runtime
-        self.assume("INFO of Redis has the version, the role and a few settings, and no statistics")
+        self.assume(departures.REDIS_INFO)
         for feature in sorted(process.world.features):
             if feature.startswith(STATISTIC):
                 self.refuse(

@@ -6,6 +6,7 @@ from collections.abc import Iterable
 from functools import partial
 from typing import ClassVar
 
+from conclave.programs import departures
 from conclave.programs.machine.scheduler import Unlisted
 from conclave.programs.servers import zookeeper_wire as wire
 from conclave.programs.servers.choices import choose_among, in_any_order
@@ -66,14 +67,14 @@ class ZooKeeperServer(Server):
     def on_data(self, connection: Connection, data: bytes) -> None:
         if self._is_starting:  # it listens before it has loaded its data
             self._is_starting = False
-            self.assume("ZooKeeper turns at most one connection away while it starts again")
+            self.assume(departures.ZOOKEEPER_STARTING)
             if choose_among(self, Unlisted("to be ready"), "to be still starting"):
                 self.hang_up(connection)
                 return
 
         frames, rest = wire.split_frames(self._unread.pop(connection, b"") + data)
         if rest.startswith(b"srvr") and not frames and connection not in self._sessions:
-            self.assume("of ZooKeeper's reply to srvr, a program needs only the version and the mode")
+            self.assume(departures.ZOOKEEPER_STATUS)
             self.write(connection, _STATUS)
             self.hang_up(connection)
             return
@@ -107,7 +108,7 @@ class ZooKeeperServer(Server):
         self._left = {session: max(left - milliseconds, 0) for session, left in self._left.items()}
 
     def on_deadline(self) -> None:
-        self.assume("a session of ZooKeeper expires at its timeout or a whole tickTime later, not in between")
+        self.assume(departures.ZOOKEEPER_EXPIRY)
         session = self.choose([session for session, left in self._left.items() if left == 0])
         if session not in self._overdue and choose_among(
             self, Unlisted("to end the session"), "to wait for another tickTime"
@@ -173,7 +174,7 @@ class ZooKeeperServer(Server):
         if request.operation == Operation.close:
             self._end(session)
         elif request.operation == Operation.auth:
-            self.assume("ZooKeeper accepts all credentials")
+            self.assume(departures.ZOOKEEPER_CREDENTIALS)
         elif request.operation != Operation.ping:
             code, body = self._execute(connection, request)
 

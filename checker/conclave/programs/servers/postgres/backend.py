@@ -1,5 +1,6 @@
 """A step of the server as a pure function: it answers the messages of the protocol, and resumes jobs that wait."""
 
+import re
 import struct
 from collections import defaultdict
 from contextlib import closing
@@ -8,6 +9,7 @@ from itertools import count
 from typing import Any, NamedTuple
 
 from conclave.base.errors import ModelMistake
+from conclave.programs import departures
 from conclave.programs.servers.postgres import binary, commands, login, settings, wire
 from conclave.programs.servers.postgres.choices import FRESH_PIDS, Choices
 from conclave.programs.servers.postgres.clock import Clock, Moment, Tie, Timing
@@ -29,6 +31,7 @@ _COMMIT = b"commit"
 _EXIT = b"exit"
 """What is left of Sync and Terminate while other sessions run first."""
 _PAUSE = Job("", (), (), todo=())
+_NUMERIC = re.compile(r"(?i)\b(numeric|decimal)\b")
 _REMEDY = "see the SQL that it has: conclave help postgres"
 
 
@@ -62,6 +65,8 @@ def step(
             getattr(backend, event)(*arguments)
         except Tie:
             return None
+    if evaluator.has_numeric or any(_NUMERIC.search(table.definition) for _, table in state.tables):
+        choices.assumptions.add(departures.POSTGRES_NUMERIC)
 
     state = backend.database.frozen()
     state = with_moments(state, clock.aged(list(moments_in(state)), backend.elapsed))
@@ -157,12 +162,35 @@ class Backend:
     def disconnect(self, connection: Connection) -> None:
         """A session that waits does not notice this: it keeps its locks, and executes what it has received."""
         if connection in self.database.sessions:
-            # The client may use the number of the connection again.
-            aliases = ((connection[0], -number) for number in count(1))
-            alias = next(alias for alias in aliases if alias not in self.database.sessions)
-            self.database.rename(connection, alias)
-            self.database.sessions[alias].unread = b""
-            self.receive(alias, wire.message(b"X"))
+            self.receive(self._detach(connection), wire.message(b"X"))
+
+    def lose_client(self, connection: Connection) -> None:
+        """A session that has nothing to send may not learn that its client is gone, until it sends a keepalive."""
+        session = self.database.sessions.get(connection)
+        if session is None or session.job or not self._blocks_others(connection):
+            return
+        # One orphan of each node keeps the states finite.
+        if any(node == connection[0] and number < 0 for node, number in self.database.sessions):
+            return
+        if not self._choices.among("", f"to keep the session of node {connection[0]}, since no reset has arrived"):
+            return
+
+        self._detach(connection)
+        if milliseconds := settings.keepalive(session):
+            probe = Moment(self._clock.shift(self._clock.read(), milliseconds * 1000))
+            session.idle_until = min(session.idle_until or probe, probe, key=lambda end: self._clock.left(end.value))
+
+    def _blocks_others(self, connection: Connection) -> bool:
+        has_lock = any(lock.holder == connection for lock in self.database.locks)
+        return has_lock or self.database.sessions[connection].status != "I"
+
+    def _detach(self, connection: Connection) -> Connection:
+        """Give a session another number, which is negative: the client may use that of the connection again."""
+        aliases = ((connection[0], -number) for number in count(1))
+        alias = next(alias for alias in aliases if alias not in self.database.sessions)
+        self.database.rename(connection, alias)
+        self.database.sessions[alias].unread = b""
+        return alias
 
     def expire(self) -> None:
         sessions = self.database.sessions

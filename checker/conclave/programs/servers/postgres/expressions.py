@@ -74,8 +74,15 @@ _FUNCTIONS = {
 
 
 class Term(NamedTuple):
+    """``scale`` is the number of digits after the point, if the type of a ``numeric`` declares it."""
+
     sql: str
     kind: str
+    scale: int | None = None
+
+
+def scale_of(kind: str, modifiers: tuple[int, ...]) -> int | None:
+    return max((*modifiers, 0)[1], 0) if kind == "numeric" and modifiers else None
 
 
 @dataclass
@@ -164,6 +171,8 @@ class Translator:
         is_allowed |= _CASTS.get((term.kind, kind)) in _CONTEXTS[: _CONTEXTS.index(context) + 1]
         if not is_allowed:
             raise Unsupported(f"a value of type {term.kind} in the place of {kind}")
+        if kind in TEXTS and term.scale is not None:
+            return Term(f"scaled({term.sql}, {term.scale})", kind)
         return Term(f"convert({term.sql}, '{term.kind}', '{kind}')", kind)
 
     def _unified(self, terms: Sequence[Term]) -> list[Term]:
@@ -213,7 +222,8 @@ class Translator:
 
         term = self.cast(self.term(fields["arg"]), kind, "explicit")
         if modifiers:
-            return Term(f"fitted({term.sql}, '{kind}', {', '.join(map(str, modifiers))})", kind)
+            sql = f"fitted({term.sql}, '{kind}', {', '.join(map(str, modifiers))})"
+            return Term(sql, kind, scale_of(kind, modifiers))
         return term
 
     def _on_BoolExpr(self, fields: Node) -> Term:
@@ -326,7 +336,8 @@ class Translator:
         return Term(f"convert({sql}, '{term.kind}', '{term.kind}')", term.kind)
 
     def _concat(self, arguments: Sequence[Node]) -> Term:
-        terms = (self.of_any_type(node) for node in arguments)
+        terms = [self.of_any_type(node) for node in arguments]
+        terms = [term if term.scale is None else self.cast(term, "text", "explicit") for term in terms]
         texts = (f"coalesce(to_text({term.sql}, '{term.kind}'), '')" for term in terms)
         return Term(f"({' || '.join(texts)})", "text")
 
@@ -444,5 +455,8 @@ class Translator:
             return Term(f"(exact({left.sql}) {operator} exact({right.sql}))", kind)
         if (kind in NUMBERS and operator in ("+", "-", "*", "/")) or (kind in INTEGERS and operator == "%"):
             operand = f"divisor({left.sql}, {right.sql})" if operator in ("/", "%") else right.sql
-            return Term(f"convert({left.sql} {operator} {operand}, '{kind}', '{kind}')", kind)
+            sql = f"{left.sql} {operator} {operand}"
+            if kind == "numeric":
+                sql = f"decimal('{operator}', {left.sql}, {operand})"
+            return Term(f"convert({sql}, '{kind}', '{kind}')", kind)
         raise Unsupported(f"the operator {operator} on {kind}")

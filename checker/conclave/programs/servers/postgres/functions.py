@@ -5,10 +5,12 @@ import math
 import re
 import struct
 from collections.abc import Callable
+from decimal import Decimal
+from operator import add, mul, sub, truediv
 from typing import Any
 
 from conclave.programs.servers.postgres.errors import SqlError, Unsupported
-from conclave.programs.servers.postgres.values import fitted, signed
+from conclave.programs.servers.postgres.values import as_numeric, fitted, signed
 
 
 def _hash(text: str, seed: int) -> int:
@@ -20,19 +22,19 @@ def _hash(text: str, seed: int) -> int:
         word = state[k % 3] % 2**32
         return word << bits | word >> (32 - bits)
 
-    def add(block: bytes) -> None:
+    def absorb(block: bytes) -> None:
         state[:] = map(sum, zip(state, struct.unpack("<3I", block), strict=True))
 
     if seed:
         data = struct.pack("<3I", (seed >> 32) % 2**32, seed % 2**32, 0) + data
     while len(data) >= 12:
-        add(data[:12])
+        absorb(data[:12])
         data = data[12:]
         for k, bits in enumerate((4, 6, 8, 16, 19, 4)):
             state[k % 3] = (state[k % 3] - state[(k + 2) % 3]) ^ rotated(k + 2, bits)
             state[(k + 2) % 3] += state[(k + 1) % 3]
 
-    add(data[:8].ljust(9, b"\0") + data[8:].ljust(3, b"\0"))
+    absorb(data[:8].ljust(9, b"\0") + data[8:].ljust(3, b"\0"))
     for k, bits in enumerate((14, 11, 25, 16, 4, 14, 24), 2):
         state[k % 3] = (state[k % 3] ^ state[(k + 2) % 3]) - rotated(k + 2, bits)
     return signed(state[1] << 32 | state[2] % 2**32, 64)
@@ -43,6 +45,12 @@ def _divisor(dividend: float, number: float) -> float:
     if number == 0:
         raise SqlError("22012", "division by zero")
     return number
+
+
+def _decimal(operator: str, a: float, b: float) -> float:
+    """Compute with the decimal digits of two numerics, so that 0.1 + 0.2 is 0.3."""
+    operation = {"+": add, "-": sub, "*": mul, "/": truediv}[operator]
+    return as_numeric(operation(Decimal(repr(a)), Decimal(repr(b))))
 
 
 def _bitwise(operator: str, a: int, b: int, bits: int) -> int:
@@ -73,6 +81,7 @@ def _to_regtype(name: str) -> None:
 FUNCTIONS: dict[str, Callable[..., Any]] = {
     "bitwise": _bitwise,
     "ceil": math.ceil,
+    "decimal": _decimal,
     "divisor": _divisor,
     "fitted": lambda value, kind, *modifiers: fitted(value, kind, modifiers, is_cast=True),
     "floor": math.floor,
@@ -81,6 +90,7 @@ FUNCTIONS: dict[str, Callable[..., Any]] = {
     "is_like": _is_like,
     "md5": lambda text: hashlib.md5(text.encode(), usedforsecurity=False).hexdigest(),
     "prefix": lambda text, count: text[:count],
+    "scaled": lambda value, scale: f"{Decimal(repr(value)):.{scale}f}",
     "substring": _substring,
     "to_regtype": _to_regtype,
 }

@@ -4,6 +4,7 @@ import re
 import struct
 from itertools import count
 
+from conclave.programs import departures
 from conclave.programs.servers.postgres import settings, wire
 from conclave.programs.servers.postgres.choices import FRESH_PIDS, Choices
 from conclave.programs.servers.postgres.database import Database
@@ -20,7 +21,7 @@ def recover(database: Database, choices: Choices) -> None:
     database.turned_away = frozenset()
     if not any(table.serials for table in database.tables.values()):
         return
-    choices.assumptions.add(f"after a crash of PostgreSQL, serial columns skip no numbers, or {_LOGGED_AHEAD}")
+    choices.assumptions.add(departures.POSTGRES_SERIALS.format(count=_LOGGED_AHEAD))
     if choices.among("", "a gap in serial numbers"):
         for name, table in database.tables.items():
             serials = tuple((position, last + _LOGGED_AHEAD) for position, last in table.serials)
@@ -57,7 +58,7 @@ def log_in(database: Database, connection: Connection, body: bytes, choices: Cho
 def _require_started(database: Database, process: int, choices: Choices) -> None:
     """Choices are not fair, so without a limit the server could be starting forever."""
     if database.turned_away is not None and process not in database.turned_away:
-        choices.assumptions.add('after a restart, PostgreSQL answers "starting up" at most once to each node')
+        choices.assumptions.add(departures.POSTGRES_STARTING)
         if choices.among("", "to be still starting"):
             database.turned_away |= {process}
             raise SqlError("57P03", "the database system is starting up")
@@ -78,9 +79,7 @@ def _new_pid(database: Database, process: int, choices: Choices) -> int:
     if FRESH_PIDS not in choices.features:
         return next(pid for pid in count(offset) if pid not in taken)
 
-    choices.assumptions.add(
-        f"PostgreSQL's pids rise or fall with the nodes, and those of a node repeat after {_PID_CYCLE} connections"
-    )
+    choices.assumptions.add(departures.POSTGRES_PIDS.format(count=_PID_CYCLE))
     if database.last_pids:
         falls = max(database.last_pids.values()) < _MIDDLE_PID
     else:

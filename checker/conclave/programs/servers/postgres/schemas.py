@@ -6,7 +6,15 @@ from functools import lru_cache
 from typing import NamedTuple
 
 from conclave.programs.servers.postgres.errors import SqlError, Unsupported
-from conclave.programs.servers.postgres.expressions import ROUNDED, Parameters, Term, Translator, has_call, type_of
+from conclave.programs.servers.postgres.expressions import (
+    ROUNDED,
+    Parameters,
+    Term,
+    Translator,
+    has_call,
+    scale_of,
+    type_of,
+)
 from conclave.programs.servers.postgres.syntax import Node, name_of, only, parse, unpack
 from conclave.programs.servers.postgres.values import INTEGERS, TIMESTAMPS
 
@@ -57,7 +65,10 @@ class Schema:
         raise SqlError("42703", f'column "{name}" of relation "{self.name}" does not exist')
 
     def scope(self, alias: str, prefix: str = "c") -> dict[str, Term | None]:
-        terms = {c.name: Term(f":{prefix}{k}", ROUNDED if c.is_rounded else c.kind) for k, c in enumerate(self.columns)}
+        terms = {
+            c.name: Term(f":{prefix}{k}", ROUNDED if c.is_rounded else c.kind, scale_of(c.kind, c.modifiers))
+            for k, c in enumerate(self.columns)
+        }
         return {qualifier + name: term for name, term in terms.items() for qualifier in ("", f"{alias}.")}
 
     def indexed(self, names: list[str], is_unique: bool = True) -> tuple[int, ...]:

@@ -62,7 +62,9 @@ _TCP = {
     "tcp_keepalives_count": "",
     "tcp_user_timeout": "ms",
 }
-"""With their units. They have no effect, since the parameter ``tcp_timeout`` says when a connection may end."""
+"""With their units. They only end orphaned sessions: the parameter ``tcp_timeout`` says when a connection may end."""
+_PROBE_INTERVAL = 75
+"""The seconds between the keepalives of Linux."""
 _MILLISECONDS = {"d": 86_400_000, "h": 3_600_000, "min": 60_000, "s": 1000, "ms": 1, "us": 0.001}
 
 
@@ -89,6 +91,14 @@ def shown(session: Session, name: str) -> str:
 def timeout(session: Session, name: str) -> int:
     """Return the milliseconds of one of ``TIMEOUTS``; 0 turns it off."""
     return _number(name, shown(session, name), "ms")
+
+
+def keepalive(session: Session) -> int:
+    """Return the most milliseconds until the next keepalive; 0 for the two hours of Linux, which count as never."""
+    values = dict(session.settings[0])
+    idle = int(values.get("tcp_keepalives_idle", 0))
+    interval = int(values.get("tcp_keepalives_interval", _PROBE_INTERVAL))
+    return 1000 * max(idle, interval) if idle else 0
 
 
 def label(name: str) -> str:

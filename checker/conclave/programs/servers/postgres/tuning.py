@@ -2,6 +2,7 @@
 
 from typing import Any
 
+from conclave.programs import departures
 from conclave.programs.compared import STORE
 from conclave.programs.machine.clock import WALL
 from conclave.programs.servers.choices import choose_among, in_any_order
@@ -56,6 +57,6 @@ def take_step(server: Server, state: State | None, event: tuple[Any, ...]) -> St
     # One more tick tells the server that a timestamp is older than the memory.
     process.lasting_span = 0 if result.span is None else -(-result.span // world.tick) + 1
 
-    world.assumptions.add("PostgreSQL is one server, on which a statement and its commit take no time unless they wait")
+    world.assumptions.add(departures.POSTGRES_ALONE)
     world.assumptions.update(result.assumptions)
     return result

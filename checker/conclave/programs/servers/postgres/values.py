@@ -102,14 +102,23 @@ def convert(clock: Clock, value: Any, source: str, target: str) -> Any:
     if target == "float4":
         return _single(value)
     if target in INTEGERS:
-        if source == "numeric":  # its halves round away from zero, and those of a float to the even number
+        # The halves of a numeric round away from zero, and those of a float to the even number.
+        if source == "numeric" and type(value) is float:
             value = math.copysign(math.floor(abs(value) + 0.5), value)
         value = round(value)
         if not -(2 ** (INTEGERS[target] - 1)) <= value < 2 ** (INTEGERS[target] - 1):
             raise SqlError("22003", "integer out of range")
+    elif target == "numeric" and type(value) is int:
+        return as_numeric(Decimal(value))
     elif target in NUMBERS:
         return float(value)
     return value
+
+
+def as_numeric(number: Decimal) -> float:
+    """Return the nearest double, or an integer if that has more of the digits and SQLite can hold it."""
+    is_long = 2**53 < abs(number) < 2**63 and number == int(number)
+    return int(number) if is_long else float(number)
 
 
 def signed(number: int, bits: int) -> int:
@@ -130,7 +139,7 @@ def fitted(value: Any, kind: str, modifiers: tuple[int, ...], is_cast: bool = Fa
         whole = Decimal(repr(value)).scaleb(scale).to_integral_value(ROUND_HALF_UP)
         if abs(whole) >= 10**size:
             raise SqlError("22003", "numeric field overflow")
-        return float(whole.scaleb(-scale))
+        return as_numeric(whole.scaleb(-scale))
     if value[size:].strip(" ") and not is_cast:
         raise SqlError("22001", f"value too long for type character{' varying' * (kind == 'varchar')}({size})")
     return value[:size] if kind == "varchar" else value[:size].ljust(size, "0" if kind == "bit" else " ")
@@ -163,6 +172,8 @@ def from_text(text: str, kind: str) -> Any:
 
 def _fraction(text: str, kind: str) -> float:
     number = float(text)
+    if kind == "numeric" and math.isfinite(number):
+        number = as_numeric(Decimal(text))
     if not math.isfinite(number) or (kind == "numeric" and Decimal(repr(number)) != Decimal(text)):
         raise Unsupported(f"the number {text}")
     return number
@@ -229,7 +240,7 @@ def to_text(clock: Clock, value: Any, kind: str) -> str:
         return "ft"[value]
     if kind == "float4":
         value = next(short for digits in range(9) if _single(short := float(f"{value:.{digits}e}")) == value)
-    if kind in ("float4", "float8", "numeric"):
+    if kind in ("float4", "float8") or (kind == "numeric" and type(value) is float):
         return repr(float(value)).removesuffix(".0")
     if kind == "interval":
         return _interval_text(clock.exact(value))

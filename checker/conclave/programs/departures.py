@@ -1,0 +1,423 @@
+"""Each place at which the virtual machine departs from CPython, Linux, a library or a server, and what follows from it.
+
+The constants are the lines that a verdict prints if a run has used the departure. The manual's table is made from
+``DEPARTURES``, and the tests require an entry for each name that the loader replaces.
+"""
+
+from enum import Enum
+from typing import NamedTuple
+
+from conclave.base.annotations import ANNOTATION_READERS
+
+
+class Treatment(Enum):
+    EXACT = "exact"
+    EXPLORED = "explored"
+    NAMED = "named"
+    UNKNOWN = "unknown"
+    REFUSED = "refused"
+
+
+class Departure(NamedTuple):
+    """``patches`` has what is replaced, in the form "module: name name; module: name"."""
+
+    original: str
+    treatment: Treatment
+    text: str
+    patches: str
+
+
+DEPARTURES: list[Departure] = []
+
+
+def _add(original: str, treatment: Treatment, text: str, patches: str = "") -> str:
+    DEPARTURES.append(Departure(original, treatment, text, patches))
+    return text
+
+
+def _named(original: str, line: str, patches: str = "") -> str:
+    return _add(original, Treatment.NAMED, line, patches)
+
+
+def _exact(original: str, text: str, patches: str) -> None:
+    _add(original, Treatment.EXACT, text, patches)
+
+
+def _explored(original: str, text: str, patches: str = "") -> None:
+    _add(original, Treatment.EXPLORED, text, patches)
+
+
+def _refused(original: str, text: str, patches: str = "") -> None:
+    _add(original, Treatment.REFUSED, text, patches)
+
+
+# Time
+
+TICKS = _named(
+    "time",
+    "a step takes no time, and time passes in ticks of {seconds} s (see tick_ms=)",
+    "time: sleep monotonic monotonic_ns perf_counter perf_counter_ns clock_gettime clock_gettime_ns",
+)
+LAST_TICK = _named("time", "a program needs the exact time{place}, so runs end at last_tick={tick}")
+COMPARED_DURATIONS = _named("time", "a duration that is only compared is a multiple of the tick (see tick_ms=)")
+CLOCKS_AGREE = _named(
+    "time",
+    "wall clocks agree within microseconds, and that of node 0 is the earliest (see skew=)",
+    "time: time time_ns",
+)
+READINGS_TAKE_TIME = _named("time", "{count} readings of a clock without a wait take a tick")
+FAILURES_TAKE_TIME = _named(
+    "time", "{count} failed calls of a socket without a wait take a tick, and further ones about 1 ms or more"
+)
+INSTANT_REQUESTS = _named("time", "{count} or more requests in a row take less than a tick (see delays=)")
+LONG_POLLING = _add(
+    "time",
+    Treatment.UNKNOWN,
+    "{process} makes {count} requests in a row, which may outlast a tick but take no time; add a sleep to the loop",
+)
+OUTAGE = _named("time", "the time without a leader does not count while {outage} (see leader_needs in the class)")
+_exact(
+    "time",
+    "calendars and time zones, on a machine that is set to UTC",
+    "time: tzset gmtime localtime get_clock_info struct_time timezone altzone daylight tzname asctime ctime strftime "
+    "mktime",
+)
+
+# Threads and asyncio
+
+NO_PREEMPTION = _named(
+    "threads",
+    "threads switch only where they wait (see preemptions=)",
+    "_thread: start_new start_new_thread start_joinable_thread; sys: setswitchinterval",
+)
+PREEMPTION_POINTS = _named("threads", "a thread is preempted only at a lock, a queue, a socket or a file")
+EARLY_PREEMPTION = _named("threads", "a thread is preempted only in the first {count} calls of a step")
+FIRST_CHOICES = _named("threads", "only the first {count} choices of a step are varied")
+THREAD_NAMES = _named(
+    "threads",
+    "nothing depends on the numbers in the default names of threads and tasks (give them a name=)",
+    "threading: _counter Thread.name; concurrent.futures.thread: ThreadPoolExecutor._counter; "
+    "asyncio.base_events: tasks._task_name_counter tasks.Task.get_name",
+)
+_explored(
+    "threads",
+    "the order of ready threads, also of a new thread and its starter, and who gets a lock",
+    "threading: _trace_hook; _thread: allocate allocate_lock LockType lock RLock",
+)
+_exact(
+    "threads",
+    "the identity, the local data and the end of a thread",
+    "_thread: get_ident get_native_id _ThreadHandle _make_thread_handle daemon_threads_allowed _is_main_interpreter "
+    "stack_size set_name _get_main_thread_ident _local _set_sentinel _shutdown _count exit interrupt_main; "
+    "threading: _shutdown_locks; sys: set_asyncgen_hooks",
+)
+_refused(
+    "threads",
+    "an exception that ends a thread or a callback is a model error, unless it is an OSError",
+    "threading: excepthook; asyncio.base_events: BaseEventLoop.default_exception_handler",
+)
+TIED_TIMERS = _named("asyncio", "asyncio's timers of one tick fire in one round, or when the loop is idle")
+INSTANT_RESOLVER = _named(
+    "asyncio",
+    "asyncio resolves a host name at once, unless all threads of its executor exist already (give an address)",
+    "asyncio.base_events: BaseEventLoop.getaddrinfo",
+)
+_explored(
+    "asyncio",
+    "the order and the rounds of two timers of one tick",
+    "asyncio.base_events: BaseEventLoop.call_later BaseEventLoop._timer_handle_cancelled events.TimerHandle heapq math",
+)
+
+# The interpreter and the standard library
+
+HIDDEN_STATE = _named(
+    "CPython", "a process depends only on the objects that it can reach (tested with live objects, not proved)"
+)
+HASH_SEEDS = _named(
+    "CPython", "hash() of strings is tried with {count} seeds in each process (see hash_seeds=)", "builtins: hash"
+)
+LIBRARY_HASHES = _named("CPython", "in installed packages, hash() of a string is the same in all processes")
+SETS_OF_OBJECTS = _named(
+    "CPython",
+    "nothing depends on the order of a set of objects (loop over sorted(...))",
+    "threading: Thread.__hash__; concurrent.futures._base: Future.__hash__; "
+    "asyncio.base_events: futures.Future.__hash__",
+)
+SETS_IN_PROPERTIES = _named("CPython", "a property sees a set of strings in one order (loop over sorted(...))")
+LARGE_SETS = _named(
+    "CPython", "a set of more than {count} strings is in ascending or descending order (loop over sorted(...))"
+)
+GARBAGE = _named(
+    "CPython",
+    "garbage in a cycle is finalized at the end of a step, at the latest when there is more of it, or never",
+    "gc: collect disable enable isenabled; weakref: finalize.__init__",
+)
+UNTRACKED_GARBAGE = _named("CPython", "no {kind} is finalized in a cycle or at the exit: its slots lack __weakref__")
+LOGGING = _named(
+    "CPython",
+    "logging prints each record from INFO on, and runs handlers and filters only if one of them is your own",
+    "logging: Logger._log Logger.isEnabledFor",
+)
+WARNINGS = _named(
+    "CPython",
+    "warnings are neither raised nor recorded",
+    "warnings: warn simplefilter filterwarnings resetwarnings _deprecated catch_warnings; _warnings: warn",
+)
+CACHE_COUNTS = _named(
+    "CPython", "nothing depends on the hits and misses of an lru_cache", "_functools: _lru_cache_wrapper"
+)
+NO_TRACING = _named(
+    "CPython",
+    "nothing depends on a tracer, a profiler or the limit of recursion",
+    "sys: settrace setprofile setrecursionlimit",
+)
+_explored("CPython", "the order of a set of a few strings", "builtins: ordered ordered_for popping")
+_exact(
+    "CPython",
+    "twins in Python of functions in C, and hooks that only observe",
+    "builtins: id locals exit quit as_number next_round notice_exception operand track_generator track_instances; "
+    "itertools: count cycle; _functools: reduce cmp_to_key partial; atexit: register unregister; "
+    "contextlib: suppress.__exit__; runpy: compile; _interpqueues: _register_heap_types",
+)
+_exact(
+    "CPython",
+    "output goes to the counterexample; there are no crash dumps and no line editing",
+    "builtins: print; sys: stdout stderr __stdout__ __stderr__; "
+    "faulthandler: enable disable is_enabled register unregister; readline: set_completer parse_and_bind",
+)
+
+# Chance
+
+ENDS_OF_RANGES = _named(
+    "random",
+    "a random number from a range is its least or its greatest (self.choose tries each)",
+    "_random: Random; random: uniform SystemRandom.random",
+)
+SAMPLED_DRAWS = _named(
+    "random",
+    "of more than {count} random options, one is tried that differs among processes, and one that ties",
+    "random: Random._randbelow SystemRandom._randbelow SystemRandom.getrandbits Random.choices choices",
+)
+WIDE_IDS = _named(
+    "random",
+    "random ids of more than 32 bits differ, and only one order of them is tried",
+    "posix: urandom; uuid: uuid1",
+)
+FRESH_IDS = _named("random", "a random id is out of use when its line has drawn {count} more (see fresh_values=)")
+
+# Imports
+
+_READERS = " ".join(ANNOTATION_READERS)
+SHARED_IMPORTS = _named(
+    "imports", "an installed library is imported once, and its import may miss what a process has assigned elsewhere"
+)
+COMPILED_PACKAGE = _named("imports", "the compiled package {name} only computes")
+_exact(
+    "imports",
+    "the search for installed packages, and functions that read the modules and files of the process",
+    "importlib.metadata: version PathDistribution.entry_points FastPath.search FastPath.__new__; "
+    "importlib_metadata: version PathDistribution.entry_points FastPath.search FastPath.__new__; "
+    f"codecs: open; tokenize: open; annotationlib: {_READERS}; "
+    f"typing: {_READERS}; typing_extensions: {_READERS}; "
+    f"inspect: getfile getmodule {_READERS} findsource getsource getsourcefile getsourcelines",
+)
+_refused(
+    "imports",
+    "calls of foreign libraries, of sqlite3, and of any other compiled function of the standard library",
+    "ctypes: CDLL PyDLL cdll pydll pythonapi; ctypes.util: find_library; _sqlite3: register_adapter register_converter",
+)
+
+# Processes
+
+FIRST_TICK = _named("processes", "all processes start in the first tick{order} (see late_starts=)")
+SERVERS_FIRST = _named("processes", "servers are up first (see crashes= and restarts= of their Party)")
+DISTINCT_PIDS = _named("processes", "two processes never have the same pid, and a restart changes it", "posix: getpid")
+NO_REUSE = _named(
+    "processes", "no unrelated process gets the pid of one that has ended", "posix: kill; psutil: pid_exists"
+)
+NO_TYPING = _named("processes", "nobody types at the terminal", "builtins: input; sys: stdin __stdin__")
+HOST_FACTS = _named(
+    "processes",
+    "each host has one processor, and nothing depends on its other limits or on the parent of a process",
+    "posix: cpu_count sched_getaffinity sysconf confstr getppid",
+)
+_exact(
+    "processes",
+    "the end of a process, its environment, its user, the name of its host, and signals to itself",
+    "posix: _exit abort putenv unsetenv uname register_at_fork getuid geteuid getgid getegid getgroups getlogin; "
+    "pwd: getpwuid getpwnam getpwall struct_passwd; grp: getgrgid getgrnam getgrall struct_group; uuid: getnode; "
+    "_signal: signal getsignal raise_signal set_wakeup_fd siginterrupt pause valid_signals",
+)
+_refused(
+    "processes",
+    "subprocesses, and each call of the system that is not virtual",
+    "posix: fork forkpty posix_spawn posix_spawnp sendfile copy_file_range pidfd_open; subprocess: Popen._get_handles; "
+    "concurrent.futures.process: ProcessPoolExecutor.__init__; multiprocessing.pool: Pool._setup_queues; "
+    "multiprocessing.process: BaseProcess.start",
+)
+
+# Files
+
+SHARED_DISK = _named(
+    "files",
+    "the shared directory is one local disk: calls on it are atomic, and a crash loses nothing that was written",
+)
+DIRECTORY_IN_REACH = _named("files", "no process is cut off from the shared directory")
+FILE_TIMES = _named(
+    "files",
+    "files that change in one tick have the same time, and reading leaves it",
+    "posix: stat lstat fstat stat_result utime",
+)
+SORTED_LISTINGS = _named("files", "libraries and properties list private directories in sorted order")
+TWO_LISTINGS = _named(
+    "files",
+    "a process lists its private directories in ascending or in descending order",
+    "posix: listdir scandir DirEntry",
+)
+REAL_FILE = _named("files", "programs begin with the real {name}, and change only their copy")
+_exact("files", "a log has no content until something reads it", "_pyio: BufferedWriter.write")
+_explored("files", "what a crash leaves of writes that are not synced", "posix: fsync fdatasync sync write pwrite")
+_exact(
+    "files",
+    "all other calls on files, and their locks",
+    "posix: truncate ftruncate unlink remove rename replace chmod fchmod chown fchown chdir fchdir _have_functions "
+    "access close closerange device_encoding dup dup2 get_blocking get_inheritable get_terminal_size getcwd getcwdb "
+    "isatty link listxattr lseek mkdir open pread read readinto readlink rmdir set_blocking set_inheritable symlink "
+    "umask lockf fspath strerror terminal_size; fcntl: fcntl flock lockf",
+)
+
+# The network
+
+UNLIMITED_BUFFERS = _named(
+    "network",
+    "TCP has unlimited buffers, and what one process writes to another arrives whole and in order",
+    "_socket: socket SocketType socketpair",
+)
+ANY_PORT = _named("network", "a process that listens on one of its TCP ports accepts connections on all of them")
+TOLD_OF_CRASHES = _named("network", "the peers of a process that crashes are told at once (see partitions=)")
+TCP_TIMEOUT = _named("network", "a connection that is cut off may time out {moment} (see tcp_timeout=)")
+HELD_WRITES = _named("network", "a connection that hangs is reset if more than {count} writes wait (see held_writes=)")
+NO_HALF_OPEN = _named(
+    "network", "if one end gives up a connection, the other learns of it once the link works{exception}"
+)
+HOST_NAMES = _named(
+    "network",
+    "a host name always resolves, at once, and stands for its own address",
+    "_socket: getaddrinfo gethostbyaddr gethostbyname gethostbyname_ex getnameinfo",
+)
+TLS = _named(
+    "network",
+    "TLS is transparent: each handshake succeeds at once, and no certificate is checked",
+    "ssl: SSLContext _create_stdlib_context create_default_context _create_default_https_context "
+    "_create_unverified_context MemoryBIO SSLObject SSLSocket get_server_certificate wrap_socket create_connection",
+)
+_exact(
+    "network",
+    "select, poll and epoll, descriptors of sockets, and conversions of addresses",
+    "selectors: PollSelector.select EpollSelector.select; "
+    "select: select poll epoll error; _socket: gethostname htonl htons inet_aton inet_ntoa inet_ntop inet_pton ntohl "
+    "ntohs close dup getdefaulttimeout has_ipv6 setdefaulttimeout",
+)
+
+# Libraries
+
+HTTP_DATE = _named(
+    "http.server",
+    "nothing depends on the Date header of an HTTP response",
+    "http.server: BaseHTTPRequestHandler.date_time_string BaseHTTPRequestHandler.log_date_time_string",
+)
+_exact(
+    "requests",
+    "the clock is read only if there are cookies, or if the program asks for the duration of a request",
+    "http.cookiejar: CookieJar.add_cookie_header CookieJar.make_cookies; "
+    "requests.sessions: timedelta sys.modules.Response.elapsed",
+)
+WERKZEUG_DRAIN = _named(
+    "Werkzeug",
+    "Werkzeug closes a connection right after its response, and not 10 ms later",
+    "werkzeug.serving: selectors",
+)
+WERKZEUG_RELOADER = _named(
+    "Werkzeug", "the script runs once, without Werkzeug's reloader", "werkzeug.serving: run_simple"
+)
+PYDANTIC_PLUGINS = _named("pydantic", "no plugin of pydantic is installed", "pydantic.plugin._loader: get_plugins")
+_exact(
+    "pydantic",
+    "dates are converted for its compiled core, and schemas name classes without addresses",
+    "pydantic._internal._type_refs: _namesakes id; pydantic._internal._generate_schema: GenerateSchema._handlers",
+)
+_exact("OpenTelemetry", "keys of a context are named after their lines", "opentelemetry.context: create_key")
+REDIS_BACKOFF = _named(
+    "redis-py",
+    "redis-py backs off as long as its jitter allows, and the sum of the waits is rounded to ticks (see tick_ms=)",
+    "redis.backoff: random; redis.retry: sleep; redis.asyncio.retry: sleep",
+)
+KAZOO_BACKOFF = _named(
+    "kazoo",
+    "the jitter of kazoo's retries is always least or always greatest, and they wait for whole ticks (see tick_ms=)",
+    "kazoo.retry: KazooRetry.__call__ random",
+)
+KAZOO_PINGS = _named(
+    "kazoo",
+    "kazoo pings at the longest interval in whole ticks that its jitter allows (see tick_ms=)",
+    "kazoo.protocol.connection: ConnectionHandler._connect ConnectionHandler._invoke random",
+)
+_exact("kazoo", "all requests have one number", "kazoo.protocol.connection: ConnectionHandler._xid")
+_refused(
+    "kazoo",
+    "last_zxid, and the times of nodes",
+    "kazoo.client: KazooClient.last_zxid; kazoo.protocol.states: ZnodeStat.ctime ZnodeStat.mtime",
+)
+PSYCOPG_TLS = _named("psycopg", "psycopg's TLS handshake succeeds")
+PSYCOPG_TIMEOUT = _named("psycopg", "psycopg's default connect_timeout of {seconds} s does not expire")
+_exact(
+    "psycopg",
+    "libpq is a layer in Python, which waits without polling",
+    "psycopg.waiting: waiting.py; psycopg.pq.pq_ctypes: libpq.py",
+)
+_refused("psycopg2, asyncpg", "connecting", "psycopg2: connect; asyncpg: connect create_pool")
+_explored(
+    "SQLAlchemy",
+    "its greenlets run as threads",
+    "sqlalchemy.util.concurrency: greenlets.py greenlet _concurrency_shim.greenlet _concurrency_shim.getcurrent "
+    "_concurrency_shim._AsyncIoGreenlet _concurrency_shim._has_greenlet",
+)
+
+# Servers
+
+FEW_ORDERS = _named("servers", "more than {count} {items} are listed in one order, rotated or reversed")
+_refused("servers", "each command, statement and request that a server does not model")
+REDIS_LOADING = _named("Redis", "after a restart, Redis answers LOADING at most once, and not within MULTI")
+REDIS_TIME = _named("Redis", "TIME of Redis stands still within a tick")
+REDIS_HASHES = _named("Redis", "Redis lists the fields of all hashes from the oldest, or of all from the newest")
+REDIS_INFO = _named("Redis", "INFO of Redis has the version, the role and a few settings, and no statistics")
+REDIS_JSON = _named(
+    "Redis", "nothing depends on the order of keys from cjson.encode, or on how it writes an empty table"
+)
+POSTGRES_ALONE = _named(
+    "PostgreSQL", "PostgreSQL is one server, on which a statement and its commit take no time unless they wait"
+)
+POSTGRES_SERIALS = _named("PostgreSQL", "after a crash of PostgreSQL, serial columns skip no numbers, or {count}")
+POSTGRES_STARTING = _named("PostgreSQL", 'after a restart, PostgreSQL answers "starting up" at most once to each node')
+POSTGRES_PIDS = _named(
+    "PostgreSQL", "PostgreSQL's pids rise or fall with the nodes, and those of a node repeat after {count} connections"
+)
+POSTGRES_NUMERIC = _named(
+    "PostgreSQL", "nothing depends on the trailing zeros of a numeric, or on digits of a computed one beyond the 15th"
+)
+_explored("PostgreSQL", "whether a session that holds a lock outlasts a connection that its client has given up")
+ZOOKEEPER_STARTING = _named("ZooKeeper", "ZooKeeper turns at most one connection away while it starts again")
+ZOOKEEPER_STATUS = _named("ZooKeeper", "of ZooKeeper's reply to srvr, a program needs only the version and the mode")
+ZOOKEEPER_EXPIRY = _named(
+    "ZooKeeper", "a session of ZooKeeper expires at its timeout or a whole tickTime later, not in between"
+)
+ZOOKEEPER_CREDENTIALS = _named("ZooKeeper", "ZooKeeper accepts all credentials")
+KUBERNETES_STARTING = _named("Kubernetes", "Kubernetes turns at most one request away while it starts again")
+KUBERNETES_DISCOVERY = _named("Kubernetes", "the discovery of Kubernetes shows only Leases and ConfigMaps")
+KUBERNETES_ACCESS = _named(
+    "Kubernetes", "Kubernetes has every namespace, allows every request, and counts versions without gaps"
+)
+KUBERNETES_LISTS = _named("Kubernetes", "a list of Kubernetes has only what the programs have created")
+KUBERNETES_CREATION = _named(
+    "Kubernetes", "no library depends on a creationTimestamp: your files name none, so all objects have the same"
+)

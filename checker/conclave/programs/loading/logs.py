@@ -1,0 +1,65 @@
+"""The adjustment of ``logging``. A record has the time of day, so one is made only if the user's own code gets it."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from typing import Any
+
+from conclave.programs import departures
+from conclave.programs.machine.scheduler import current, is_users, quiet, shown
+
+_RECORD = """args asctime created exc_info exc_text filename funcName levelname levelno lineno message module msecs msg
+name pathname process processName relativeCreated stack_info thread threadName"""
+_RESERVED = frozenset(_RECORD.split())
+"""The attributes of a record, which ``extra`` may not have."""
+
+
+def adjust_logging(logging: Any) -> None:
+    def log(self: Any, level: int, message: object, arguments: Any, *rest: Any, **keywords: Any) -> None:
+        current().world.assumptions.add(departures.LOGGING)
+        is_enabled = not self.disabled and level > self.manager.disable and level >= self.getEffectiveLevel()
+        if is_enabled and (_is_rejected(keywords) or any(map(_is_own, _hooks(self, level)))):
+            keywords["stacklevel"] = keywords.get("stacklevel", 1) + 1  # the record names the caller of this function
+            exact(self, level, message, arguments, *rest, **keywords)
+        else:
+            _print(logging.getLevelName(level), message, arguments)
+
+    exact = logging.Logger._log
+    logging.Logger._log = log
+    logging.Logger.isEnabledFor = lambda self, level: level >= min(logging.INFO, self.getEffectiveLevel())
+
+
+def _is_rejected(keywords: dict[str, Any]) -> bool:
+    is_known = keywords.keys() <= {"exc_info", "extra", "stack_info", "stacklevel"}
+    return not is_known or not _RESERVED.isdisjoint(keywords.get("extra") or ())
+
+
+def _hooks(logger: Any, level: int) -> Iterator[Any]:
+    """Yield the functions that decide what becomes of a record."""
+    filters = [*logger.filters]
+    while logger is not None:
+        for handler in logger.handlers:
+            if level >= handler.level:
+                filters += handler.filters
+                yield from (handler.handle, handler.emit)
+        logger = logger.parent if logger.propagate else None
+    yield from (getattr(one, "filter", one) for one in filters)
+
+
+def _is_own(function: Any) -> bool:
+    code = getattr(function, "__code__", None)
+    return code is None or is_users(code.co_filename)
+
+
+def _print(level: str, message: object, arguments: Any) -> None:
+    is_mapping = len(arguments) == 1 and type(arguments[0]) is dict
+    was_quiet = quiet()
+    try:
+        if arguments:
+            line: object = str(message) % (arguments[0] if is_mapping else arguments)
+        else:
+            line = message
+    except (TypeError, ValueError, KeyError):  # as in logging itself, a wrong format stops nothing
+        line = f"{message} {arguments}"
+    print(level, line)
+    shown(was_quiet)

@@ -1,0 +1,300 @@
+"""The table of departures is complete, and each departure in use is exact, explored, or marks the verdict."""
+
+import ast
+import json
+import re
+import sys
+from decimal import Decimal
+from pathlib import Path
+from types import SimpleNamespace
+
+import pytest
+from hypothesis import given, settings
+from hypothesis import strategies as st
+
+from conclave import check
+from conclave.actors.rewriting import HIDDEN
+from conclave.programs import departures
+from conclave.programs.departures import DEPARTURES, Treatment
+from conclave.programs.drivers import hooks
+from conclave.programs.loading import library
+from tests.programs.departure_table import PAGE, page_with_table
+from tests.programs.test_programs import write_program
+from tests.random_cases import middle
+
+SOURCES = [path for path in Path(departures.__file__).parent.rglob("*.py") if path.name != "departures.py"]
+
+
+class Recorder:
+    """Stands for any module, and notes the path of each attribute or item that is assigned."""
+
+    def __init__(self, assigned, path=()):
+        vars(self).update(assigned=assigned, path=path)
+
+    def __getattr__(self, name):
+        return Recorder(self.assigned, (*self.path, name))
+
+    def __setattr__(self, name, value):
+        self.assigned.add(".".join((*self.path, name)))
+
+    def __setitem__(self, key, value):
+        self.assigned.add(".".join(self.path))
+
+    def __getitem__(self, key):
+        return self
+
+    def __call__(self, *arguments):
+        return self
+
+    def __iter__(self):
+        return iter(())
+
+    def keys(self):
+        return ()
+
+    def __mro_entries__(self, bases):
+        return ()
+
+
+def patched_names(monkeypatch):
+    tables = [library.VIRTUAL, library.REPLACED, library.REBOUND, hooks.REFUSED, {"builtins": library.BUILTINS}]
+    members = {(module, name) for table in tables for module, names in table.items() for name in names}
+    patched = {(module, name.removeprefix(HIDDEN)) for module, name in members if not re.fullmatch("__.*__", name)}
+    patched |= {(module, name) for module, name in members if name.startswith("__std")}
+    patched -= {(module, name) for module, name in members if module == "select" and name.isupper()}  # constants
+
+    monkeypatch.setattr(hooks, "_execute_within", lambda module, file: module.assigned.add(file))
+    for module, adjust in library.ADJUSTMENTS.items():
+        assigned = set()
+        adjust(Recorder(assigned))
+        assert assigned, f"the adjustment of {module} patches in a way that this test does not see"
+        patched |= {(module, name) for name in assigned}
+
+    spec = SimpleNamespace(name="psycopg.pq.pq_ctypes", loader=SimpleNamespace())
+    hooks.redirect(spec)
+    return patched | {(spec.name, Path(spec.origin).name)}
+
+
+@pytest.mark.quick
+def test_the_table_has_exactly_what_is_patched(monkeypatch):
+    groups = [group.partition(": ") for departure in DEPARTURES for group in departure.patches.split("; ")]
+    listed = {(module, name) for module, _, names in groups for name in names.split()}
+    patched = patched_names(monkeypatch)
+    assert not patched - listed
+    if sys.version_info[:2] == (3, 11):  # the modules in C have other members in other versions
+        assert not listed - patched
+
+
+@pytest.mark.quick
+def test_verdicts_name_only_lines_of_the_table_and_each_of_them():
+    texts = {path.name: path.read_text() for path in SOURCES if "assum" in path.read_text()}
+    for name, text in texts.items():
+        for call in (node for node in ast.walk(ast.parse(text)) if isinstance(node, ast.Call)):
+            if re.search(r"(assumptions|doubts)\.(add|update)$|\bassume$", ast.unparse(call.func)):
+                argument = ast.unparse(call.args[0])
+                assert "departures." in argument or argument in ("line", "assumption", "result.assumptions"), name
+
+    used = {name for path in SOURCES for name in re.findall(r"\bdepartures\.([A-Z_]+)\b", path.read_text())}
+    marking = {one.text for one in DEPARTURES if one.treatment in (Treatment.NAMED, Treatment.UNKNOWN)}
+    assert {getattr(departures, name) for name in used} == marking
+
+
+@pytest.mark.quick
+def test_the_manual_has_the_table():
+    assert departures.NO_TYPING in PAGE.read_text()
+    assert PAGE.read_text() == page_with_table(), "run python -m tests.programs.departure_table"
+
+
+def run(directory, main, members="", top="", checked="uniqueness", **parameters):
+    path = write_program(directory, main, top, members)
+    return check(str(path), properties=checked, engine="explorer", **{"n": 2} | parameters)
+
+
+def outcome(result):
+    assert result.verdict("no model error").outcome.value != "model error", result.verdicts[0].reason
+    return result.verdicts[-1].outcome.value
+
+
+@pytest.mark.parametrize(
+    ("call", "line"),
+    [
+        ("logging.warning('x')", departures.LOGGING),
+        middle("warnings.simplefilter('error')", departures.WARNINGS),
+        middle("os.cpu_count()", departures.HOST_FACTS),
+        middle("threading.current_thread().name", departures.THREAD_NAMES),
+        middle("functools.cache(abs).cache_info()", departures.CACHE_COUNTS),
+        middle("socket.gethostbyname('node0')", departures.HOST_NAMES),
+    ],
+)
+def test_a_departure_is_named_only_if_it_is_used(tmp_path, call, line):
+    top = "import functools, logging, os, socket, threading, warnings"
+    main = f"if self.n == 2: {call}\ntime.sleep(1); self.leader = 0"
+    assert [line in run(tmp_path, main, top=top, n=n).assumptions for n in (1, 2)] == [False, True]
+
+
+HOOKS = """
+import logging
+def effects(statement):
+    seen = []
+    class Own(logging.Handler):
+        def emit(self, record): seen.append(record.getMessage())
+    log = logging.Logger("app", logging.WARNING)
+    try: exec(statement, {"log": log, "Own": Own, "seen": seen})
+    except (KeyError, TypeError) as error: seen.append(type(error).__name__)
+    return seen
+"""
+LOGS = [
+    "log.error('x', extra={'name': 1})",
+    "log.info('x', extra={'name': 1})",
+    "log.error('x', extra={'lock': 1})",
+    "log.error('x', flush=True)",
+    "log.addHandler(Own()); log.info('a'); log.error('b%d', 1)",
+    "log.addHandler(Own(50)); log.error('a')",
+    "log.addFilter(lambda record: seen.append(record.levelno)); log.error('a')",
+]
+
+
+def test_logging_has_the_effects_of_the_real_one(tmp_path):
+    real = {}
+    exec(HOOKS, real)
+    calls = "\n".join(f"def case{k}(log, Own, seen): {statement}" for k, statement in enumerate(LOGS))
+    top = HOOKS.replace('exec(statement, {"log": log, "Own": Own, "seen": seen})', "statement(log, Own, seen)") + calls
+    checks = [f"assert effects(case{k}) == {real['effects'](statement)}" for k, statement in enumerate(LOGS)]
+    assert outcome(run(tmp_path, "\n".join([*checks, "self.leader = 0"]), top=top, n=1)) == "holds"
+
+
+@pytest.mark.parametrize("greatest", [10_000, middle(2**31)])
+def test_both_ends_of_a_wide_range_are_tried(tmp_path, greatest):
+    main = f"if random.randint(7, {greatest}) == (7, {greatest})[self.me]: self.leader = self.me"
+    assert outcome(run(tmp_path, main, top="import random")) == "violated"
+
+
+@pytest.mark.parametrize(("wait", "expected"), [(0.002, "unknown"), middle(1, "holds")])
+def test_a_long_loop_of_requests_marks_the_verdict(tmp_path, wait, expected):
+    main = f"time.sleep({wait}); self.leader = 0\nfor _ in range(120): os.path.exists('/var/lock/a')"
+    result = run(tmp_path, main, "shared = '/var/lock'", "import os", n=1)
+    assert outcome(result) == expected
+    assert "requests in a row" in " ".join([result.verdicts[-1].reason or "", *result.assumptions])
+
+
+@pytest.mark.parametrize(("workers", "expected"), [(1, "violated"), middle(2, "holds")])
+def test_asyncio_resolves_a_name_in_its_executor(tmp_path, workers, expected):
+    main = f"""
+    async def resolve():
+        loop = asyncio.get_running_loop()
+        loop.set_default_executor(ThreadPoolExecutor({workers}))
+        job = loop.run_in_executor(None, time.sleep, 2)
+        await loop.getaddrinfo("node0", 80)
+        self.leader = 0
+        await job
+    asyncio.run(resolve())
+    """
+    top = "import asyncio\nfrom concurrent.futures import ThreadPoolExecutor"
+    assert outcome(run(tmp_path, main, "leader_within = 1", top, "leader_within", n=1)) == expected
+
+
+def test_the_import_of_a_library_sees_the_settings_of_its_package(tmp_path):
+    package = tmp_path / "site-packages" / "kit"
+    package.mkdir(parents=True)
+    (package / "__init__.py").write_text("")
+    (package / "settings.py").write_text("OWNER = None")
+    (package / "lock.py").write_text("from kit import settings\nOWNER = settings.OWNER")
+    main = f"""
+    sys.path.append({str(package.parent)!r})
+    from kit import settings
+    settings.OWNER = self.me
+    from kit import lock
+    self.leader = lock.OWNER; time.sleep(1)
+    """
+    assert outcome(run(tmp_path, main, top="import sys")) == "violated"
+
+
+@pytest.mark.parametrize(("limit", "expected"), [middle(2, "violated"), middle(3, "holds")])
+def test_short_backoffs_of_redis_py_add_up(tmp_path, limit, expected):
+    pytest.importorskip("redis")
+    main = """
+    from redis.backoff import ConstantBackoff
+    from redis.retry import Retry
+    try: Retry(ConstantBackoff(0.3), 10, (ValueError,)).call_with_retry(lambda: int("x"), lambda error: None)
+    except ValueError: self.leader = 0
+    time.sleep(1)
+    """
+    result = run(tmp_path, main, f"leader_within = {limit}", checked="leader_within", n=1)
+    assert outcome(result) == expected
+
+
+@pytest.mark.parametrize(("limit", "expected"), [middle(6, "violated"), middle(7, "holds")])
+def test_retries_of_kazoo_have_their_jitter(tmp_path, limit, expected):
+    pytest.importorskip("kazoo")
+    main = """
+    from kazoo.retry import ForceRetryError, KazooRetry, RetryFailedError
+    def fail(): raise ForceRetryError
+    try: KazooRetry(max_tries=2, delay=5, max_jitter=0.4, sleep_func=time.sleep)(fail)
+    except RetryFailedError: self.leader = 0
+    time.sleep(1)
+    """
+    result = run(tmp_path, main, f"leader_within = {limit}", checked="leader_within", n=1)
+    assert outcome(result) == expected
+
+
+def test_cjson_writes_fourteen_digits_and_escapes_slashes():
+    coverage = pytest.importorskip("conclave.programs.servers.redis_coverage")
+    document = [1700000000123456, 1700000000123, 2.0, 0.1, 'a/"12345678901234567" é']
+    expected = '[1.7000000001235e+15,1700000000123,2,0.1,"a\\/\\"12345678901234567\\" é"]'
+    assert coverage.as_cjson(json.dumps(document, separators=(",", ":")).encode()) == expected.encode()
+
+
+CENTS = st.integers(-(10**6), 10**6).map(lambda cents: Decimal(cents).scaleb(-2))
+
+
+@settings(max_examples=30, derandomize=True, deadline=None)
+@given(CENTS, CENTS, st.integers(2**53, 2**62))
+def test_numeric_computes_in_decimal(a, b, long):
+    pytest.importorskip("pglast")
+    from conclave.programs.servers.postgres import backend, clock, database
+
+    truths = [
+        f"({a}) + ({b}) = ({a + b})",
+        f"({a}) * ({b}) = ({a * b})",
+        f"{long}::numeric(20) + 1 > {long}::numeric",
+        f"'v' || ({a})::numeric(9, 3) = 'v{a:.3f}'",
+    ]
+    columns = ", ".join(f"c{k} boolean" for k in range(len(truths)))
+    script = f"CREATE TABLE t ({columns}); INSERT INTO t VALUES ({', '.join(truths)})"
+    step = backend.step(database.State(), clock.Timing(0, 1000, 0, False), frozenset(), (), "set_up", script)
+    assert [*step.tables["t"][0].values()] == [True] * len(truths)
+    assert departures.POSTGRES_NUMERIC in step.assumptions
+
+
+SESSION = """
+from pg8000.native import Connection, InterfaceError
+while True:
+    try:
+        self.database = Connection("app", startup_params={options!r})
+        while not self.database.run("SELECT pg_try_advisory_lock(7)")[0][0]: time.sleep(1)
+        self.leader = self.me
+        while True: time.sleep(1); self.database.run("SELECT 1")
+    except (InterfaceError, OSError):
+        self.leader = self.database = None
+        time.sleep(1)
+"""
+
+
+@pytest.mark.parametrize(
+    ("options", "expected"),
+    [
+        ({}, "violated"),
+        middle({"tcp_keepalives_idle": "1"}, "violated"),
+        middle({"tcp_keepalives_idle": "1", "tcp_keepalives_interval": "1"}, "holds"),
+        middle({"idle_session_timeout": "2s"}, "holds"),
+    ],
+)
+def test_a_session_of_postgres_may_outlast_its_connection(tmp_path, options, expected):
+    pytest.importorskip("pg8000")
+    members = "store = Party('postgres', actor=PostgresServer); leader_within = 4"
+    main = SESSION.format(options=options)
+    result = run(tmp_path, main, members, checked="leader_within", n=1, partitions=1, held_writes=1)
+    assert outcome(result) == expected
+    if trace := result.verdicts[-1].trace:  # the server has not given the connection up itself
+        timeouts = [one.step for one in trace.steps if one.step.rule == "connections_time_out"]
+        assert all(step.arguments[0].value == 0 for step in timeouts)
