@@ -4,7 +4,7 @@ from pathlib import Path
 
 import pytest
 
-from conclave import check
+from conclave import Election, Map, check, rule, when, within
 from conclave.checking.run_engine import run_engine
 from conclave.command.main import main
 from conclave.every_n.prover import InvariantProver
@@ -79,3 +79,25 @@ def test_no_measure_is_asked_of_a_model_that_cannot_be_translated() -> None:
     verdict = prove(["termination"], "not self.leads[i] and i**2 >= 0").verdict("termination")
     assert verdict.reason.startswith("i ** 2, with the operator **, cannot be translated")
     assert verdict.position.line == 6
+
+
+class Retrying(Election):
+    """A single node never gets the vote of another one, and starts term after term."""
+
+    term = Map(Election.Node, int)
+    leads = Map(Election.Node, bool)
+
+    @rule(i=Election.Node)
+    def retry(self, i: int) -> None:
+        when(not any(self.leads[j] for j in self.Node))
+        within(self.term[i] < 2)
+        self.term[i] += 1
+        self.leads[i] = self.n > 1
+
+    def is_leader(self, i: int) -> bool:
+        return self.leads[i]
+
+
+def test_a_loop_of_one_node_that_passes_the_horizon_is_a_counterexample() -> None:
+    run = check(Retrying, engine="every-n", properties="termination")
+    assert run.violated["termination"].trace.model.parameters["n"] == 1

@@ -59,6 +59,12 @@ IDIOMS = [
     "guess == next((j for j in ring if self.on[j] and j != i), i)",
     "guess == [j for j in ring if j >= [k for k in live if k >= j or k == live[0]][-1]][0]",
     "any(j == guess for j in sorted(live, key=lambda j: -j))",
+    "guess == ([j for j in live if j > i] or live)[0]",
+    "guess == max([j for j in self.some if self.on[j]], default=i)",
+    "guess == sorted(self.rank[j] for j in self.some)[-1]",
+    "guess == sorted(j for j in self.some if j >= min(self.some))[0]",
+    "guess in [(j + 1) % self.n for j in live]",
+    "guess in {self.rank[j] + 1 for j in live} | {i}",
 ]
 
 
@@ -90,6 +96,13 @@ def test_the_formulas_have_the_steps_of_python_and_no_others(condition: str, mon
     assert Validator(model, rules).check([], []).endswith("in all states of n = 1, 2, 3")
 
 
+@pytest.mark.parametrize("use", ["2 in {}", "guess == {}[0]", "guess == sorted({})[-1]"])
+def test_a_list_of_counts_has_the_steps_of_python(use: str, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(sampled, "MAX_NODES", 1)
+    model = model_with(use.format("[sum(k < j for k in live) for j in self.Node]"))
+    assert "in all states of n = 1, 2, 3" in Validator(model, translate_rules(model)).check([], [])
+
+
 @pytest.mark.parametrize(
     ("condition", "function", "right", "wrong"),
     [
@@ -113,6 +126,8 @@ def test_validation_finds_a_wrong_translation(
     ("condition", "reason"),
     [
         ("live[1] == guess", "neither the first nor the last"),
+        ("[j for j in self.some][0] == guess", "whose order a proof does not know"),
+        ("[j for j in self.some] == [j for j in self.some if j]", "a comparison of more than simple values"),
         ("live[i] == guess", "neither the first nor the last"),
         ("sorted(self.some, key=lambda j: self.rank[j])[0] == guess", "may depend on the order"),
         ("[j for j in sorted(live, reverse=True) if j != i][0] == guess", "whose order a proof does not know"),

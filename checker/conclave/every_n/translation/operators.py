@@ -31,6 +31,7 @@ from conclave.every_n.translation.signature import (
 )
 from conclave.every_n.translation.symbolic_state import TranslatorState
 from conclave.every_n.translation.symbolic_values import Image, ListValue, Quotient, SymbolicCollection, Untranslatable
+from conclave.every_n.translation.writes import LoopVariable
 from conclave.language.data.data_types import user_attributes
 
 _Operators = dict[str, Callable[[Any, Any], Any]]
@@ -134,6 +135,9 @@ def choose(ctx: TranslatorState, condition: Term, then: Any, otherwise: Any) -> 
 
     if (operands := sets.as_sets(ctx, then, otherwise)) is not None:
         return sets.combine(*operands, lambda *elements: z3.If(condition, *elements))
+    if _is_ascending_list(then) and _is_ascending_list(otherwise) and then.kind is otherwise.kind:
+        either = sets.combine(then, otherwise, lambda *elements: z3.If(condition, *elements))
+        return replace(either, is_set=False, is_in_order=True)
     if is_object(then) or is_object(otherwise) or {type(then), type(otherwise)} == {tuple, NoneType}:
         return _choose_object(ctx, condition, then, otherwise)
     record = next((value.kind.optional for value in (then, otherwise) if isinstance(value, RecordValue)), None)
@@ -147,6 +151,10 @@ def choose(ctx: TranslatorState, condition: Term, then: Any, otherwise: Any) -> 
         return if_then_else(condition, term(then), term(otherwise))
     except KindMismatch:
         raise Untranslatable(subject="a choice between values of different types", remedy=_ONE_TYPE) from None
+
+
+def _is_ascending_list(value: Any) -> bool:
+    return isinstance(value, SymbolicCollection) and value.is_in_order and not value.is_set and not value.may_repeat
 
 
 def _choose_object(ctx: TranslatorState, condition: Term, then: Any, otherwise: Any) -> records.Object:
@@ -355,6 +363,8 @@ def is_in(ctx: TranslatorState, value: Any, collection: Any) -> Any:
     if isinstance(collection, SymbolicCollection):
         is_present, element = as_element(ctx, collection.kind, value)
         return z3.And(is_present, collection.contains(collection.kind.value(element)))
+    if isinstance(collection, Image):
+        return z3.Or([_is_in_piece(ctx, value, *piece) for piece in collection.pieces])
     collection = as_tuple(collection)
     if sets.is_array(collection):
         return z3.Select(collection, term(value))
@@ -363,6 +373,21 @@ def is_in(ctx: TranslatorState, value: Any, collection: Any) -> Any:
     if not collection:
         return False
     return z3.Or([term(equal(ctx, value, item)) for item in collection])
+
+
+def _is_in_piece(ctx: TranslatorState, value: Any, items: SymbolicCollection | None, result: Any) -> Term:
+    if items is None:
+        item, is_present = result
+        return z3.And(is_present, term(equal(ctx, value, item)))
+    element, parts = ctx.fresh_value("x", items.kind)
+    in_range = items.contains(element)
+
+    # A comparison with a count may be a havoc value, of which each element needs its own.
+    loop_vars = ctx.loop_vars
+    ctx.loop_vars += tuple(LoopVariable(part, in_range) for part in parts)
+    is_hit = term(equal(ctx, value, result(element)))
+    ctx.loop_vars = loop_vars
+    return z3.Exists(list(parts), z3.And(in_range, is_hit))
 
 
 def as_element(ctx: TranslatorState, kind: Any, value: Any) -> tuple[Term, tuple[Term, ...]]:

@@ -179,15 +179,13 @@ def _comprehension(ctx: RuleTranslator, node: core.Reduce) -> Any:
     is_for_nodes = items.is_whole and items.is_in_order and as_bool(kind.parts[0].high - kind.parts[0].low == N)
     if node.kind == "list" and is_for_nodes and ctx.is_declaration:
         return symbolic_values.ForEach(source.parts[0], case.value, kind.parts[0].low)
-    if items.is_set and not is_set:
-        raise Untranslatable(remedy=_ONE_TYPE)
     if is_set:
         return SymbolicCollection(_set_kind(ctx, case), items.contains, is_set=True)
 
     copies = None
     if items.copies is not None:
         copies = partial(source.at, z3.If(z3.And(case.conditions), items.copies(source.element), 0))
-    selected = replace(items, copies=copies)
+    selected = replace(items, is_set=False, copies=copies)  # a list from a set has no known order
     return selected if is_filter else Image([(selected, result)], is_set=False)
 
 

@@ -5,6 +5,7 @@ from dataclasses import replace
 
 from conclave.base.deadline import Cause, Deadline, GaveUp
 from conclave.base.errors import ConclaveError, ModelMistake
+from conclave.checking.beyond.revision import revise_beyond_horizon
 from conclave.checking.run_engine import dispatch
 from conclave.language.model import Model
 from conclave.runs.engine_names import EVERY_N, EXPLORER
@@ -67,7 +68,8 @@ class SmallInstances:
         if new := [name for name in names if name not in known]:
             try:
                 small = type(model)(**{**model.parameters, "n": n})
-                known |= {verdict.property: verdict for verdict in search_instance(self._request, small, new)}
+                verdicts = search_instance(self._request, small, new, looks_beyond=not self._request.is_bounded)
+                known |= {verdict.property: verdict for verdict in verdicts}
             except AuditError:
                 raise
             except ConclaveError:  # the model may reject this number of nodes
@@ -75,8 +77,11 @@ class SmallInstances:
         return [known[name] for name in names if name in known]
 
 
-def search_instance(request: Request, small: Model, names: Sequence[str]) -> list[Verdict]:
-    """Return the explorer's verdicts, skipping properties that it cannot check, such as lemmas with ``ever``."""
+def search_instance(request: Request, small: Model, names: Sequence[str], looks_beyond: bool = False) -> list[Verdict]:
+    """Return the explorer's verdicts, skipping properties that it cannot check, such as lemmas with ``ever``.
+
+    ``looks_beyond``: also search for loops that pass the horizon, as a term that grows forever does.
+    """
     search = Request(
         model=small,
         name=request.name,
@@ -87,12 +92,19 @@ def search_instance(request: Request, small: Model, names: Sequence[str]) -> lis
         max_states=MAX_STATES,
     )
     try:
-        return [verdict for verdict in dispatch(search, EXPLORER).verdicts if verdict.property in names]
+        result = dispatch(search, EXPLORER)
     except ModelMistake:
         if len(names) <= 1:
             return []
         # One such property spoils the whole search, so each gets its own.
-        return [verdict for name in names for verdict in search_instance(request, small, [name])]
+        return [verdict for name in names for verdict in search_instance(request, small, [name], looks_beyond)]
+
+    verdicts = {verdict.property: verdict for verdict in result.verdicts if verdict.property in names}
+    if looks_beyond:
+        temporal = tuple(verdicts[prop.name] for prop, _ in search.selection.temporal if prop.name in verdicts)
+        revised = revise_beyond_horizon(search, replace(result, verdicts=temporal))
+        verdicts |= {verdict.property: verdict for verdict in revised.verdicts}
+    return list(verdicts.values())
 
 
 def small_violations(model: Model, names: Sequence[str], sizes: Sequence[int] = ALL_SIZES) -> dict[str, int]:
