@@ -96,7 +96,7 @@ def test_the_formulas_have_the_steps_of_python_and_no_others(condition: str, mon
     assert Validator(model, rules).check([], []).endswith("in all states of n = 1, 2, 3")
 
 
-@pytest.mark.parametrize("use", ["2 in {}", "guess == {}[0]", "guess == sorted({})[-1]"])
+@pytest.mark.parametrize("use", ["2 in {}", "guess == {}[0]", "guess == sorted({})[-1]", "guess == max({})"])
 def test_a_list_of_counts_has_the_steps_of_python(use: str, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(sampled, "MAX_NODES", 1)
     model = model_with(use.format("[sum(k < j for k in live) for j in self.Node]"))

@@ -164,6 +164,8 @@ def _record(kind: RecordKind, fields: Mapping[str, Any]) -> Any:
 
 def _ever(ctx: RuleTranslator, args: Sequence[Any]) -> SymbolicCollection:
     """Translate ``ever(...)``: the values that one or several variables of a node have held at the same time."""
+    if ctx.is_rule:
+        raise Untranslatable("in a rule", "use ever(...) in a lemma only")
     vocabulary = ctx.vocabulary
     test = getattr(args[0], "contains", None) if len(args) == 1 else None
     if ctx.is_read_only and isinstance(test, symbolic_values.OnLink):

@@ -192,17 +192,24 @@ def _best_quantified(ctx: TranslatorState, case: Case, order: str, tie: Tie) -> 
     value, key = case.value
 
     best = ctx.havoc(variable.sort(), is_determined=True)
+
+    # A comparison of counts is a havoc value. As a function of both elements, its witness does not depend on ``best``.
+    kind = ctx.vocabulary.kinds[str(variable)]
+    rival = ctx.vocabulary.variable(f"rival of {variable}", kind)
+    in_range = case.sources[0].in_range
+    rival_key, rival_in_range = substitute((key, in_range), (variable, rival))
     loop_vars = ctx.loop_vars
-    ctx.loop_vars = (*ctx.loop_vars, LoopVariable(variable, case.sources[0].in_range))
-    is_best = term(compare_order(ctx, f"{order}=", substitute(key, (variable, best)), key))
+    ctx.loop_vars += (LoopVariable(variable, in_range), LoopVariable(rival, rival_in_range))
+    wins = term(compare_order(ctx, f"{order}=", rival_key, key))
     if tie is not None:
         # The best element must strictly beat those that a tie would favor.
-        is_better = term(compare_order(ctx, order, substitute(key, (variable, best)), key))
-        is_best = z3.If(variable < best if tie == "first" else variable > best, is_better, is_best)
+        is_better = term(compare_order(ctx, order, rival_key, key))
+        wins = z3.If(variable < rival if tie == "first" else variable > rival, is_better, wins)
     ctx.loop_vars = loop_vars
+    is_best = substitute(wins, (rival, best))
 
     is_optimal = z3.ForAll([variable], z3.Implies(case.guard, is_best))
     is_empty = z3.ForAll([variable], z3.Not(case.guard))
     constraint = z3.Or(z3.And(substitute(case.guard, (variable, best)), is_optimal), is_empty)
-    ctx.require_choice(best, ctx.vocabulary.kinds[str(variable)], constraint)
+    ctx.require_choice(best, kind, constraint)
     return is_empty, substitute(value, (variable, best))

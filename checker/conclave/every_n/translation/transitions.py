@@ -283,6 +283,7 @@ def is_built_in(position: Position | None) -> bool:
 def translate_rule(vocabulary: Vocabulary, rule: Rule, leaves: Mapping[str, Leaf]) -> GuardedTransition:
     """Translate a rule. The free constants of the result stand for its parameters and for havoc values."""
     translator = RuleTranslator(vocabulary)
+    translator.is_rule = True
     arguments: list[Any] = []
     choices: list[tuple[RuleParameter, Any, Any]] = []
     if rule.network is not None:

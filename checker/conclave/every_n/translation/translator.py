@@ -46,6 +46,7 @@ class RuleTranslator(TranslatorState):
     def __init__(self, vocabulary: Vocabulary) -> None:
         super().__init__(vocabulary)
         self.frames: list[Frame] = []
+        self.is_rule = False
         self.is_declaration = False  # evaluating an argument of a declaration, which cannot read the state
 
     @property
