@@ -150,13 +150,21 @@ def test_a_true_claim_is_proved(family: type[Model], engine: str, has_horizon: b
     assert check_certificate(verdict.certificate)[1].accepted
 
 
+class FinishesWithRoom(FinishesClose):
+    Term = Counter(spread=4)
+
+
 @pytest.mark.middle
-def test_the_explorer_completes_a_proof_for_close_counters(tmp_path: Path) -> None:
+@pytest.mark.parametrize(("family", "reaches_goal"), [(FinishesWithRoom, True), (FinishesClose, False)])
+def test_the_explorer_completes_a_proof_for_close_counters(
+    family: type[Model], reaches_goal: bool, tmp_path: Path
+) -> None:
+    """With a spread of 2, its only run ends at the horizon, and so shows nothing."""
     path = tmp_path / "proof.smt2"
-    decide(FinishesClose(), "goal", "induction", path)
+    decide(family(), "goal", "induction", path)
     path.write_text(path.read_text().replace('; lemmas: ["near"]', "; lemmas: []"))
     _, check = check_certificate(path)
-    assert check.accepted and "the explorer has checked the others" in check.reason
+    assert (check.accepted, "the explorer has checked the others" in check.reason) == (reaches_goal, reaches_goal)
 
 
 class JoinsOnce(Coordination):

@@ -108,7 +108,7 @@ def test_how_a_step_is_compiled_makes_no_difference(
         models[name].write_text(text)
     file = tmp_path / "proof.smt2"
     origin = CertificateSubject(str(models[written]), (), "low")
-    goal = _goal(origin, _rebuild_model(origin, origin.model))
+    goal = _goal(origin, _rebuild_model(origin))
     proof = prove_by_enumeration(goal, Limits())
     file.write_text(certificate(goal, proof.invariant, origin))
     found = {name: check_certificate(file, str(path))[1] for name, path in models.items()}
