@@ -140,6 +140,32 @@ def test_an_order_that_the_formulas_lack_is_refused(condition: str, reason: str)
         translate_rules(model_with(condition))
 
 
+# Python goes through {i, 5} as it is written if i <= 5, so no small instance shows that order to be wrong.
+SET_DISPLAYS = ("{i, 5}", "frozenset({i, 5})", "{i, i + 1}", "{k for k in (i, i + 1)}", "{1, 8}")
+FIRST_OF = (
+    "next(j for j in {})",
+    "next(j for k in (0,) for j in {} if j >= k)",
+    "max({}, key=lambda j: 0)",
+    "min((j for j in {}), key=lambda j: j // 16)",
+    "[j for j in {}][0]",
+    "next(j for j in list({}))",
+    "max(tuple({}), key=lambda j: 0)",
+)
+
+
+@pytest.mark.sample(8)
+@pytest.mark.parametrize(("use", "items"), [*product(FIRST_OF, SET_DISPLAYS)])
+def test_no_proof_relies_on_the_order_in_which_a_set_is_written(use: str, items: str) -> None:
+    model = model_with(f"guess == {use.format(items)}")
+    with pytest.raises(ModelMistake):
+        Validator(model, translate_rules(model)).check([], [])
+
+
+@pytest.mark.parametrize("use", ["max({i, 5})", "max({i, 5}, key=lambda j: (j // 2, j))", "next(j for j in {i})"])
+def test_a_set_whose_order_makes_no_difference_is_translated(use: str) -> None:
+    assert "go" in [step.name for step in translate_rules(model_with(f"guess == {use}")).steps]
+
+
 @pytest.mark.parametrize("annotation", ["tuple[int, ...]", "list[int]"])
 @pytest.mark.parametrize("use", ["Network(Node, carries=Record(ids={}))", "Network(Node, carries={})", "Map(Node, {})"])
 def test_a_refusal_names_no_type_that_the_model_lacks(use: str, annotation: str) -> None:

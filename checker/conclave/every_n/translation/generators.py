@@ -114,13 +114,17 @@ def bind_target(
     ctx.filters = filters
 
 
-def elements_of(ctx: RuleTranslator, clause: core.Clause, may_repeat: bool) -> list[tuple[Any, Source | None, Term]]:
+def elements_of(ctx: RuleTranslator, clause: core.Clause, consumer: str) -> list[tuple[Any, Source | None, Term]]:
     """Return the values of a clause's target, each with its source and the condition that it is present.
 
-    ``may_repeat``: the consumer does not mind if an element of a set comes more than once.
+    ``consumer``: the kind of reduction that gets the values.
     """
+    may_repeat = consumer in ("any", "all", "set", "frozenset")
     items = ctx.collection(clause.over)
     if isinstance(items, SetLiteral):  # equal elements count once
+        # Python's order may differ from the written one only for large n, where no validation would notice it.
+        if len(items) > 1 and consumer in ("next", "list", "tuple"):
+            raise Untranslatable("whose result may depend on the order of a set", "write a tuple instead of the set")
         repeats = (z3.Or([term(equal(ctx, a, b)) for b in items[:k]]) for k, a in enumerate(items))
         return [(item, None, z3.simplify(z3.Not(repeat))) for item, repeat in zip(items, repeats, strict=True)]
     if isinstance(items, tuple):
@@ -154,7 +158,7 @@ def cases_of_reduction(
             return [Case((), (), then(ctx.value(generator.element)))]
 
         cases = []
-        for value, source, is_present in elements_of(ctx, clauses[0], node.kind in ("set", "frozenset")):
+        for value, source, is_present in elements_of(ctx, clauses[0], node.kind):
             with bind_target(ctx, clauses[0], value, source) as conditions:
                 guards = [guard for guard in (is_present, *conditions) if as_bool(guard) is not True]
                 if any(as_bool(guard) is False for guard in guards):

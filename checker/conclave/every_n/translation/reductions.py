@@ -52,7 +52,7 @@ def _quantified(ctx: RuleTranslator, node: core.Reduce) -> Term:
             ctx.branch(generator.element)
             return truth(ctx, ctx.value(generator.element))
         operands = []
-        for value, source, _ in elements_of(ctx, clauses[0], may_repeat=True):
+        for value, source, _ in elements_of(ctx, clauses[0], node.kind):
             with bind_target(ctx, clauses[0], value, source) as conditions:
                 is_never = any(as_bool(test) is False for test in conditions)
                 body = term(is_all) if is_never else expand(clauses[1:])
