@@ -45,12 +45,15 @@ def prove_under_any_timing(request: Request, prove: Callable[[Request], Run]) ->
     if isinstance(budget_of(model), UnstatedBudget):
         model = with_early_timeouts(model, FALLBACK_BUDGET)
     timed = SmallInstances(replace(request, model=model)).counterexamples(refuted)
+    temporal = {prop.name for prop, _ in request.selection.temporal}
 
     def with_timing(verdict: Verdict) -> Verdict:
         if verdict.property in timed:
             return timed[verdict.property]
         if verdict.property in refuted:
-            return replace(verdict, outcome=Outcome.UNKNOWN, cause=Cause.UNSUPPORTED, reason=_NEEDS_TIMING, trace=None)
+            # A suite may skip what is unsupported, but never an invariant whose proof has failed.
+            cause = Cause.UNSUPPORTED if verdict.property in temporal else Cause.INCONCLUSIVE
+            return replace(verdict, outcome=Outcome.UNKNOWN, cause=cause, reason=_NEEDS_TIMING, trace=None)
         return verdict
 
     parameters = {name: value for name, value in result.parameters.items() if name != EARLY_TIMEOUTS}
