@@ -29,6 +29,7 @@ from conclave.comparing.probabilities import chances_of, changed_chances, change
 from conclave.compiler.size_limits import too_many_initial
 from conclave.language.data.sizes import describe_sizes, open_sizes, resized, size_overrides
 from conclave.language.model import Model
+from conclave.language.timeouts.budget import has_unstated_budget
 from conclave.runs.election_properties import inapplicable_properties
 from conclave.runs.engine_names import AUTO, SIMULATE
 from conclave.runs.limits import ROOM_FOR_DUPLICATES, Limit, describe_bounds
@@ -42,6 +43,8 @@ MANY_STATES = 20_000_000
 """Comparing two graphs of this size takes more than 10 GB."""
 SMALL_SYSTEM = 20_000
 """With fewer expressions, finding out whether the states are few takes about a second."""
+
+_FIRST_BUDGET = "of the runs with more than 1 early timeout, only the verdicts were compared (see early_timeouts=)"
 
 _FIRST_STEPS = 300
 _LATER_STEPS = 20_000
@@ -152,7 +155,10 @@ class _Comparison:
                 difference = replace(self._found or difference, unknown="; ".join(filter(None, reasons)))
             difference = self._rules.with_lines(difference)
         states = _count_states(before, after)
-        change = self._change(before, after, difference, evidence=_limited(f"by {plural(states, 'state')}", limits))
+        evidence = f"by {plural(states, 'state')}"
+        if self._has_larger_budgets:
+            evidence += f"; {_FIRST_BUDGET}"
+        change = self._change(before, after, difference, evidence=_limited(evidence, limits))
         if change.is_none and (undecided := change.undecided()):
             reason = f"the runs are the same, but their fairness may differ: {', '.join(undecided)} is not decided"
             return replace(change, difference=BehaviorDifference(unknown=reason))
@@ -200,7 +206,8 @@ class _Comparison:
     def _without_states(self) -> VersionChange:
         self._resize(self._searched)
         self._attempt(lambda rules: rules.aim(random_disagreements), _SEARCH_SECONDS / 2)
-        self._attempt(RuleComparison.prove_invariants, _PROOF_SECONDS, share=1 / 2)
+        if not self._has_larger_budgets:  # an invariant of the first budget need not hold with more early timeouts
+            self._attempt(RuleComparison.prove_invariants, _PROOF_SECONDS, share=1 / 2)
         self._attempt(RuleComparison.run_machine_code, _SEARCH_SECONDS)
         self._attempt(lambda rules: rules.aim(partial(random_disagreements, effort=4)), _SEARCH_SECONDS)
         self._attempt(lambda rules: rules.aim(bounded_disagreements), _SEARCH_SECONDS)
@@ -241,12 +248,19 @@ class _Comparison:
         return self._change(before, after, difference, is_exhaustive=False)
 
     @property
+    def _has_larger_budgets(self) -> bool:
+        """Whether the verdicts cover more early timeouts than the states and the compiled rules do."""
+        return any(has_unstated_budget(r.model) and not r.is_bounded for r in (self._old, self._new))
+
+    @property
     def _found(self) -> BehaviorDifference | None:
         return None if self._rules is None else self._rules.difference
 
     @property
     def _proof(self) -> str:
         """How the versions are known to be the same. A proof about sizes that may be too small does not count."""
+        if has_unstated_budget(self._old.model) != has_unstated_budget(self._new.model):
+            return ""  # auto compiles as 1 does, but its verdicts cover more
         rules = self._rules
         if rules is None or rules.has_model_error or (rules.has_open_sizes and not self._sizes_suffice):
             return ""
@@ -289,12 +303,15 @@ class _Comparison:
         remedy = "allow more time with --seconds, or choose smaller parameters"
         if self._rules is None:
             return f"neither the rules nor the states could be compared; {remedy}"
+        if self._has_larger_budgets:
+            remedy += ", or give early_timeouts="
         if self._rules.has_model_error:
             return "a run has a model error: fix it first"
-        if self._rules.proof:
+        if self._rules.proof and self._rules.has_open_sizes:
             sizes = ", ".join(describe_sizes(self._searched) or describe_sizes(self._new.model))
             return f"the rules agree with {sizes}, but a run may need more; declare these sizes in the model"
-        return f"{self._rules.obstacle}. No run was found that shows a difference; {remedy}"
+        obstacle = self._rules.obstacle or "the versions may differ in what their verdicts cover"
+        return f"{obstacle}. No run was found that shows a difference; {remedy}"
 
     def _resize(self, searched: Model) -> None:
         """Compare the rules with the open sizes of a model that has been searched."""
