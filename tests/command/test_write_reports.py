@@ -33,6 +33,15 @@ def test_reports_of_a_failing_suite(tmp_path: Path, capsys: pytest.CaptureFixtur
     assert "<html" in page.read_text()
 
 
+@pytest.mark.parametrize("option", ["--summary", "--junit", "--report"])
+def test_reports_count_large_configurations(option: str, tmp_path: Path) -> None:
+    suite = tmp_path / "ring.toml"
+    small = '[[configuration]]\nname = "two"\nparameters = { n = 2 }\n'
+    suite.write_text(f'model = "chang-roberts"\n{small}[[configuration]]\nname = "three"\nlarge = true\n')
+    assert main(["check", str(suite), option, str(tmp_path / "report")]) == 0
+    assert "skipped: 1 large configuration" in (tmp_path / "report").read_text()
+
+
 def test_a_suite_of_a_model_without_nodes(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
     suite, page = tmp_path / "counter.toml", tmp_path / "page.html"
     suite.write_text(f'model = "{COIN}:Counter"\n[[configuration]]\nname = "one"\n')

@@ -68,7 +68,7 @@ def add_to(commands: Subcommands) -> None:
 
 def run(args: argparse.Namespace) -> int:
     from conclave.command.progress import load_kernels
-    from conclave.command.show_suites import SuiteTable, comparison_as_dict, result_as_dict
+    from conclave.command.show_suites import SuiteTable, comparison_as_dict, describe_unchecked, result_as_dict
     from conclave.suites.check_suites import check_all, require_properties
     from conclave.suites.comparison_files import comparison_files, evaluate_comparisons, read_comparisons
     from conclave.suites.result_cache import check_changed
@@ -109,7 +109,7 @@ def run(args: argparse.Namespace) -> int:
     declared = [comparison for file in comparison_files() for comparison in read_comparisons(file)]
     comparisons = evaluate_comparisons(declared, results)
     try:
-        write_suites(args, results)
+        write_suites(args, results, describe_unchecked(results, left_out))
     finally:  # print the results even if a report cannot be written
         if table is not None:
             table.print_summary(results, comparisons, left_out, time.perf_counter() - started)

@@ -94,7 +94,7 @@ class SuiteTable:
         _show_unrecorded(results, self._is_recording)
         self._print_warnings(results)
 
-        rest = _not_checked(results, left_out)
+        rest = describe_unchecked(results, left_out)
         if failed:
             self._print_failures(failed, rest)
         elif wrong := sum(not comparison.as_expected for comparison in comparisons):
@@ -185,7 +185,7 @@ def _show_totals(results: Sequence[SuiteResult], seconds: float) -> None:
     )
 
 
-def _not_checked(results: Sequence[SuiteResult], left_out: LeftOut) -> str:
+def describe_unchecked(results: Sequence[SuiteResult], left_out: LeftOut) -> str:
     """Count all that the outcome is not about: "; skipped: 2 large configurations (add --large); excused: ..."."""
     entries = [entry for result in results for entry in result.ledger]
     statuses = Counter(entry.status for entry in entries)

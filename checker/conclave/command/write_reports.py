@@ -61,11 +61,11 @@ def write_run(args: argparse.Namespace, result: Run) -> None:
             _write(output, args, output.of_run(result))
 
 
-def write_suites(args: argparse.Namespace, results: Sequence[SuiteResult]) -> None:
+def write_suites(args: argparse.Namespace, results: Sequence[SuiteResult], unchecked: str) -> None:
     rows = [row_of(checked) for checked in results]
     for output in output_formats():
         if output.of_suites is not None and getattr(args, output.name):
-            _write(output, args, output.of_suites(rows))
+            _write(output, args, output.of_suites(rows, unchecked))
 
 
 def _write(output: OutputFormat, args: argparse.Namespace, text: str | None) -> None:

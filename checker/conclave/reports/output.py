@@ -120,7 +120,7 @@ class OutputFormat:
 
     metavar: the file's placeholder in the help text; empty if the output is printed.
     of_run: renders one result; None if unsupported. It returns None if there is nothing to write.
-    of_suites: likewise for suites, given one row per configuration.
+    of_suites: likewise for suites, given one row per configuration, and a suffix such as "; skipped: 1 verdict".
     is_picture: whether the output is SVG, which can also be converted to PNG.
     """
 
@@ -128,7 +128,7 @@ class OutputFormat:
     help: str
     metavar: str = ""
     of_run: Callable[[Run], str | None] | None = None
-    of_suites: Callable[[Sequence[SuiteRow]], str | None] | None = None
+    of_suites: Callable[[Sequence[SuiteRow], str], str | None] | None = None
     is_picture: bool = False
 
 

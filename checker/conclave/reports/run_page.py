@@ -206,7 +206,7 @@ def _rule_place(position: Position | None) -> Markup:
     return element("code", format_position(position))
 
 
-def suite_report(rows: Sequence[SuiteRow]) -> str:
+def suite_report(rows: Sequence[SuiteRow], unchecked: str = "") -> str:
     """Return the page, with unexpected results highlighted and explained."""
     properties = property_names(rows)
     ids = [evidence_ids(row.run, f"{k + 1}-") if row.run is not None else [] for k, row in enumerate(rows)]
@@ -215,7 +215,7 @@ def suite_report(rows: Sequence[SuiteRow]) -> str:
     body = element(
         "main",
         element("h1", _TITLE),
-        paragraph(suite_summary(rows), "reason"),
+        paragraph(suite_summary(rows) + unchecked, "reason"),
         warning_boxes(suite_warnings(rows)),
         _matrix(rows, properties, ids),
         _matrix_legend(rows),

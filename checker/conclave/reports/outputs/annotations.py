@@ -87,5 +87,5 @@ def _escape(text: str, in_property: bool = False) -> str:
 OUTPUT = OutputFormat(
     "annotations",
     "print annotations that point at the lines of the rules",
-    of_suites=lambda rows: "\n".join(annotation_lines(rows)),
+    of_suites=lambda rows, _: "\n".join(annotation_lines(rows)),
 )

@@ -1,6 +1,7 @@
 """``--junit FILE``: suite results as JUnit XML for continuous integration.
 
 Each configuration has one test case per property and one for its sizes and rules. An expected violation passes.
+One skipped test case counts all that was not checked.
 """
 
 from __future__ import annotations
@@ -16,7 +17,7 @@ if TYPE_CHECKING:
     from xml.etree import ElementTree
 
 
-def junit_xml(rows: Sequence[SuiteRow]) -> str:
+def junit_xml(rows: Sequence[SuiteRow], unchecked: str = "") -> str:
     from xml.etree import ElementTree  # deferred, because every start loads this module
 
     root = ElementTree.Element("testsuites", name="conclave")
@@ -30,6 +31,11 @@ def junit_xml(rows: Sequence[SuiteRow]) -> str:
         suite.set("failures", str(sum(case.find("failure") is not None for case in cases)))
         suite.set("errors", str(sum(case.find("error") is not None for case in cases)))
         suite.set("time", f"{sum(float(case.get('time', 0)) for case in cases):.3f}")
+
+    if unchecked:
+        suite = ElementTree.SubElement(root, "testsuite", name="not checked", tests="1", skipped="1")
+        case = ElementTree.SubElement(suite, "testcase", classname="not checked", name="not checked")
+        _add_text(case, "skipped", "", message=unchecked.removeprefix("; "))
 
     for name in ("tests", "failures", "errors"):
         root.set(name, str(sum(int(suite.get(name, 0)) for suite in root)))

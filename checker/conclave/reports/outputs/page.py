@@ -14,11 +14,12 @@ def _render_run(run: Run) -> str:
     return run_report(run)
 
 
-def _render_suites(rows: Sequence[SuiteRow]) -> str:
+def _render_suites(rows: Sequence[SuiteRow], unchecked: str) -> str:
     from conclave.checking.verdicts.simplification import simplify_traces
     from conclave.reports.run_page import suite_report
 
-    return suite_report([replace(row, run=simplify_traces(row.run)) if row.run is not None else row for row in rows])
+    simplified = [replace(row, run=simplify_traces(row.run)) if row.run is not None else row for row in rows]
+    return suite_report(simplified, unchecked)
 
 
 OUTPUT = OutputFormat(

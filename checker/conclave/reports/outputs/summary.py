@@ -21,11 +21,11 @@ _MAX_TRACES = 20
 _MAX_TRACE_LINES = 400
 
 
-def summary_markdown(rows: Sequence[SuiteRow]) -> str:
+def summary_markdown(rows: Sequence[SuiteRow], unchecked: str = "") -> str:
     """Return the summary: first the differences, each with a collapsed trace, then a table per model."""
     icon = "✅" if all(row.as_expected for row in rows) else "❌"
     warnings = [f"⚠️ **Warning:** {_escape(str(warning))}" for warning in suite_warnings(rows)]
-    parts = [f"## {icon} {suite_summary(rows)}", *warnings, *_differences(rows), *_verdict_tables(rows)]
+    parts = [f"## {icon} {suite_summary(rows)}{unchecked}", *warnings, *_differences(rows), *_verdict_tables(rows)]
     return "\n\n".join(parts) + "\n"
 
 
