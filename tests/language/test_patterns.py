@@ -12,7 +12,7 @@ from conclave.language.formulas import formula as f
 from conclave.language.formulas.negation_normal_form import to_nnf
 from conclave.language.formulas.patterns import Pattern, patterns_of
 from conclave.liveness.graph.lasso import Lasso
-from conclave.liveness.ltl.shapes import FormulaShape, _conjunction, shape_of
+from conclave.liveness.ltl.shapes import FormulaShape, conjunction, shape_of
 from tests.liveness.generate import ATOMS, STEPS, common_formula, random_formula
 from tests.liveness.oracle import Case, satisfies
 from tests.random_cases import cases
@@ -37,11 +37,11 @@ def meaning(first, trigger, hold, later) -> f.Formula:
 
 
 def of_pattern(pattern: Pattern) -> f.Formula:
-    later = [f.eventually_always(_conjunction(pattern.persistent))]
-    later += [f.always_eventually(_conjunction([part])) for part in pattern.recurring]
+    later = [f.eventually_always(conjunction(pattern.persistent))]
+    later += [f.always_eventually(conjunction([part])) for part in pattern.recurring]
     later += [f.eventually_always(~f.step(name)) for name in pattern.finite_steps]
-    trigger = _conjunction(pattern.trigger) if pattern.trigger else None
-    return meaning(_conjunction(pattern.first), trigger, _conjunction(pattern.invariant), later)
+    trigger = conjunction(pattern.trigger) if pattern.trigger else None
+    return meaning(conjunction(pattern.first), trigger, conjunction(pattern.invariant), later)
 
 
 def of_shape(shape: FormulaShape) -> f.Formula:

@@ -10,6 +10,7 @@ from conclave.checking.engine import engines
 from conclave.checking.hints.recovery import recovery_notes
 from conclave.checking.hints.timing import with_timing_notes
 from conclave.checking.quantitative.claim_hint import probability_claim_hint
+from conclave.checking.shared_counterexamples import share_counterexamples
 from conclave.checking.verdicts.credits import with_credits
 from conclave.checking.verdicts.unknown import all_unknown, stop_with_remedy
 from conclave.language.data.sizes import open_sizes
@@ -50,7 +51,7 @@ def run_engine(request: Request, name: str = EXPLORER) -> Run:
     result = revise_beyond_horizon(request, result)
     if is_timed(request.model):
         result = _account_for_timing(request, result)
-    result = with_credits(result)
+    result = with_credits(share_counterexamples(request, result))
     result = _name_limit_of_duplicates(result)
     result = replace(result, notes=(*result.notes, *recovery_notes(result)), unchecked=_unchecked(request, result))
     result = with_timing_notes(result)

@@ -1,0 +1,48 @@
+"""Lets the counterexample to one property refute the temporal properties that a check has left open.
+
+A run that ends without agreement also violates recovery, even if the model has too many states for its graph.
+"""
+
+from collections.abc import Sequence
+from contextlib import suppress
+from dataclasses import replace
+
+from conclave.language.formulas.formula import is_ctl
+from conclave.runs.engine_names import EVERY_N
+from conclave.runs.limits import LimitKind
+from conclave.runs.request import Request
+from conclave.runs.subject import subject_of
+from conclave.runs.verdict import Outcome, Run, Verdict
+
+
+def share_counterexamples(request: Request, result: Run) -> Run:
+    # A run beyond a bound needs a proof of its own, and one of every-n has another number of nodes.
+    known = [verdict for verdict in result.violated.values() if not verdict.beyond and verdict.engine != EVERY_N]
+    if not known or not subject_of(result.model).has_editable_rules:
+        return result
+
+    linear = {prop.name for prop, formula in request.selection.temporal if not is_ctl(formula)}
+    verdicts = (_refuted(v, known) if v.property in linear and _is_open(v) else v for v in result.verdicts)
+    return replace(result, verdicts=tuple(verdicts))
+
+
+def _is_open(verdict: Verdict) -> bool:
+    """A ✓ for few early timeouts says nothing of a run that has more."""
+    if verdict.outcome is Outcome.HOLDS:
+        return any(limit.kind is LimitKind.TIMING for limit in verdict.limits)
+    return not verdict.is_final
+
+
+def _refuted(verdict: Verdict, known: Sequence[Verdict]) -> Verdict:
+    from conclave.checking.saved.judging import NoViolation, judge  # it imports NumPy
+
+    for source in known:
+        trace = source.trace
+        if trace is None or trace.fault is not None:
+            continue
+        if trace.loop_start is None:  # the judge refuses this unless the run may end there
+            trace = replace(trace, loop_start=len(trace))
+        with suppress(NoViolation):
+            found = judge(trace, verdict.property)
+            return replace(found, engine=source.engine, scope=source.scope, extent=source.extent)
+    return verdict
