@@ -7,6 +7,7 @@ from collections.abc import Sequence
 from contextlib import suppress
 from dataclasses import replace
 
+from conclave.base.deadline import Cause
 from conclave.language.formulas.formula import is_ctl
 from conclave.runs.engine_names import EVERY_N
 from conclave.runs.limits import LimitKind
@@ -30,7 +31,7 @@ def _is_open(verdict: Verdict) -> bool:
     """A ✓ for few early timeouts says nothing of a run that has more."""
     if verdict.outcome is Outcome.HOLDS:
         return any(limit.kind is LimitKind.TIMING for limit in verdict.limits)
-    return not verdict.is_final
+    return not verdict.is_final and verdict.cause is not Cause.MODEL_ERROR  # that has to be fixed first
 
 
 def _refuted(verdict: Verdict, known: Sequence[Verdict]) -> Verdict:
