@@ -6,7 +6,7 @@ constructors apply standard LTL simplifications.
 
 from __future__ import annotations
 
-from collections.abc import Iterable
+from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
 from typing import TypeAlias
 
@@ -241,3 +241,28 @@ def _sort_key(formula: Nnf) -> str:
 
 _TAGS = {NnfConstant: "Truth", NnfAnd: "All", NnfOr: "Some", NnfNext: "After", NnfUntil: "Till", NnfRelease: "Freed"}
 """Stored certificates depend on the order of these strings, so they must not follow the names of the classes."""
+
+
+def from_nnf(formula: Nnf) -> Formula:
+    """Convert a formula without an until back, such as a state predicate or a safety property."""
+    match formula:
+        case NnfConstant(value):
+            return Constant(value)
+        case Literal(atom, is_positive):
+            return atom if is_positive else ~atom
+        case NnfAnd(parts) | NnfOr(parts):
+            operator = And if isinstance(formula, NnfAnd) else Or
+            return balanced_tree(operator, [*map(from_nnf, sorted_operands(parts))])
+        case NnfNext(operand):
+            return Next(from_nnf(operand))
+    assert isinstance(formula, NnfRelease)
+    right = from_nnf(formula.right)
+    return Always(right) if formula.left == NNF_FALSE else Release(from_nnf(formula.left), right)
+
+
+def balanced_tree(operator: type[And | Or], parts: Sequence[Formula]) -> Formula:
+    """Join ``parts`` in a balanced tree, since a chain of thousands would overflow the stack."""
+    half = len(parts) // 2
+    if not half:
+        return parts[0]
+    return operator(balanced_tree(operator, parts[:half]), balanced_tree(operator, parts[half:]))

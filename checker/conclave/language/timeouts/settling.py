@@ -1,38 +1,29 @@
 """Liveness is asked of the runs in which early timeouts, and the ties of random ones, stop."""
 
 from collections.abc import Sequence
-from functools import reduce
 
 from conclave.language.classes.bound_rules import Rule
 from conclave.language.formulas.formula import (
-    Always,
     And,
-    Constant,
     Formula,
     Implies,
-    Next,
-    Or,
-    Release,
     eventually_always,
     is_ctl,
     step,
 )
 from conclave.language.formulas.negation_normal_form import (
-    NNF_FALSE,
     NNF_TRUE,
-    Literal,
     Nnf,
     NnfAnd,
-    NnfConstant,
     NnfNext,
     NnfOr,
     NnfRelease,
     NnfUntil,
     conjunction,
     disjunction,
+    from_nnf,
     make_next,
     make_release,
-    sorted_operands,
     to_nnf,
 )
 from conclave.language.rules import RuleKind
@@ -49,7 +40,7 @@ def once_timing_settles(rules: Sequence[Rule], formula: Formula) -> Formula:
     if safety == whole:
         return formula
     settled = Implies(eventually_always(~step(*endless)), formula)
-    return settled if safety == NNF_TRUE else And(_as_formula(safety), settled)
+    return settled if safety == NNF_TRUE else And(from_nnf(safety), settled)
 
 
 def _without_eventualities(formula: Nnf) -> Nnf:
@@ -67,20 +58,3 @@ def _without_eventualities(formula: Nnf) -> Nnf:
             goal = _without_eventualities(right)
             return make_release(goal, disjunction(_without_eventualities(left), goal))
     return formula
-
-
-def _as_formula(safety: Nnf) -> Formula:
-    match safety:
-        case NnfConstant(value):
-            return Constant(value)
-        case Literal(atom, is_positive):
-            return atom if is_positive else ~atom
-        case NnfAnd(parts):
-            return reduce(And, map(_as_formula, sorted_operands(parts)))
-        case NnfOr(parts):
-            return reduce(Or, map(_as_formula, sorted_operands(parts)))
-        case NnfNext(operand):
-            return Next(_as_formula(operand))
-    assert isinstance(safety, NnfRelease)
-    right = _as_formula(safety.right)
-    return Always(right) if safety.left == NNF_FALSE else Release(_as_formula(safety.left), right)

@@ -3,14 +3,11 @@
 from collections.abc import Sequence
 from dataclasses import dataclass
 
-from conclave.language.formulas.formula import FALSE, TRUE, Always, And, Constant, Eventually, Formula, Or
+from conclave.language.formulas.formula import FALSE, TRUE, Always, And, Eventually, Formula
 from conclave.language.formulas.negation_normal_form import (
-    Literal,
     Nnf,
-    NnfAnd,
-    NnfConstant,
-    NnfOr,
-    sorted_operands,
+    balanced_tree,
+    from_nnf,
     to_nnf,
 )
 from conclave.language.formulas.patterns import Pattern, patterns_of
@@ -57,14 +54,14 @@ def shape_of(formula: Formula) -> FormulaShape | None:
             return FormulaShape(None, TRUE, first=FALSE)
         case [Pattern(first, trigger, within, lasting, recurring)] if len(recurring) <= MAX_ACCEPTANCE_SETS:
             hold = conjunction(within + lasting)
-            recur = tuple(map(_to_formula, recurring))
+            recur = tuple(map(from_nnf, recurring))
             if not trigger and not lasting:
                 shape = FormulaShape(None, hold, recur, conjunction(first))
             else:
                 shape = FormulaShape(conjunction(trigger + within + lasting), hold)
 
             # The shape may lose information, so accept it only if it translates back to the same formula.
-            forever = Always(_balanced_tree(And, [shape.hold, *map(Eventually, shape.recur)]))
+            forever = Always(balanced_tree(And, [shape.hold, *map(Eventually, shape.recur)]))
             if shape.trigger is None:
                 meaning = shape.first & forever
             else:
@@ -74,23 +71,4 @@ def shape_of(formula: Formula) -> FormulaShape | None:
 
 
 def conjunction(parts: Sequence[Nnf]) -> Formula:
-    return _balanced_tree(And, [*map(_to_formula, parts)]) if parts else TRUE
-
-
-def _to_formula(state: Nnf) -> Formula:
-    if isinstance(state, NnfAnd | NnfOr):
-        operands = [*map(_to_formula, sorted_operands(state.parts))]
-        operator = And if isinstance(state, NnfAnd) else Or
-        return _balanced_tree(operator, operands)
-    if isinstance(state, Literal):
-        return state.atom if state.positive else ~state.atom
-    assert isinstance(state, NnfConstant)
-    return Constant(state.value)
-
-
-def _balanced_tree(operator: type[And | Or], parts: Sequence[Formula]) -> Formula:
-    """Join ``parts`` in a balanced tree, since a chain of thousands would overflow the stack."""
-    half = len(parts) // 2
-    if not half:
-        return parts[0]
-    return operator(_balanced_tree(operator, parts[:half]), _balanced_tree(operator, parts[half:]))
+    return balanced_tree(And, [*map(from_nnf, parts)]) if parts else TRUE
