@@ -145,7 +145,7 @@ class Obligations:
         lasting: tuple[str, ...] = ()
         if not argument.is_general:
             lasting = (*inside, *within, *self._all(map(encoding.condition, shape.lasting)))
-        uses_fairness = any(rank.kind is RankKind.FAIR for rank in argument.ranks)
+        uses_fairness = any(rank.kind in (RankKind.FAIR, RankKind.STRONG) for rank in argument.ranks)
         fairness = fairness_constraints(encoding, shape) if uses_fairness else {}
 
         for step in shape.loop_steps(encoding):
@@ -179,6 +179,12 @@ class Obligations:
                 done = _and(self._truth(fair.steps.get(step, terms.false)), _not(after))
                 rises = _or(rises, _or(done, _and(self._truth(fair.excused), _not(now))))
                 falls = _not(now)
+            elif rank.kind is RankKind.STRONG:
+                fair = fairness[rank.name]
+                if not fair.is_strong:
+                    raise LookupError(f"strong fairness of {rank.name}")
+                rises = _or(rises, _and(self._truth(fair.steps.get(step, terms.false)), _not(after)))
+                falls = _or(falls, _and(_not(now), _not(self._truth(fair.excused))))
 
         applies = self._member(rank.where)
         applies_after = self._member(rank.where, step)

@@ -26,6 +26,7 @@ class RankKind(Enum):
     ENTERS = "enters"  # they enter a set that no step leaves
     DRAINS = "drains"  # they take a message that no step sends
     FAIR = "fair"  # they start outside a set that no step leaves and that a fairness constraint leads into
+    STRONG = "strong"  # the same for strong fairness: they enter the set, or start where the constraint is enabled
 
 
 @dataclass(frozen=True)

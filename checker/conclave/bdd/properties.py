@@ -16,6 +16,7 @@ from conclave.language.formulas.formula import Formula, is_ctl
 from conclave.language.formulas.negation_normal_form import to_nnf
 from conclave.language.formulas.patterns import MAX_CASES, Pattern, patterns_of
 from conclave.language.properties import Scope, is_checked_if_enabled
+from conclave.language.rules import Fairness
 from conclave.language.timeouts.expansion import is_timed
 from conclave.liveness.graph.step_names import matches_step_name, parse_step_names
 from conclave.runs.starved_timeouts import none_starves
@@ -126,14 +127,18 @@ def _bad_runs(pattern: Pattern, formulas: StateFormulas) -> BadRuns:
 
 @dataclass(frozen=True)
 class FairnessConstraint:
-    """Infinitely often, a run visits an ``excused`` state or takes one of ``steps`` under its condition."""
+    """Infinitely often, a run visits an ``excused`` state or takes one of ``steps`` under its condition.
+
+    ``is_strong``: unless it takes these steps infinitely often, it eventually visits only excused states.
+    """
 
     excused: Expr
     steps: Mapping[EncodedStep, Expr]
+    is_strong: bool = False
 
 
 def fairness_constraints(encoding: Encoding, shape: BadRuns) -> dict[str, FairnessConstraint]:
-    """Return the constraints by name. Strong fairness counts as weak; random choices and reordering links get none."""
+    """Return the constraints by name. Random choices and reordering links get none."""
     terms = encoding.terms
     constraints = {"some step": FairnessConstraint(terms.false, dict.fromkeys(encoding.steps, terms.true))}
     for k, expr in enumerate(shape.recurring):
@@ -147,7 +152,8 @@ def fairness_constraints(encoding: Encoding, shape: BadRuns) -> dict[str, Fairne
         moving = []
         if link is not None:
             moving = _steps_applying(encoding, link, Op.POP, Op.PREPEND, Op.FIFO_EMPTY)
-        constraints[name] = FairnessConstraint(disabled, dict.fromkeys([*steps, *moving], terms.true))
+        is_strong = steps[0].rule.fairness is Fairness.STRONG
+        constraints[name] = FairnessConstraint(disabled, dict.fromkeys([*steps, *moving], terms.true), is_strong)
         if link is not None and link in encoding.alphabets:
             constraints |= _message_constraints(encoding, name, link, disabled)
     return constraints

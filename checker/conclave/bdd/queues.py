@@ -80,10 +80,11 @@ class QueueFlattener:
         return cache[root]
 
     def _translate(self, expr: Expr, args: list[Any]) -> Any:
-        if expr.op in (Op.EQ, Op.LT, Op.LE) and {arg.op for arg in expr.args} == {Op.LENGTH, Op.CONST}:
+        is_comparison = expr.op in (Op.EQ, Op.LT, Op.LE) and any(arg.is_const for arg in expr.args)
+        if is_comparison and any(map(_is_length, expr.args)):
             return self._length_compared(expr)
         for arg, value in zip(expr.args, args, strict=True):
-            if arg.op is Op.LENGTH and arg.high == UNBOUNDED and not value.is_const:
+            if arg.high == UNBOUNDED and _is_length(arg) and not value.is_const and not _is_length(expr):
                 raise Unsupported(COUNTING_UNSUPPORTED)
 
         if expr.kind is Sort.FIFO:
@@ -189,17 +190,23 @@ class QueueFlattener:
         terms = self._terms
         a, b = expr.args
         constant, length = (a, b) if a.is_const else (b, a)
-        source = length.args[0]
         k = constant.data
 
         if expr.op is Op.EQ:
-            return terms.and_(self._at_least(source, k), terms.not_(self._at_least(source, k + 1)))
+            return terms.and_(self._at_least(length, k), terms.not_(self._at_least(length, k + 1)))
         if a.is_const:  # k < length, or k <= length
-            return self._at_least(source, k + 1 if expr.op is Op.LT else k)
-        return terms.not_(self._at_least(source, k + 1 if expr.op is Op.LE else k))
+            return self._at_least(length, k + 1 if expr.op is Op.LT else k)
+        return terms.not_(self._at_least(length, k + 1 if expr.op is Op.LE else k))
 
-    def _at_least(self, src: Expr, k: int) -> Expr:
+    def _at_least(self, length: Expr, k: int) -> Expr:
         terms = self._terms
+        if length.is_const:
+            return terms.bool(length.data >= k)
+        if length.op is not Op.LENGTH:
+            selector, *cases = length.args
+            return with_args(terms, length, [self.scalar(selector), *(self._at_least(case, k) for case in cases)])
+
+        src = length.args[0]
         queue = self.queue(src)
         if k <= 0:
             return terms.true
@@ -251,6 +258,15 @@ class QueueFlattener:
             if len(indices) == terms.shape(source)[1]:  # with fewer slots, the result would depend on the order
                 args = [whole if index in indices.values() else arg for index, arg in enumerate(args)]
         return args
+
+
+def _is_length(expr: Expr) -> bool:
+    """Return whether ``expr`` is the length of a queue, or a choice among such lengths and constants."""
+    if expr.op not in (Op.ITE, Op.PICK) or expr.kind is not Sort.INT:
+        return expr.op is Op.LENGTH
+    selector, *cases = expr.args
+    varying = [case for case in cases if not case.is_const]
+    return bool(varying) and selector.high != UNBOUNDED and all(map(_is_length, varying))
 
 
 def match_slot(expr: Expr, is_any: bool) -> tuple[Expr, Expr] | None:

@@ -191,20 +191,27 @@ class Ranking:
         return False
 
     def _prune_by_fairness(self, name: str, constraint: FairnessConstraint) -> bool:
-        """Use that a run which satisfies ``constraint`` infinitely often stays in the states reachable after that."""
+        """Use that a run which serves ``constraint`` infinitely often stays in the states reachable after that.
+
+        An excused state serves a weak constraint. A strong one leaves the excused states to the runs that ignore it.
+        """
         diagrams = self._diagrams
         sources = reduce(or_, self.remaining.values())
-        seeds = sources.apply_exists(AND, diagrams.truth(constraint.excused), diagrams.inputs())
+        excused = sources.apply_exists(AND, diagrams.truth(constraint.excused), diagrams.inputs())
+        seeds = diagrams.false if constraint.is_strong else excused
         for step, when in constraint.steps.items():
             if step in self.remaining:
                 seeds |= self._relations[step].image(self.remaining[step] & diagrams.truth(when))
 
-        after = self._closure(seeds, sources)
-        if not (sources & ~after).satisfiable():
+        owing = sources & ~excused
+        after = self._closure(seeds, owing)
+        unfair = owing & ~after
+        if not unfair.satisfiable():
             return False
-        self._keep({step: states & after for step, states in self.remaining.items()})
+        self._keep({step: states & ~unfair for step, states in self.remaining.items()})
         export = diagrams.export_diagram
-        self.ranks.append(Rank(RankKind.FAIR, export(diagrams.true), export(after), name))
+        kind = RankKind.STRONG if constraint.is_strong else RankKind.FAIR
+        self.ranks.append(Rank(kind, export(diagrams.true), export(after), name))
         return True
 
     def _closure(self, states: Bdd, enough: Bdd) -> Bdd:

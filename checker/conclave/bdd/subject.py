@@ -7,7 +7,7 @@ from dataclasses import dataclass
 from conclave.bdd.encoding import Encoding, links_of, spine
 from conclave.bdd.properties import NegatedProperty, negate_state_property, negate_temporal_property
 from conclave.bdd.queues import COUNTING_UNSUPPORTED, INDEXING_UNSUPPORTED, UNBOUNDED
-from conclave.bdd.variables import Role, Unsupported
+from conclave.bdd.variables import EncodedVariable, Role, Unsupported
 from conclave.compiler.compile import compile_model
 from conclave.language.data.counters import counter_types
 from conclave.language.data.sizes import open_sizes, resized
@@ -57,8 +57,17 @@ class ProofSubject:
         for variable in encoding.variables.read_by(roots):
             # A test for the last slot comes from a loop over the link, which a longer link would continue.
             is_loop = variable.role is Role.AT_LEAST and variable.index == SLOTS - 1
-            if variable.cell in self.open_links and (is_loop or variable.role in (Role.PEEK, Role.LENGTH)):
+            if variable.cell in self.open_links and (
+                is_loop or variable.role is Role.LENGTH or _is_behind_head(variable)
+            ):
                 raise Unsupported(COUNTING_UNSUPPORTED)
+
+
+def _is_behind_head(variable: EncodedVariable) -> bool:
+    if variable.role is not Role.PEEK or variable.source is None:
+        return False
+    index = variable.source.args[1]
+    return not index.is_const or index.data != 0
 
 
 def counter_limit_for(model: Model) -> int:

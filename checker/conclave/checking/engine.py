@@ -26,11 +26,13 @@ class PortfolioRole:
 
     time_share: its time relative to that of the others; see ``base/scheduler.py``.
     memory_share: the share of the memory that it may use until the explorer needs that.
+    has_deadline: whether it is told when the time ends, because it then has an answer that it would else improve.
     """
 
     time_share: float
     memory_share: float
     options: Mapping[str, Any] = field(default_factory=dict)
+    has_deadline: bool = False
 
 
 class Engine(ABC):

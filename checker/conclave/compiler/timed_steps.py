@@ -41,7 +41,7 @@ class TimedSteps:
         for step in instances:
             rule = rules[step.rule]
             if rule.delays_timeouts:
-                progress += [step.error, self._terms.and_(step.guard, self._has_effect(step))]
+                progress += [self._may_fail(step), self._terms.and_(step.guard, self._has_effect(step))]
             elif rule.expiry is Expiry.ON_TIME:
                 self._note_running(rule, step.arguments, self._terms.or_(step.guard, step.error))
         for index, arguments, condition in cut_off:
@@ -50,6 +50,17 @@ class TimedSteps:
             elif rules[index].expiry is Expiry.ON_TIME:
                 self._note_running(rules[index], arguments, condition)
         self._has_halted = self._terms.not_(self._terms.or_(*progress))
+
+    def _may_fail(self, step: Instance) -> Expr:
+        """Return the step's model errors. A link whose length the ``Terms`` leave unbounded is never full."""
+        terms = self._terms
+        checks = [check for check in step.checks if not self._is_unbounded(check.capacity_of)]
+        if len(checks) == len(step.checks):
+            return step.error
+        return terms.or_(*(terms.and_(check.path, check.guard, terms.not_(check.holds)) for check in checks))
+
+    def _is_unbounded(self, queue: Expr | None) -> bool:
+        return queue is not None and self._terms.max_length(queue) > self._terms.shape(queue)[1]
 
     def _note_running(self, rule: Rule, arguments: Sequence[Argument], condition: Expr) -> None:
         self._running.append((rule, taker_index(self._model, rule, arguments), condition))

@@ -36,7 +36,7 @@ class Answer:
 
 
 def start_engine(request: Request, engine: str, role: PortfolioRole) -> Worker:
-    """Return a worker that begins with its first turn. It has no deadline: the default engine ends it."""
+    """Return a worker that begins with its first turn. Most have no deadline: the default engine ends them."""
     memory = int(role.memory_share * request.memory)
 
     def work(channel: Channel) -> None:
@@ -45,7 +45,7 @@ def start_engine(request: Request, engine: str, role: PortfolioRole) -> Worker:
             request.name,
             request.properties,
             memory,
-            Deadline(),
+            Deadline(request.deadline.seconds, request.deadline.started) if role.has_deadline else Deadline(),
             request.threads,
             role.options,
             is_beside_explorer=True,

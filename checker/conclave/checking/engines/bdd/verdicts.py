@@ -43,6 +43,8 @@ from conclave.smt.smtlib import NotSmtLib
 
 CONFIRM_SECONDS = 90.0
 """Z3's time limit for confirming a proof, unless ``--seconds`` is given."""
+BESIDE_EXPLORER_SECONDS = 15.0
+"""Its time for all proofs together in the default engine, whose user waits for the first answer."""
 
 _WRAP_UP_SECONDS = 3.0
 """Time before the deadline at which Z3 is stopped, so that the verdict is in time even from a worker process."""
@@ -70,6 +72,7 @@ class BddCheck:
         self._left_out = frozenset[str]()
         self._phase = ""
         self._reported_at = 0.0
+        self._confirmation_seconds = 0.0
 
     def check(self) -> Run:
         request = self._request
@@ -203,6 +206,7 @@ class BddCheck:
                 check = script.confirm(limits, self._request.threads)
         except GaveUp as problem:
             check = Confirmation(0, 0, stopped=problem)
+        self._confirmation_seconds += limits.elapsed
 
         if check.refuted:
             reason = f"a proof was found, but it fails when it is checked: {check.refuted}"
@@ -241,6 +245,8 @@ class BddCheck:
             seconds = remaining / 2
             if is_last:
                 seconds = max(seconds, min(0.9 * remaining, remaining - _WRAP_UP_SECONDS))
+        if self._request.is_beside_explorer:
+            seconds = min(seconds, max(0.0, BESIDE_EXPLORER_SECONDS - self._confirmation_seconds))
 
         # A worker process is killed when it exceeds its memory, which would lose the proof.
         megabytes = (self._request.memory - prover.nodes * BYTES_PER_NODE) * 3 // 4 >> 20

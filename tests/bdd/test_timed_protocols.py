@@ -1,0 +1,123 @@
+"""Generated protocols with timeouts, strong fairness and guards on the network: a proof agrees with the explorer."""
+
+from __future__ import annotations
+
+from collections import Counter
+from dataclasses import replace
+from random import Random
+
+import pytest
+from hypothesis import Phase, given, settings
+from hypothesis import strategies as st
+
+from conclave.checking.run_engine import run_engine
+from conclave.runs.verdict import Outcome
+from tests.bdd.protocols import explored
+from tests.random_cases import cases
+from tests.random_models import RandomModel
+
+MODEL = """
+from conclave import *
+
+
+class M(Crashes):
+    n = Param(2)
+    crashes = Param({crashes})
+    {early}
+    phase = Map(Crashes.Node, Range(3))
+    peer = Map(Crashes.Node, Crashes.Node)
+    net = Network(Crashes.Node, carries=Range(2))
+
+    def is_quiet(self):
+        return all(self.net.count(i, j) == 0 for i in self.Node for j in self.Node)
+
+    @{retry}
+    def retry(self, i):
+        when(self.phase[i] < 2 and {may_retry})
+        self.net.send(i, 1 - i, 0)
+        {on_retry}
+
+    @{finish}
+    def finish(self, i):
+        when(self.phase[i] {may_finish} and {waits})
+        self.phase[i] = 2
+
+    @receive(net{fair})
+    def on_message(self, i, sender, message):
+        when(message == 0 or {takes})
+        if message == 0:
+            self.net.send(i, sender, 1)
+            {on_request}
+        else:
+            {on_reply}
+
+    def is_done(self):
+        return {done}(self.phase[i] == 2 or not self.alive[i] for i in self.Node)
+
+    @temporal
+    def ends(self):
+        return eventually(self.is_done)
+
+    @temporal
+    def settles(self):
+        return eventually_always(self.is_done)
+
+    @temporal
+    def can_end(self):
+        return recoverable(self.is_done)
+"""
+
+ACTIONS = (
+    "pass",
+    "pass",
+    "self.peer[i] = 1 - self.peer[i]",
+    "self.phase[i] = max(self.phase[i], 1)",
+    "self.phase[i] = 2 if self.phase[i] == 2 else 1 - self.phase[i]",
+    "self.phase[i] = min(self.phase[i], 1)",
+)
+WAITS = ("self.is_quiet()", "self.net.count(self.peer[i], 1 - self.peer[i]) == 0", "self.net.count(1 - i, i) < 1")
+
+
+def timed_protocol(rng: Random) -> RandomModel:
+    """Two nodes ask each other again and again. Only fairness can make them finish."""
+    is_timed = rng.random() < 0.5
+    fairness = ["'strong'", "'strong'", "'strong'", "'weak'", "'strong per node'", "'strong per rule'"]
+    parts = {name: rng.choice(ACTIONS) for name in ("on_retry", "on_request", "on_reply")}
+    for name in ("retry", "finish"):
+        parts[name] = f"{'timeout' if is_timed else 'rule'}(i=Crashes.Node, fair={rng.choice(fairness)})"
+
+    source = MODEL.format(
+        crashes=int(rng.random() < 0.3),
+        early=f"early_timeouts = Param({int(rng.random() < 0.2)})" * is_timed,
+        may_retry="True" if is_timed else "self.is_quiet()",
+        may_finish=rng.choice(["< 2", "< 2", "== 1", "== 0"]),
+        waits="True" if is_timed else rng.choice(WAITS),
+        fair=rng.choice(["", "", ", fair='strong'"]),
+        takes=rng.choice(["True", "True", "self.phase[i] != 2"]),
+        done=rng.choice(["any", "all"]),
+        **parts,
+    )
+    return RandomModel(source, ())
+
+
+@pytest.mark.soundness
+def test_proofs_that_need_strong_fairness_agree_with_the_explorer() -> None:
+    said = Counter[tuple[bool, Outcome, bool]]()
+
+    @settings(max_examples=cases(32), derandomize=True, deadline=None, database=None, phases=[Phase.generate])
+    @given(st.integers(0, 2**32))
+    def compare(seed: int) -> None:
+        made = timed_protocol(Random(seed))
+        request, truth = explored(made, 1 << 28)
+        if truth is None:
+            return
+        for verdict in run_engine(replace(request, options={}, max_states=None), "bdd").verdicts:
+            real = truth.verdict(verdict.property).outcome
+            assert "when it is checked" not in verdict.reason, f"{verdict.reason}\n{made}"
+            assert verdict.outcome in (real, Outcome.UNKNOWN), f"{verdict.property}\n{made}"
+            if verdict.property == "ends":
+                said["timeout(" in made.source, real, "as sets" in verdict.scope] += 1
+
+    compare()
+    for is_timed in (False, True):
+        assert said[is_timed, Outcome.HOLDS, True] and said[is_timed, Outcome.VIOLATED, False], said
