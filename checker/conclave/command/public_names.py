@@ -1,10 +1,12 @@
 """The public names of the package ``conclave``."""
 
+from collections.abc import Iterator, Sequence
 from importlib import import_module
 from typing import TYPE_CHECKING
 
 from conclave.actors.actor import Actor
 from conclave.command.api import assert_holds, check, check_faults, conformance, explore, replay
+from conclave.language.classes.model_state import INITIAL_FILTERS, State
 from conclave.language.classes.overriding import override
 from conclave.language.coordination import Coordination
 from conclave.language.data.counters import Counter
@@ -23,6 +25,7 @@ from conclave.language.data.domains import (
     Uniform,
     Var,
 )
+from conclave.language.data.initial_values import InitialValues
 from conclave.language.data.weighted import Weighted
 from conclave.language.election import Election, all_but, with_probability_1
 from conclave.language.faults.clocks import Clocks
@@ -87,6 +90,14 @@ else:
             raise AttributeError(f"module 'conclave' has no attribute {name!r}")
         return getattr(import_module(f"conclave.programs.servers.{_SERVERS[name]}"), name)
 
+
+def _candidate_states(model: Model, values: Sequence[InitialValues]) -> Iterator[State] | None:
+    from conclave.compiler.initial_candidates import candidate_states
+
+    return candidate_states(model, values)
+
+
+INITIAL_FILTERS.append(_candidate_states)  # here, since the language cannot import the compiler
 
 __all__ = [
     "AF",

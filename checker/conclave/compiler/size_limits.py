@@ -3,17 +3,21 @@
 import math
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
-from typing import Any, NamedTuple
+from typing import TYPE_CHECKING, Any, NamedTuple
 
 from conclave.base.deadline import Deadline
 from conclave.base.errors import ConclaveError, UsageError
 from conclave.base.numerals import format_count
 from conclave.compiler.meter import Meter, metered
+from conclave.language.classes.model_state import FEW_COMBINATIONS
 from conclave.language.data.ever_sent import SentSetType
 from conclave.language.data.types import FifoLeaf
 from conclave.language.model import Model, Rule
 from conclave.language.network import Order
 from conclave.transitions.system import MAX_INITIAL, count_initial
+
+if TYPE_CHECKING:
+    from conclave.compiler.initial_candidates import Candidates
 
 MAX_INSTANCES = 250_000
 """Limit on the instances of one rule."""
@@ -81,6 +85,25 @@ def compile_limits(model: Model, trial: Callable[[Model], object], deadline: Dea
         yield
 
 
+def initial_candidates(model: Model) -> "Candidates | None":
+    """Return the initial values that remain after a first test of the initial conditions, if that test pays off."""
+    if not model.initial_names or count_initial(model) <= FEW_COMBINATIONS:
+        return None
+    from conclave.compiler.initial_candidates import all_candidates
+
+    return all_candidates(model)
+
+
+def count_candidates(model: Model) -> int:
+    """Return how many initial values a search has to list."""
+    candidates = initial_candidates(model)
+    return count_initial(model) if candidates is None else len(candidates)
+
+
+def _is_enumerable(model: Model) -> bool:
+    return count_initial(model) <= MAX_INITIAL or count_candidates(model) <= MAX_INITIAL
+
+
 def require_enumerable_initial(model: Model) -> None:
     if problem := too_many_initial(model):
         raise UsageError(f"{problem}, or use --engine auto")
@@ -88,13 +111,13 @@ def require_enumerable_initial(model: Model) -> None:
 
 def too_many_initial(model: Model, with_remedy: bool = True) -> str:
     """Return a message with a remedy if the initial states are too many to enumerate, else an empty string."""
-    if count_initial(model) <= MAX_INITIAL:
+    if _is_enumerable(model):
         return ""
 
     problem = "there are more than ten million initial states, too many to search one by one"
     if not with_remedy:
         return problem
-    return f"{problem}; {_remedy(model, lambda resized: count_initial(resized) <= MAX_INITIAL)}"
+    return f"{problem}; {_remedy(model, _is_enumerable)}"
 
 
 def _check_estimate(model: Model, trial: Callable[[Model], object], estimate: _Estimate) -> None:

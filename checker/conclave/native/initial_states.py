@@ -1,13 +1,14 @@
 """Enumerates the initial states of a system as packed words, vectorized with NumPy."""
 
 import math
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from typing import Any
 
 import numpy as np
 from numpy.typing import NDArray
 
 from conclave.base.errors import UsageError
+from conclave.compiler.size_limits import initial_candidates
 from conclave.language.data import types
 from conclave.language.model import InitialKind, InitialValues
 from conclave.native.layout import CellPlace, StateLayout
@@ -20,8 +21,16 @@ Column = NDArray[Any]
 def initial_words(system: TransitionSystem, layout: StateLayout) -> Words:
     """Return one row of words per initial state, in the order of ``system.initial_states()``.
 
-    Raises ``UsageError`` if there are too many to enumerate.
+    Some may violate the initial conditions. Raises ``UsageError`` if there are too many to enumerate.
     """
+    candidates = initial_candidates(system.model)
+    if candidates is not None:
+        columns = candidates.columns()
+        first = system.encode(candidates.first)
+        for cell in layout.places.keys() - columns.keys():
+            (columns[cell],) = _columns([[first[cell]]])
+        return _pack(columns, len(candidates), layout)
+
     if not system.initial_is_enumerable:
         raise UsageError("there are more than ten million initial states: too many to search one by one")
 
@@ -36,9 +45,13 @@ def initial_words(system: TransitionSystem, layout: StateLayout) -> Words:
 
 def _pack_variable(values: InitialValues, cells: Sequence[int], layout: StateLayout) -> Words:
     """Return the packed bits of one variable, with one row per initial value."""
-    leaves = _leaf_columns(values)
-    words = np.zeros((len(leaves[0]), layout.words), np.uint64)
-    for cell, column in zip(cells, leaves, strict=True):
+    return _pack(dict(zip(cells, _leaf_columns(values), strict=True)), values.count, layout)
+
+
+def _pack(columns: Mapping[int, Column], rows: int, layout: StateLayout) -> Words:
+    """Pack the values of some cells. A column with a single value stands for all rows."""
+    words = np.zeros((rows, layout.words), np.uint64)
+    for cell, column in columns.items():
         place = layout.places.get(cell)
         if place is not None:
             for field, part in zip(place.fields, _encode_column(place, column), strict=True):

@@ -7,6 +7,7 @@ from random import Random
 from typing import Any
 
 from conclave.base.errors import Beyond, ConclaveError, Disabled
+from conclave.compiler.size_limits import count_candidates
 from conclave.compiler.survey import Observations
 from conclave.frontend import core
 from conclave.language.model import Model, State
@@ -16,7 +17,6 @@ from conclave.runs.instrumented import instrumentation
 from conclave.runs.interpreter import LIVE_STEPS, Interpreter, instance_arguments
 from conclave.runs.marks import Marks, TooMuchWork
 from conclave.runs.pruning_interpreter import Effect, PruningInterpreter
-from conclave.transitions.system import count_initial
 
 _MAX_INITIAL = 100_000
 """Limit on the initial values that Python filters by the model's initial condition."""
@@ -34,7 +34,7 @@ class StateTable:
     """
 
     def __init__(self, model: Model, marks: Marks, max_states: int) -> None:
-        if count_initial(model) > _MAX_INITIAL:
+        if count_candidates(model) > _MAX_INITIAL:
             raise TooMuchWork
 
         self.model = model

@@ -93,7 +93,7 @@ class BatchEvaluator:
         if expr.op is Op.FIFO_CELL:
             columns = self.columns[expr.data[0]]
             return QueueColumn(rows[:, columns.start], rows[:, columns.start + 1 : columns.stop])
-        return _queue(expr, args, len(rows)) if expr.kind is Sort.FIFO else _scalar(expr, args)
+        return _queue(expr, args, len(rows)) if expr.kind is Sort.FIFO else scalar_value(expr, args)
 
     def successors(self, instance: Instance, rows: Rows) -> Rows:
         """Apply ``instance``, which must be enabled, to each state."""
@@ -116,7 +116,7 @@ class BatchEvaluator:
         return guard & ~error
 
 
-def _scalar(expr: Expr, args: list[Any]) -> Any:
+def scalar_value(expr: Expr, args: list[Any]) -> Any:
     if expr.op is Op.CONST:
         return np.bool_(bool(expr.data)) if expr.kind is Sort.BOOL else np.int64(expr.data)
     if expr.op is Op.EXTRACT:

@@ -2,8 +2,9 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterator, Sequence
+from collections.abc import Callable, Collection, Iterator, Sequence
 from contextlib import contextmanager
+from itertools import islice
 from typing import TYPE_CHECKING, Any
 
 from conclave.base.deadline import check_deadlines
@@ -22,6 +23,12 @@ from conclave.language.steps import Message
 
 State = tuple[Plain, ...]
 """A value for every variable, in declaration order."""
+
+FEW_COMBINATIONS = 200
+"""This many initial values are tested one by one. That takes about as long as compiling the conditions."""
+
+INITIAL_FILTERS: list[Callable[[Any, Sequence[InitialValues]], Iterator[State] | None]] = []
+"""Faster ways to list combinations, which skip some that the initial conditions reject. They need the compiler."""
 
 
 class _NoState(dict[str, Plain]):
@@ -48,7 +55,7 @@ class ModelState(BoundModel):
     def initial_states(self, by: Collection[str] | None = None) -> Iterator[State]:
         """Yield the initial states in order. Variables that are not in ``by`` (if given) take only one value."""
         values = [init if by is None or name in by else init.first_only for name, init in self.initial_values.items()]
-        return filter(self.may_start, _combinations(values))
+        return filter(self.may_start, _candidates(self, values) if self.initial_names else _combinations(values))
 
     def may_start(self, state: State) -> bool:
         """Return whether all initial conditions hold in ``state``; raise ``ModelMistake`` if one raises."""
@@ -89,6 +96,19 @@ class ModelState(BoundModel):
 
     def dump(self) -> State:
         return tuple(self._state.values())
+
+
+def _candidates(model: ModelState, values: Sequence[InitialValues]) -> Iterator[State]:
+    """Yield the combinations in order, except for some that the initial conditions reject."""
+    remaining = _combinations(values)
+    first = dict.fromkeys(islice(remaining, FEW_COMBINATIONS))
+    yield from first
+
+    for initial_filter in INITIAL_FILTERS if len(first) == FEW_COMBINATIONS else ():
+        filtered = initial_filter(model, values)
+        if filtered is not None:
+            remaining = (state for state in filtered if state not in first)
+    yield from remaining
 
 
 def _combinations(values: Sequence[InitialValues]) -> Iterator[State]:
