@@ -42,10 +42,6 @@ def speculation_credit(explorer: Progress, spent: float) -> float:
     return _SPECULATION_SHARE * explorer.expected_seconds - spent
 
 
-MAX_INTERPRETED_STATES = 1_250
-"""With more, the interpreter gives up. Every large model that compiles slowly pays for finding this many."""
-
-
 @dataclass
 class Budget:
     """The account from which all speculation of one check is paid, through all its searches and rounds of sizes."""
@@ -55,8 +51,10 @@ class Budget:
     """The explorer's latest report."""
     compiled: int = 0
     """The work of the compiler so far; see ``compiler/meter.py``."""
+    expected_states: float = 0
+    """What the searches so far suggest as the size of the model. Larger sizes never make it smaller."""
     has_many_states: bool = False
-    """Whether a search has shown that the model is too large for the interpreter."""
+    """Whether the model is too large for the interpreter, however long it takes to compile."""
 
     @property
     def credit(self) -> float:

@@ -11,6 +11,7 @@ from collections import Counter
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass, field
 from itertools import product
+from operator import itemgetter
 from typing import Any, Generic, NamedTuple, TypeVar
 
 from conclave.base.deadline import check_deadlines
@@ -64,11 +65,11 @@ class _Memo(Generic[T]):
     """Results, each of which is valid in the states that agree on its footprint."""
 
     def __init__(self) -> None:
-        self._tables: dict[Footprint, tuple[tuple[Location, ...], dict[tuple[int, ...], T]]] = {}
+        self._tables: dict[Footprint, tuple[Callable[[_Codes], Any], dict[Any, T]]] = {}
 
     def recall(self, codes: _Codes) -> Iterator[tuple[Footprint, T]]:
-        for footprint, (locations, table) in self._tables.items():
-            result = table.get(tuple(map(codes.__getitem__, locations)))
+        for footprint, (key, table) in self._tables.items():
+            result = table.get(key(codes))
             if result is not None:
                 yield footprint, result
 
@@ -76,9 +77,9 @@ class _Memo(Generic[T]):
         if footprint not in self._tables:
             if len(self._tables) == _MAX_FOOTPRINTS:
                 del self._tables[next(iter(self._tables))]
-            self._tables[footprint] = tuple(footprint), {}
-        locations, table = self._tables[footprint]
-        table[tuple(map(codes.__getitem__, locations))] = result
+            self._tables[footprint] = (itemgetter(*footprint) if footprint else lambda _: ()), {}
+        key, table = self._tables[footprint]
+        table[key(codes)] = result
 
 
 @dataclass(eq=False)
@@ -96,12 +97,15 @@ class _Group:
 class PruningInterpreter(Interpreter):
     """Use it while ``marks.code`` is applied: ``enter`` a state, then ask about it. It may raise ``TooMuchWork``.
 
+    Timeouts are like other rules here: they wait for nothing.
+
     counter_users: the rules that have read or written a variable with counters, and None if a predicate has.
     """
 
     def __init__(self, model: Model, marks: Marks) -> None:
         super().__init__(model)
         self._code = Instrumentation({})  # swapping the code for each step would be slow
+        self.timing = None
         self._marks = marks
         self.counter_users: set[str | None] = set()
 
@@ -168,7 +172,12 @@ class PruningInterpreter(Interpreter):
 
         ``first`` is the effect of the group's first instance, if it is known.
         """
-        known = min(group.survivors.recall(self._codes), key=lambda entry: len(entry[1]), default=None)
+        known = None
+        for entry in group.survivors.recall(self._codes):
+            if not entry[1]:
+                return entry[0]
+            if known is None or len(entry[1]) < len(known[1]):
+                known = entry
         if known is not None:
             reads, parts = known
             first = None
@@ -181,9 +190,9 @@ class PruningInterpreter(Interpreter):
             parts = self._split(group, free)
 
         reasons = [self._expand(part, first if k == 0 else None, found) for k, part in enumerate(parts)]
-        counts = Counter(reason for reason in reasons if reason is not None)
-        if not counts:
+        if not any(reason is not None for reason in reasons):
             return None
+        counts = Counter(reason for reason in reasons if reason is not None)
 
         # Most parts often fail at an early guard, whose small footprint recurs in more states than that of all parts.
         all_reads = reads.union(*counts)

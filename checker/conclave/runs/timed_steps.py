@@ -7,7 +7,7 @@ A timeout *runs* if its node is able to act and its guard holds. The model has *
 * An early timeout needs neither.
 """
 
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from typing import Any
 
 from conclave.base.errors import Disabled
@@ -38,6 +38,15 @@ class TimedSteps:
         self._compared = [k for k, name in enumerate(names) if name != DUE and name not in model.networks]
         self._due_index = names.index(DUE) if DUE in names else None
         self._last_halt: tuple[State, bool] | None = None
+
+    def among(self, enabled: Mapping[State, Sequence[Step]]) -> "TimedSteps":
+        """Return the same timing for states whose steps are listed, as far as they are enabled apart from timing."""
+
+        def steps(state: State, rules: Sequence[Rule]) -> Iterator[Step]:
+            names = {rule.name for rule in rules}
+            return (step for step in enabled[state] if step.rule in names)
+
+        return TimedSteps(self._model, steps, self._attempt)
 
     def obstacle(self, state: State, step: Step) -> Exception | None:
         """Like ``Interpreter.obstacle``."""

@@ -10,6 +10,7 @@ from conclave.base.errors import Beyond, ConclaveError, Disabled
 from conclave.compiler.size_limits import count_candidates
 from conclave.compiler.survey import Observations
 from conclave.frontend import core
+from conclave.language.data.counters import normal_form
 from conclave.language.model import Model, State
 from conclave.language.rules import Timing
 from conclave.language.steps import Step
@@ -17,50 +18,80 @@ from conclave.runs.instrumented import instrumentation
 from conclave.runs.interpreter import LIVE_STEPS, Interpreter, instance_arguments
 from conclave.runs.marks import Marks, TooMuchWork
 from conclave.runs.pruning_interpreter import Effect, PruningInterpreter
+from conclave.runs.starved_timeouts import must_expire
 
 _MAX_INITIAL = 100_000
 """Limit on the initial values that Python filters by the model's initial condition."""
 
 _AUDITED_STEPS = 300
 
+_GROWTH_EXPONENT = 3
+_MAX_GROWTH = 8
+
 
 class StateTable:
-    """A breadth-first search, which ends after the first level with a model error. Raises ``TooMuchWork``.
+    """A breadth-first search in turns, which ends after the first level with a model error. Raises ``TooMuchWork``.
 
     numbers: the number of each state. The initial states come first.
     steps: by expanded state, the steps that have a successor or exceed a bound, each with the index of its rule.
     failing: the states in which a step is a model error.
+    with_timeout: the states in which a timeout runs that must expire.
     passed: the marks that these steps and the predicates so far have passed.
     """
 
-    def __init__(self, model: Model, marks: Marks, max_states: int) -> None:
+    def __init__(self, model: Model, marks: Marks) -> None:
         if count_candidates(model) > _MAX_INITIAL:
             raise TooMuchWork
 
         self.model = model
         self.marks = marks
         self._interpreter = PruningInterpreter(model, marks)
-        self.states = list(islice(model.initial_states(), max_states + 1))
-        self.initial = len(self.states)
-        self.numbers = {state: k for k, state in enumerate(self.states)}
+        self._plain = Interpreter(model)
+        self._initial_states = model.initial_states()
+        self.states: list[State] = []
+        self.initial = 0
+        self.numbers: dict[State, int] = {}
         self.steps: list[list[tuple[int, Step, Effect]]] = []
         self.failing: set[int] = set()
+        self.with_timeout: set[int] = set()
         self.passed: set[int] = set()
         self.observed = Observations(self.states, counter_users=self._interpreter.counter_users)
 
         self._live: dict[State, list[Step]] = {}
         self._dead: list[set[tuple[str, int]]] = []
         self._witnessed: set[tuple[int, Any]] = set()
-        with marks.code.applied():
-            while len(self.steps) < len(self.states) and not self.failing:
-                for state in self.states[len(self.steps) :]:
-                    if len(self.states) > max_states:
-                        raise TooMuchWork
-                    self._expand(state)
+        self._level_end = 0
+        self._timing = None if self._plain.timing is None else self._plain.timing.among(self._live)
+
+    @property
+    def forecast(self) -> float:
+        """A guess at the number of all states. The fewer of those found are expanded, the more are still to come."""
+        growth = (len(self.states) / max(1, len(self.steps))) ** _GROWTH_EXPONENT
+        return len(self.states) * min(growth, _MAX_GROWTH)
+
+    def advance(self, max_forecast: float) -> bool:
+        """Search until the forecast exceeds a limit. Return whether the search has ended."""
+        for state in self._initial_states:
+            self.numbers[state] = self.initial
+            self.states.append(state)
+            self.initial += 1
+            if self.forecast > max_forecast:
+                return False
+
+        with self.marks.code.applied():
+            while len(self.steps) < self._level_end or self._begin_level():
+                if self.forecast > max_forecast:
+                    return False
+                self._expand(self.states[len(self.steps)])
 
         self._audit()
         self._note_revivals()
-        LIVE_STEPS[model] = self._live
+        LIVE_STEPS[self.model] = self._live
+        return True
+
+    def _begin_level(self) -> bool:
+        self._level_end = len(self.states)
+        return len(self.steps) < self._level_end and not self.failing
 
     def _expand(self, state: State) -> None:
         self._interpreter.enter(state)
@@ -69,10 +100,15 @@ class StateTable:
         live = [(r, *found) for r, rule in enumerate(rules) for found in self._interpreter.live_steps(rule)]
         self._live[state] = [step for _, step, _ in live]
         is_urgent = any(rules[r].timing is Timing.PROMPT for r, _, _ in live)
+        if any(must_expire(rules[r]) for r, _, _ in live):
+            self.with_timeout.add(len(self.steps))
 
         steps = []
-        for r, step, effect in live:
-            self._witness(r, step, effect)
+        for r, step, untimed in live:
+            self._witness(r, step, untimed)
+            effect = self._with_timing(state, step, untimed)
+            if effect.obstacle is Disabled:
+                continue
             if is_urgent and rules[r].timing is Timing.TICK and effect.obstacle is not Beyond:
                 continue
             if effect.obstacle not in (None, Beyond):
@@ -85,6 +121,15 @@ class StateTable:
                 if self.numbers.setdefault(effect.successor, len(self.states)) == len(self.states):
                     self.states.append(effect.successor)
         self.steps.append(steps)
+
+    def _with_timing(self, state: State, step: Step, effect: Effect) -> Effect:
+        """Apply the timing of ``@timeout``. It depends on the whole state, so the pruning interpreter leaves it out."""
+        if self._timing is None:
+            return effect
+        self.marks.reset()
+        if type(self._timing.obstacle(state, step)) is Disabled:
+            return effect._replace(obstacle=Disabled)
+        return effect if effect.successor is None else effect._replace(successor=normal_form(self.model))
 
     def _witness(self, r: int, step: Step, effect: Effect) -> None:
         """Keep an instance for the survey if it is the first of its rule to pass some mark, or to end in this way."""
@@ -106,7 +151,7 @@ class StateTable:
     def _audit(self) -> None:
         """Have the plain interpreter confirm that some of the skipped steps are disabled."""
         random = Random(0)
-        plain = Interpreter(self.model)
+        plain = self._plain
         for state in random.sample(list(self._live), min(3, len(self._live))):
             steps = list(islice(plain.steps(state), 10 * _AUDITED_STEPS))
             for step in random.sample(steps, min(_AUDITED_STEPS // 3, len(steps))):

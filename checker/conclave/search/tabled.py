@@ -24,7 +24,6 @@ from conclave.language.data.counters import ignoring_dead_counters
 from conclave.language.model import Model
 from conclave.language.properties import Property, Scope, is_checked_if_enabled
 from conclave.language.steps import Argument
-from conclave.language.timeouts.expansion import is_timed
 from conclave.native.compiled import NativeSystem
 from conclave.native.jit import JitModule
 from conclave.native.kernels.structs import PER_CHECK
@@ -33,6 +32,7 @@ from conclave.native.predicates import ERROR_BIT
 from conclave.runs.horizon import at_horizon
 from conclave.runs.interpreter import instance_arguments
 from conclave.runs.marks import Marks, TooMuchWork
+from conclave.runs.starved_timeouts import timeout_runs
 from conclave.search.state_table import StateTable
 from conclave.transitions.evaluate_expr import value_of
 from conclave.transitions.expr import Expr, Op, Sort
@@ -70,33 +70,51 @@ class NeedsCompiler(Exception):
     """The model may have a mistake, or is unusual in another way: only compiling it can tell."""
 
 
-def tabulate(model: Model, properties: Sequence[Property], max_states: int) -> TabledSystem:
-    """Explore a model with its own Python. Raises ``TooMuchWork`` or ``NeedsCompiler``."""
-    if model.counting and any(prop.is_about_steps for prop in properties):
-        raise NeedsCompiler  # how these use counters shows only with all instances
-    if is_timed(model):
-        raise NeedsCompiler  # the table reuses a step in all states that agree in what it reads, and timeouts read all
+class Tabulation:
+    """Explores a model with its own Python, in turns. Raises ``TooMuchWork`` or ``NeedsCompiler``."""
 
-    marks = Marks(model)
-    ignored = {variable.name for variable in model.counting if variable.is_per_node}
-    try:
-        while True:
-            own = object.__new__(type(model))  # the user's model is not to know the table
-            vars(own).update(vars(ignoring_dead_counters(model, ignored)))
-            table = StateTable(own, marks, max_states)
-            results = [table.evaluate(prop.function, prop.function) for prop in properties]
-            for prop, (_, nodes) in zip(properties, results, strict=True):
-                table.observed.nodes |= set() if prop.is_about_steps else nodes
+    def __init__(self, model: Model, properties: Sequence[Property]) -> None:
+        if model.counting and any(prop.is_about_steps for prop in properties):
+            raise NeedsCompiler  # how these use counters shows only with all instances
 
-            survey = Survey(model, table.observed)
-            sketch = survey.sketch(properties)
-            check_some_node_is_up(sketch)
-            needed = {variable.name for variable in sketch.model.counting if not variable.ignores_dead}
-            if ignored.isdisjoint(needed):
-                return TabledSystem(table, survey, sketch, properties, [values for values, _ in results])
-            ignored -= needed
-    except (ModelMistake, ModelFault):
-        raise NeedsCompiler from None
+        self._model = model
+        self._properties = properties
+        self._marks = Marks(model)
+        self._ignored = {variable.name for variable in model.counting if variable.is_per_node}
+        self.table = self._new_table()
+
+    def _new_table(self) -> StateTable:
+        own = object.__new__(type(self._model))  # the user's model is not to know the table
+        vars(own).update(vars(ignoring_dead_counters(self._model, self._ignored)))
+        return StateTable(own, self._marks)
+
+    def advance(self, max_forecast: float) -> TabledSystem | None:
+        """Go on until all states are found; return None as soon as more than ``max_forecast`` are to be expected."""
+        try:
+            while self.table.advance(max_forecast):
+                if (system := self._finish()) is not None:
+                    return system
+                self.table = self._new_table()
+        except (ModelMistake, ModelFault):
+            raise NeedsCompiler from None
+        return None
+
+    def _finish(self) -> TabledSystem | None:
+        """Return None if the model reads counters that the table omits. The next table has them."""
+        table = self.table
+        properties = self._properties
+        results = [table.evaluate(prop.function, prop.function) for prop in properties]
+        for prop, (_, nodes) in zip(properties, results, strict=True):
+            table.observed.nodes |= set() if prop.is_about_steps else nodes
+
+        survey = Survey(self._model, table.observed)
+        sketch = survey.sketch(properties)
+        check_some_node_is_up(sketch)
+        needed = {variable.name for variable in sketch.model.counting if not variable.ignores_dead}
+        if self._ignored.isdisjoint(needed):
+            return TabledSystem(table, survey, sketch, properties, [values for values, _ in results])
+        self._ignored -= needed
+        return None
 
 
 class _NumberLayout(StateLayout):
@@ -261,6 +279,9 @@ class TabledSystem(NativeSystem):
     def _later_predicate(self, name: str, function: Callable[..., Any], arguments: Sequence[Any] = ()) -> Predicate:
         if function is at_horizon:
             return Predicate(name, self._column(self._at_horizon, Sort.BOOL), (), self._terms.false)
+        if function is timeout_runs:
+            running = self._column(dict.fromkeys(self._table.with_timeout, 1), Sort.BOOL)
+            return Predicate(name, running, (), self._terms.false)
 
         plain = getattr(function, "__func__", function)
         try:

@@ -1,11 +1,15 @@
 """The interpreter's table against the compiled model: the same results, and the same refusals."""
 
+import math
 from collections.abc import Callable
+from itertools import count
 from pathlib import Path
 from random import Random
 from typing import Any
 
 import pytest
+from hypothesis import given, settings
+from hypothesis import strategies as st
 
 from benchmarks.small import small_model
 from conclave.base.errors import ModelMistake
@@ -17,9 +21,11 @@ from conclave.command.as_json import run_as_dict
 from conclave.compiler.meter import Meter
 from conclave.language.model import Model
 from conclave.runs.request import Request
+from conclave.search.tabled import Tabulation
 from tests.generation.counters import with_counters
+from tests.generation.timeouts import Ring, rings
 from tests.random_cases import cases, large, some
-from tests.random_models import model_of
+from tests.random_models import RandomModel, model_of
 
 STORAGE = {"seconds", "memory", "bits", "new", "initial", "reason"}
 """Keys of the JSON that depend on how states are stored, as does the choice among runs of one length."""
@@ -33,7 +39,7 @@ def comparable(value: Any) -> Any:
     return value
 
 
-def check(model: Model, patience: float, **options: Any) -> tuple[Any, bool]:
+def check(model: Model, patience: float, work_per_state: float = 1e-9, **options: Any) -> tuple[Any, bool]:
     """The result or the refusal, and whether the interpreter has found the states."""
     tables = []
     original = ExplorerEngine._check
@@ -44,6 +50,8 @@ def check(model: Model, patience: float, **options: Any) -> tuple[Any, bool]:
 
     with pytest.MonkeyPatch.context() as patch:
         patch.setattr(tiers, "PATIENCE", patience)
+        patch.setattr(tiers, "WORK_PER_STATE", work_per_state)
+        patch.setattr(tiers, "MAX_INTERPRETED_STATES", 4000)
         patch.setattr(ExplorerEngine, "_check", spy)
         try:
             result = run_engine(Request(model, memory=256 << 20, threads=1, options=options, max_states=5000))
@@ -52,8 +60,9 @@ def check(model: Model, patience: float, **options: Any) -> tuple[Any, bool]:
     return comparable(run_as_dict(result)), tables[-1] is not None
 
 
-def compare(make: Callable[[], Model], **options: Any) -> bool:
+def compare(make: Callable[[], Model], must_table: bool = False, **options: Any) -> bool:
     interpreted, is_tabled = check(make(), 0, **options)
+    assert is_tabled or not must_table
     if not is_tabled:
         return False
 
@@ -98,6 +107,35 @@ def test_random_models(seed: int) -> None:
     compare((random if seed % 2 else with_counters(random, seed + 1)).model)
 
 
+@pytest.mark.soundness
+@settings(max_examples=cases(16), deadline=None, derandomize=True)
+@given(rings(), st.integers(0, 1))
+def test_generated_timeouts(ring: Ring, early_timeouts: int) -> None:
+    model = RandomModel(ring.source.replace("class Ring", "class M"), ()).model_class
+    compare(lambda: model(n=2, crashes=ring.crashes, early_timeouts=early_timeouts), must_table=True)
+
+
+@pytest.mark.parametrize("seed", range(cases(8)))
+def test_a_search_in_many_turns_finds_the_same_table(tmp_path: Path, seed: int) -> None:
+    model = gossip(tmp_path, seed)
+    whole = Tabulation(model(), [])
+    assert whole.advance(math.inf) is not None
+
+    in_turns = Tabulation(model(), [])
+    turns = next(limit for limit in count() if in_turns.advance(limit) is not None)
+    assert turns > len(whole.table.states) // 2
+    assert in_turns.table.states == whole.table.states
+    assert in_turns.table.steps == whole.table.steps
+
+
+def test_the_turns_grow_with_the_work_of_the_compiler(tmp_path: Path) -> None:
+    """The first turns are too short for any model."""
+    model = gossip(tmp_path, 0)
+    result, is_tabled = check(model(), 0, work_per_state=5)
+    assert is_tabled
+    assert result == check(model(), math.inf)[0]
+
+
 @pytest.mark.parametrize("seed", range(4))
 def test_the_estimate_of_even_work_is_exact(seed: int) -> None:
     random = Random(seed)
@@ -113,7 +151,7 @@ def test_the_estimate_of_even_work_is_exact(seed: int) -> None:
 
 @pytest.mark.full
 def test_a_compilation_whose_end_is_near_is_not_interrupted(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(tiers, "_interpret", lambda *_: pytest.fail("the interpreter has had a turn"))
+    monkeypatch.setattr(tiers._Turns, "_interpret", lambda *_: pytest.fail("the interpreter has had a turn"))
     run_engine(Request(find_model("raft")(n=7), max_states=1), "explorer")
 
 

@@ -14,7 +14,6 @@ from conclave.checking.engine import Engine
 from conclave.checking.verdicts.unknown import SMALLER, all_unknown, compilation_stopped, stop_with_remedy
 from conclave.language.classes.bytecode import is_user_class
 from conclave.runs.engine_names import EXPLORER
-from conclave.runs.forecast import MAX_INTERPRETED_STATES
 from conclave.runs.memory_limit import SEARCH_FACTOR, fit_address_space
 from conclave.runs.request import Option, Request
 from conclave.runs.subject import subject_of
@@ -172,7 +171,7 @@ def _explore(
         meter=meter,
         tabled=tabled,
     )
-    request.budget.has_many_states |= exploration.search.states > MAX_INTERPRETED_STATES
+    request.budget.expected_states = max(request.budget.expected_states, exploration.search.states)
     return exploration
 
 

@@ -13,25 +13,25 @@ from conclave.base.deadline import deadline_scope, without_deadlines
 from conclave.compiler.checks import mistakes_in, mistakes_in_source
 from conclave.compiler.meter import WORK_PER_SECOND, Meter
 from conclave.language.classes.bytecode import is_user_class
-from conclave.runs.forecast import MAX_INTERPRETED_STATES
 from conclave.runs.request import Request
 from conclave.runs.verdict import Run, Verdict
 
 if TYPE_CHECKING:
-    from conclave.search.tabled import TabledSystem
+    from conclave.search.tabled import TabledSystem, Tabulation
 
 PATIENCE = 9 * WORK_PER_SECOND // 2
-"""The interpreter gets its turn once the compiler is expected to do this much work, in all searches of one check.
+"""The interpreter takes turns once the compiler is expected to do this much work, in all searches of one check.
 
-That turn costs a large model two seconds in vain. Raft with seven nodes and ZooKeeper with five stay below this limit.
+Raft with seven nodes and ZooKeeper with five stay below this limit.
 """
+_USER_SHARE = 0.5
+"""The share of ``PATIENCE`` for a user's model, which may well be tiny."""
 _FIRST_REVIEW_SHARE = 0.14
 _REVIEW_SHARE = 0.03
 """The expected work is first estimated after the former share of ``PATIENCE``, and again after each latter one."""
-_GLANCE_STATES = 200
-"""At the first estimate, the interpreter looks whether a user's model has even fewer states than this."""
-_NEAR_SHARE = 0.7
-"""If that estimate, which tends to be low, reaches this share, the turn comes at once: it would repeat the glance."""
+WORK_PER_STATE = 45
+"""The compiler does this much while the interpreter finds a state. A turn lasts while interpreting seems faster."""
+MAX_INTERPRETED_STATES = 50_000
 
 
 class _Tabled(BaseException):
@@ -48,7 +48,7 @@ def check_in_tiers(request: Request, check: Callable[[Request, Meter | None, Tab
         return check(request, None, None)
 
     request = _reporting_once(request)
-    meter = _meter_for(request)
+    meter = _Turns(request).meter
     try:
         return check(request, meter, None)
     except _Tabled as tabled:
@@ -65,46 +65,50 @@ def check_in_tiers(request: Request, check: Callable[[Request, Meter | None, Tab
         return check(request, None, None)
 
 
-def _meter_for(request: Request) -> Meter:
-    may_glance = is_user_class(type(request.model))
+class _Turns:
+    """The turns of the interpreter during one compilation. The work of the compiler, on ``meter``, triggers them."""
 
-    def review() -> None:
-        nonlocal may_glance
+    def __init__(self, request: Request) -> None:
+        self._request = request
+        self._patience = PATIENCE * (_USER_SHARE if is_user_class(type(request.model)) else 1)
+        self._tabulation: Tabulation | None = None
+        self.meter = Meter(_FIRST_REVIEW_SHARE * PATIENCE, self._review, work=request.budget.compiled)
+
+    def _review(self) -> None:
+        """Raise ``_Tabled``, or return to let the compiler go on."""
+        meter = self.meter
         expected = meter.work + meter.remaining()
-        if expected >= (_NEAR_SHARE if may_glance else 1) * PATIENCE:
-            _interpret(request, MAX_INTERPRETED_STATES)
-            return
+        max_states = min(expected / WORK_PER_STATE, MAX_INTERPRETED_STATES)
+        is_due = expected >= self._patience and max_states > self._request.budget.expected_states
+        if not is_due or self._interpret(max_states):
+            meter.limit = meter.work + _REVIEW_SHARE * PATIENCE
 
-        if may_glance:
-            may_glance = False
-            _interpret(request, _GLANCE_STATES)
-        meter.limit = meter.work + _REVIEW_SHARE * PATIENCE
+    def _interpret(self, max_states: float) -> bool:
+        """Take a turn. Return whether another one may help."""
+        from conclave.runs.marks import TooMuchWork
+        from conclave.search.tabled import NeedsCompiler, Tabulation
 
-    meter = Meter(_FIRST_REVIEW_SHARE * PATIENCE, review, work=request.budget.compiled)
-    return meter
+        # A call of a foreign function is refused only if the compiler gets to it. Python must not run it first.
+        request = self._request
+        model = request.model
+        properties = request.selection.states
+        if mistakes_in_source(model) or mistakes_in(model, [p.function for p in properties if not p.is_about_steps]):
+            return False
 
+        try:
+            with without_deadlines(), deadline_scope(request.deadline):  # the compiler's limits do not apply
+                self._tabulation = self._tabulation or Tabulation(model, properties)
+                native = self._tabulation.advance(max_states)
+        except TooMuchWork:
+            request.budget.has_many_states = True
+            return False
+        except NeedsCompiler:
+            return False
 
-def _interpret(request: Request, max_states: int) -> None:
-    """Raise ``_Tabled``, or return to let the compiler go on."""
-    if request.budget.has_many_states:
-        return
-
-    # A call of a foreign function is refused only if the compiler gets to it. Python must not run it first.
-    model = request.model
-    properties = request.selection.states
-    if mistakes_in_source(model) or mistakes_in(model, [p.function for p in properties if not p.is_about_steps]):
-        return
-
-    from conclave.runs.marks import TooMuchWork
-    from conclave.search.tabled import NeedsCompiler, tabulate
-
-    try:
-        with without_deadlines(), deadline_scope(request.deadline):  # the compiler's limits do not apply
-            raise _Tabled(tabulate(model, properties, max_states))
-    except TooMuchWork:
-        request.budget.has_many_states = max_states == MAX_INTERPRETED_STATES
-    except NeedsCompiler:
-        pass
+        if native is not None:
+            raise _Tabled(native)
+        request.budget.expected_states = max(request.budget.expected_states, self._tabulation.table.forecast)
+        return True
 
 
 def _reporting_once(request: Request) -> Request:
