@@ -100,12 +100,13 @@ class InvariantProver:
         from_types = partial(self._prove_from_types, goal)
         as_stated = partial(prove_first, self._rules, [goal, *stated])
         vocabulary = self._rules.vocabulary
+        has_messages = any(leaf.is_network for leaf in self._rules.leaves.values()) and not self._rules.identifiers
         attempts: list[Callable[[], Proof | ProofGap | None]]
         if self._needs_detail:
             attempts = [from_rules, as_stated]
         elif stated:
             attempts = [as_stated, from_rules]
-        elif (vocabulary.unbounded or vocabulary.has_majorities) and not self._is_preserved(goal):
+        elif (vocabulary.unbounded or vocabulary.has_majorities or has_messages) and not self._is_preserved(goal):
             # The plain translation does not know whom a number has counted, and its search is slow to fail.
             counts_votes = self._detailed.rules.vocabulary.tallies and self._detailed.rules.histories
             attempts = [from_rules, as_stated if counts_votes else from_types]
@@ -160,7 +161,7 @@ class InvariantProver:
         self._theories[goal] = theory
         if not theory.samples:
             return None
-        is_refuted = not theory.simulation.satisfies(theory.samples, goal.closed)
+        is_refuted = theory.refutes(goal)
         return search_proof(theory.rules, [goal, *theory.stated_lemmas(function)], theory.samples, is_refuted)
 
     def _prove_from_types(self, goal: Lemma) -> Proof | ProofGap:

@@ -4,6 +4,7 @@ from collections.abc import Callable, Sequence
 from functools import cached_property
 from typing import Any
 
+from conclave.every_n.guessing.atoms import is_budget
 from conclave.every_n.guessing.search import sample_runs
 from conclave.every_n.guessing.simulation import Sample, Simulation
 from conclave.every_n.invariants.goals import history_lemma, translate_goal, translate_lemmas
@@ -11,6 +12,7 @@ from conclave.every_n.invariants.lemmas import Lemma
 from conclave.every_n.translation.detailed import with_tallies
 from conclave.every_n.translation.evidence import PredicateFormula
 from conclave.every_n.translation.formulas import symbols_in
+from conclave.every_n.translation.signature import Leaf
 from conclave.every_n.translation.transitions import TranslatedRules, with_histories
 from conclave.every_n.validation.errors import NotCovered, TranslationMismatch
 from conclave.every_n.validation.formula_code import has_havoc_values
@@ -51,11 +53,23 @@ class Theory:
 
     @cached_property
     def simulation(self) -> Simulation:
-        return Simulation(self._model, self.rules)
+        return Simulation(self._model, self.rules, self._ignored_budgets)
+
+    @cached_property
+    def _ignored_budgets(self) -> list[Leaf]:
+        stated = {name for lemmas in self._stated.values() for lemma in lemmas for name in symbols_in(lemma.formula)}
+        budgets = [leaf for leaf in self.rules.leaves.values() if is_budget(self.rules.vocabulary, leaf)]
+        return [leaf for leaf in budgets if leaf.name not in stated]
 
     @cached_property
     def samples(self) -> list[Sample]:
         return sample_runs(self.simulation, self.rules.vocabulary)
+
+    def refutes(self, goal: Lemma) -> bool:
+        """Return whether a sample shows that no guessed lemmas prove ``goal``."""
+        if any(leaf.name in symbols_in(goal.formula) for leaf in self._ignored_budgets):
+            return False
+        return not self.simulation.satisfies(self.samples, goal.closed)
 
     def validate(self, function: Callable[[Any], bool], goal: Lemma, lemmas: Sequence[Lemma]) -> str:
         """Compare the rules and the goal with the model, and describe the checks. Raises ``NotValidated``."""

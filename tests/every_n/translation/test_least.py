@@ -33,6 +33,11 @@ class M(Model):
     def see(self, i):
         self.seen[i] = self.rank[i]
         self.some.add(i)
+    def successor(self, i):
+        for k in range(1, self.n + 1):
+            if self.on[(i + k) % self.n]:
+                return (i + k) % self.n
+        return 0
     @rule(i=Node, guess=Node)
     def go(self, i, guess):
         live = [j for j in self.Node if self.on[j]]
@@ -65,6 +70,11 @@ IDIOMS = [
     "guess == sorted(j for j in self.some if j >= min(self.some))[0]",
     "guess in [(j + 1) % self.n for j in live]",
     "guess in {self.rank[j] + 1 for j in live} | {i}",
+    "guess == next(((i - k) % self.n for k in range(1, self.n) if self.on[(i - k) % self.n]), i)",
+    "guess == next(((k + i + 1) % self.n for k in range(self.n) if self.on[(k + i + 1) % self.n]), i)",
+    "guess == max((j for j in ring if self.on[j]), key=lambda j: self.rank[j])",
+    "guess == self.successor(i)",
+    "len([j for j in live if j >= guess]) == 1",
 ]
 
 

@@ -6,6 +6,7 @@ from itertools import combinations, islice, permutations, product
 
 import z3
 
+from conclave.every_n.guessing.families import COMPARISONS, related_kinds
 from conclave.every_n.guessing.relations import Relation, Typed, maps_of_int_nodes
 from conclave.every_n.invariants.predicates import has_passed
 from conclave.every_n.invariants.structures import OPERATIONS
@@ -14,6 +15,7 @@ from conclave.every_n.translation.quorums import symbols_of
 from conclave.every_n.translation.signature import NIL, Leaf, N, ScalarKind, Term, as_bool, member_terms
 from conclave.every_n.translation.term_views import TermView, subviews, view_of
 from conclave.every_n.translation.transitions import TranslatedRules, is_built_in
+from conclave.every_n.translation.vocabulary import Vocabulary
 
 MAX_INSTANCES = 24
 """A relation, a map or a comparison is applied to at most this many tuples of terms."""
@@ -21,7 +23,6 @@ MAX_INSTANCES = 24
 MAX_HOLES = 2
 """A comparison of the rules is reused if it has at most this many operands besides constants."""
 
-_COMPARISONS = (z3.Z3_OP_LT, z3.Z3_OP_LE, z3.Z3_OP_GT, z3.Z3_OP_GE, z3.Z3_OP_EQ, z3.Z3_OP_DISTINCT)
 _NODES = "node"
 
 
@@ -42,31 +43,34 @@ class Atoms:
         self._vocabulary = vocabulary = rules.vocabulary
         self._relations = relations
         self._families: dict[ScalarKind, str] = {}
+        self._related = related_kinds(rules, goal)
         self._maps = [leaf for leaf in vocabulary.leaves.values() if self._is_map(leaf)]
         self._int_nodes = set(maps_of_int_nodes(rules, relations))
 
         self._comparisons: dict[object, tuple[Term, list[Typed]]] = {}
         for view in subviews(z3.And(goal, *(step.mentioned for step in (rules.initially, *rules.steps)))):
-            if view.operator in _COMPARISONS and z3.is_int(view.parts[0].term):
+            if view.operator in COMPARISONS and z3.is_int(view.parts[0].term):
                 self._add_comparison(view)
 
     def _is_map(self, leaf: Leaf) -> bool:
         if leaf.name not in self._rules.leaves or leaf.name in self._vocabulary.tallies or leaf.is_network:
             return False
-        is_budget = leaf.name.endswith("_left") and is_built_in(self._vocabulary.declaration(leaf).position)
-        return not is_budget and (len(leaf.keys) < 2 or leaf.value.sort != z3.BoolSort())
+        return not is_budget(self._vocabulary, leaf) and (len(leaf.keys) < 2 or leaf.value.sort != z3.BoolSort())
 
     def family(self, kind: ScalarKind) -> str:
         """Name the types whose values are compared with those of ``kind``."""
         if kind not in self._families:
             vocabulary = self._vocabulary
             ends = [leaf.keys[0] for leaf in self._rules.leaves.values() if leaf.is_network]
+            groups = enumerate(self._related)
             if kind.low is None:
                 self._families[kind] = kind.sort.name()
             elif kind.bare.is_party or kind.bare in (vocabulary.node_kind, *ends) or kind.high.eq(N - 1):
                 self._families[kind] = _NODES
             else:
-                self._families[kind] = "timer" if kind.bare in vocabulary.timers else "number"
+                self._families[kind] = (
+                    f"numbers {next((k for k, group in groups if kind.bare in group), id(kind.bare))}"
+                )
         return self._families[kind]
 
     def is_node(self, kind: ScalarKind) -> bool:
@@ -121,6 +125,15 @@ class Atoms:
             atoms += self._quorums(nodes[0], [pair for pair in numbers if len(variables) == 1 or z3.is_const(pair[0])])
         return list({atom.get_id(): atom for atom in atoms}.values())
 
+    def is_side_condition(self, atom: Term) -> bool:
+        """Return whether an atom only says which nodes are meant: live ones, or those in some order."""
+        view = view_of(atom)
+        if (leaf := self._rules.leaves.get(view.name)) in self._maps:
+            return is_built_in(self._vocabulary.declaration(leaf).position)
+        names = [part.name for part in subviews(atom) if not part.parts or part.operator == z3.Z3_OP_UNINTERPRETED]
+        kinds = map(self._vocabulary.kinds.get, names)
+        return all(kind is not None and self.is_node(kind) for kind in kinds)
+
     def is_basic(self, atom: Term, voter: Term) -> bool:
         """Return whether an atom reads no faults, no message in transit, and has no offset or order of nodes.
 
@@ -134,7 +147,7 @@ class Atoms:
                 return False
             if leaf in self._maps and is_built_in(self._vocabulary.declaration(leaf).position):
                 return False
-        if view.operator not in _COMPARISONS:
+        if view.operator not in COMPARISONS:
             return True
         if all(self._vocabulary.kind_of(part.term) is self._vocabulary.node_kind for part in view.parts):
             return bool(view.operator == z3.Z3_OP_EQ)
@@ -240,6 +253,12 @@ class Atoms:
             elif names <= symbols_of(entry):  # a table of answers
                 yield from self._states_of(entry, kind, Reach.FIELDS)
                 yield from (entry == number for number in self._fitting(kind, numbers))
+
+
+def is_budget(vocabulary: Vocabulary, leaf: Leaf) -> bool:
+    """Return whether a function counts the faults that are left. No guessed lemma reads it."""
+    declared = vocabulary.declaration(leaf)
+    return leaf.name.endswith("_left") and declared is not None and is_built_in(declared.position)
 
 
 def _may_share(a: ScalarKind, b: ScalarKind) -> bool:

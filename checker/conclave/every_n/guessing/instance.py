@@ -1,11 +1,13 @@
 """A small instance whose counterexamples to induction are samples, before and after the step."""
 
 from collections.abc import Iterator, Sequence
+from functools import cache, partial
 from itertools import product
 from typing import Any
 
 import z3
 
+from conclave.every_n.guessing.causes import Cause, cause_of
 from conclave.every_n.guessing.relations import relations_of
 from conclave.every_n.guessing.simulation import NUMBERS, Sample
 from conclave.every_n.invariants.lemmas import Lemma
@@ -14,7 +16,7 @@ from conclave.every_n.invariants.structures import NONE, enum_index
 from conclave.every_n.translation.formulas import open_quantifier, range_of
 from conclave.every_n.translation.majorities import majority_body
 from conclave.every_n.translation.records import constants_of
-from conclave.every_n.translation.signature import COPIES, NIL, Leaf, ScalarKind, Term
+from conclave.every_n.translation.signature import COPIES, FALSE, NIL, Leaf, ScalarKind, Term
 from conclave.every_n.translation.transitions import GuardedTransition, TranslatedRules
 from conclave.every_n.validation.coded_steps import key_names
 from conclave.every_n.validation.instances import Key, Table
@@ -36,6 +38,7 @@ class SamplingInstance(SmallInstance):
 
     def __init__(self, rules: TranslatedRules, nodes: int, window: range = WIDE) -> None:
         self._window = window
+        self._grounded = cache(self._ground)
         vocabulary = rules.vocabulary
         sizes = vocabulary.sizes(nodes, NUMBERS)
         windows = {
@@ -129,6 +132,11 @@ class SamplingInstance(SmallInstance):
                 core = smaller
                 kept = rest
         return core
+
+    def cause(self, step: GuardedTransition, lemma: Lemma) -> Cause:
+        """Return the entries of the last counterexample that make ``step`` violate ``lemma``."""
+        violation = z3.And(self._grounded(step.guard), self._grounded(step.after(lemma.formula)) == FALSE)
+        return cause_of(self.rules, violation, partial(self._evaluate, self._solver.model()))
 
     def state(self, after: GuardedTransition | None = None) -> Sample:
         """Return the state of the last counterexample, or the state after its step."""

@@ -2,7 +2,7 @@
 
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace
-from itertools import product
+from itertools import compress, count, product
 
 import z3
 
@@ -10,6 +10,7 @@ from conclave.every_n.translation.history import LinkHistory
 from conclave.every_n.translation.records import constants_of, parts_of
 from conclave.every_n.translation.signature import COPIES, NIL, Leaf, ScalarKind, Term, as_bool, member_terms
 from conclave.every_n.translation.transitions import TranslatedRules
+from conclave.every_n.translation.vocabulary import Vocabulary
 
 Typed = tuple[Term, ScalarKind]
 
@@ -65,13 +66,21 @@ def _with_int_nodes(rules: TranslatedRules, relation: Relation, network: Leaf) -
     for write in (write for step in rules.steps for write in step.writes.get(network.name, ())):
         pairs = list(zip(relation.keys, map(z3.simplify, write.keys), strict=True))
         if not any(as_bool(key == sent) is False for key, sent in pairs):
-            filled |= {key.get_id() for key, sent in pairs if vocabulary.kind_of(sent) is vocabulary.node_kind}
+            filled |= {key.get_id() for key, sent in pairs if _may_be_node(vocabulary, sent)}
 
     slots = list(relation.slots)
-    indices = [k for k, (slot, kind) in enumerate(slots) if slot.get_id() in filled and kind in vocabulary.unbounded]
+    is_filled = (slot.get_id() in filled and kind.bare in vocabulary.unbounded for slot, kind in slots)
+    indices = list(compress(count(), is_filled))
+    node = vocabulary.node_kind
     for k in indices:
-        slots[k] = slots[k][0], vocabulary.node_kind
+        slot, kind = slots[k]
+        slots[k] = slot, replace(node, optional=node) if kind.optional else node
     return replace(relation, slots=slots, int_nodes=indices)
+
+
+def _may_be_node(vocabulary: Vocabulary, value: Term) -> bool:
+    kind = vocabulary.kind_of(value)
+    return kind is vocabulary.node_kind or (kind is not None and kind.is_party and kind.low.eq(z3.IntVal(0)))
 
 
 def maps_of_int_nodes(rules: TranslatedRules, relations: Sequence[Relation]) -> Iterator[Leaf]:

@@ -1,13 +1,14 @@
 """Evaluates atoms in many states at once, for each value of the variables that satisfies the premises of a scope."""
 
-from collections.abc import Sequence
-from functools import cache, lru_cache, reduce
+from collections.abc import Callable, Sequence
+from functools import lru_cache, reduce
 from itertools import chain, product
-from typing import Any
+from typing import Any, NamedTuple
 
 import numpy as np
 import z3
 
+from conclave.every_n.guessing.causes import Cause
 from conclave.every_n.guessing.scopes import Premise, Scope
 from conclave.every_n.guessing.simulation import Sample
 from conclave.every_n.invariants.structures import NONE, OPERATIONS, Values, enum_index
@@ -20,6 +21,7 @@ from conclave.every_n.validation.instances import Table
 MAX_ROWS = 25_000
 """If a scope has more rows, this many are chosen at random."""
 
+_ORDERS = (z3.Z3_OP_LT, z3.Z3_OP_LE, z3.Z3_OP_GT, z3.Z3_OP_GE)
 _KEY_BITS = 40
 _MULTIPLIER = 37
 
@@ -54,6 +56,13 @@ class _Entries:
         return is_present if self._values is None else self._values[places] * is_present
 
 
+class Row(NamedTuple):
+    """The truth values of the atoms of a scope, and the indices of those that a clause may use."""
+
+    truths: tuple[bool, ...]
+    usable: tuple[int, ...]
+
+
 class States:
     """Samples in columns. They may have different numbers of nodes."""
 
@@ -66,7 +75,6 @@ class States:
             for k, (name, leaf) in enumerate(rules.leaves.items())
         }
         self.numbers = np.unique(np.concatenate([[0], *(entries.keys.ravel() for entries in self.entries.values())]))
-        self.rows = cache(self._distinct_rows)
 
     def occurs(self, scope: Scope) -> bool:
         return len(self._bind(scope).states) > 0
@@ -79,17 +87,25 @@ class States:
             rows.extend(variable, kind.low, kind.high)
         return rows
 
-    def _distinct_rows(self, scope: Scope) -> set[bytes]:
-        """Return the truth values of the atoms of a scope, one bit each, for all states and values of its variables."""
+    def truths(self, scope: Scope) -> Values:
+        """Return a line for each atom of a scope and an empty one, with a column for each state and assignment."""
         rows = self._bind(scope)
-        if not len(rows.states):
-            return set()
+        return rows.matrix(scope, rows.value)
 
-        truths = np.zeros((len(scope.atoms) + 1, len(rows.states)), np.bool_)
-        for k, atom in enumerate(scope.atoms):
-            truths[k] = rows.value(view_of(atom))
-        packed = np.packbits(np.ascontiguousarray(truths.T), axis=1)
-        return set(packed.view(f"V{packed.shape[1]}").ravel().tolist())
+    def rows(self, scope: Scope, cause: Cause | None) -> list[Row]:
+        """Return the distinct rows of a scope. With a ``cause``, premises and usable atoms read only its entries."""
+        rows = self._bind(scope)
+        if cause is not None:
+            rows.restrict(scope, cause)
+        if not len(rows.states):
+            return []
+
+        truths = map(tuple, rows.matrix(scope, rows.value).T.tolist())
+        if cause is None:
+            usable = tuple(range(len(scope.atoms)))
+            return [Row(row, usable) for row in sorted(set(truths))]
+        masks = (tuple(mask.nonzero()[0].tolist()) for mask in rows.matrix(scope, rows.is_in_cause).T)
+        return sorted(set(map(Row, truths, masks)))
 
 
 class _Rows:
@@ -100,6 +116,35 @@ class _Rows:
         self.states: Values = np.arange(samples.count)
         self._variables: dict[str, Values] = {}
         self._cache: dict[tuple[TermView, tuple[int, ...]], Values] = {}
+        self._cause: dict[str, _Entries] = {}
+        self._is_in_cause: dict[TermView, Values] = {}
+
+    def matrix(self, scope: Scope, evaluate: Callable[[TermView], Values]) -> Values:
+        lines = np.zeros((len(scope.atoms) + 1, len(self.states)), np.bool_)
+        for k, atom in enumerate(scope.atoms if len(self.states) else ()):
+            lines[k] = evaluate(view_of(atom))
+        return lines
+
+    def restrict(self, scope: Scope, cause: Cause) -> None:
+        """Keep the rows whose premises are in ``cause``."""
+        if len(self.states):
+            self._cause = {name: _Entries(self._samples.rules.leaves[name], [keys]) for name, keys in cause.items()}
+        for premise in scope.premises:
+            if len(self.states):
+                self._select(self.is_in_cause(view_of(premise.atom)))
+
+    def is_in_cause(self, view: TermView) -> Values:
+        """Return whether all entries that a term reads are in the cause."""
+        if view not in self._is_in_cause:
+            result = not view.has_quantifier
+            for part in view.parts if result else ():
+                result = result & self.is_in_cause(part)
+            if view.operator in _ORDERS and not view.has_quantifier:  # that None is small is an accident
+                result = result & (np.minimum(*map(self.value, view.parts)) != NONE)
+            if view.name in self._cause and not view.has_quantifier:
+                result = result & self._cause[view.name].at(self.states, [*map(self.value, view.parts)])
+            self._is_in_cause[view] = result
+        return self._is_in_cause[view]
 
     def join(self, premise: Premise) -> None:
         """Combine each row with each entry of its state that matches the premise."""
@@ -146,6 +191,7 @@ class _Rows:
         self.states = self.states[rows]
         self._variables = {name: values[rows] for name, values in self._variables.items()}
         self._cache.clear()
+        self._is_in_cause.clear()
 
     def value(self, view: TermView, bound: tuple[int, ...] = ()) -> Values:
         """Evaluate a term. ``bound`` has the values of the bound variables, innermost first."""

@@ -24,7 +24,7 @@ from conclave.every_n.guessing.atoms import Atoms, Reach
 from conclave.every_n.guessing.relations import Relation, Typed
 from conclave.every_n.invariants.lemmas import Lemma
 from conclave.every_n.translation.history import LinkHistory
-from conclave.every_n.translation.signature import COPIES, Leaf, N, ScalarKind, Term
+from conclave.every_n.translation.signature import COPIES, NIL, Leaf, N, ScalarKind, Term
 from conclave.every_n.translation.vocabulary import Vocabulary
 
 
@@ -70,6 +70,10 @@ class Scope:
     @cached_property
     def atoms(self) -> list[Term]:
         return [*self.maker.over(self.variables, self.reach), *self._has_copies()]
+
+    @cached_property
+    def side_conditions(self) -> set[int]:
+        return {k for k, atom in enumerate(self.atoms) if self.maker.is_side_condition(atom)}
 
     def _has_copies(self) -> Iterator[Term]:
         if len(self.premises) == 1 and self.premises[0].leaf.value is COPIES:
@@ -149,8 +153,8 @@ def evident_lemmas(vocabulary: Vocabulary, atoms: Atoms, source: Source) -> Iter
     declared = {key.get_id(): kind for key, kind in zip(relation.keys, relation.leaf.keys, strict=True)}
     fields = {k: names.variable(declared[relation.slots[k][0].get_id()]) for k in relation.int_nodes}
     premise = Premise(relation, [fields.get(k, pair) for k, pair in enumerate(premise.variables)])
-    for field, _ in fields.values():
-        yield implies(premise, field >= 0)
+    for field, kind in fields.values():
+        yield implies(premise, z3.Or(field == NIL, field >= 0) if kind.optional else field >= 0)
         yield implies(premise, field < N)
 
 

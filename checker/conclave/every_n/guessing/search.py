@@ -20,8 +20,8 @@ from conclave.every_n.invariants.proof import Proof, ProofGap, prove_first
 from conclave.every_n.translation.transitions import GuardedTransition, TranslatedRules
 from conclave.every_n.translation.vocabulary import Vocabulary
 
-RUNS = {1: 10, 2: 50, 3: 60, 4: 20, 5: 20}
-"""Number of sampled runs, by the number of nodes."""
+STATES = {1: 100, 2: 1000, 3: 2500, 4: 1000, 5: 600}
+"""Number of sampled states, by the number of nodes."""
 
 NODES = 3
 """The size of the instance in which lemmas are chosen. If they do not suffice for every n, others follow.
@@ -33,7 +33,7 @@ MAX_COUNTEREXAMPLES = 120
 MAX_FAILURES = 15
 """The search gives up after this many counterexamples to induction, or after this many lemmas without a proof."""
 
-MAX_EFFORT = 7 * 10**9
+MAX_EFFORT = 2 * 10**7
 """The limit of ``Candidates.effort``: three times what the hardest draft in ``benchmarks/elections`` needs."""
 
 MAX_PER_GUESS = 12
@@ -53,9 +53,9 @@ def _fewest_nodes(vocabulary: Vocabulary) -> int:
 
 def sample_runs(simulation: Simulation, vocabulary: Vocabulary) -> list[Sample]:
     extra = max(0, _fewest_nodes(vocabulary) - NODES)
-    sizes = dict.fromkeys(range(vocabulary.min_nodes, extra + 1), RUNS[1])
-    sizes |= {nodes + extra: runs for nodes, runs in RUNS.items()}
-    return [state for nodes, runs in sizes.items() for state in simulation.states(nodes, runs)]
+    sizes = dict.fromkeys(range(vocabulary.min_nodes, extra + 1), STATES[1])
+    sizes |= {nodes + extra: count for nodes, count in STATES.items()}
+    return [state for nodes, count in sizes.items() for state in simulation.states(nodes, count)]
 
 
 def search_proof(
@@ -157,7 +157,7 @@ class LemmaSearch:
                 raise TooHard
             if self._counterexamples > limit and lemma not in self._given:
                 return None
-            lemmas = self._candidates.excluding(instance.state())
+            lemmas = self._candidates.excluding(instance.state(), instance.cause(step, lemma))
             if not lemmas:
                 if lemma not in self._given:
                     self._drop(self._candidates.admit([instance.state(after=step)]))

@@ -7,10 +7,11 @@ states cannot be proved.
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 from contextlib import suppress
 from functools import cache
-from itertools import product
+from itertools import chain, islice, product
+from operator import ne
 from random import Random
 from typing import Any, NamedTuple
 
@@ -20,6 +21,7 @@ from conclave.base.deadline import check_deadlines
 from conclave.base.errors import ConclaveError
 from conclave.every_n.invariants.samples import random_start
 from conclave.every_n.invariants.structures import NONE
+from conclave.every_n.translation.evidence import ChoiceWitness
 from conclave.every_n.translation.formulas import with_sizes
 from conclave.every_n.translation.history import LinkHistory
 from conclave.every_n.translation.records import constants_of
@@ -40,14 +42,26 @@ NUMBERS = 10
 STEPS_PER_NODE = 16
 """A run has up to this many steps for each node."""
 
+MIN_LENGTH = 5
+"""If the runs are shorter than this on average, fewer states are sampled."""
+
 TRIES = 100
 """A run ends after this many disabled steps in a row."""
 
 RATES = (0.05, 0.3, 1, 1)
 """Each run draws one of these rates for each rule and each link, so that some runs are calm and others are not."""
 
+CONTINUED = 0.6
+"""This share of the runs continues from an earlier state. Rare effects lead there as often as common ones."""
+
+OVERDRAWN = 0.5
+"""The probability that a fault leaves an ignored budget unchanged."""
+
 DELIVERY_RATE = 4
 FAULT_RATE = 0.3
+
+Effect = tuple[object, ...]
+"""The name of a step, which tables it has changed, and their ``_variety`` afterwards."""
 
 
 class Sample(NamedTuple):
@@ -57,18 +71,37 @@ class Sample(NamedTuple):
     tables: Sequence[Table]
 
 
-class _Oracle:
-    """Draws the havoc values of one step."""
+class _Choice(NamedTuple):
+    """A havoc value that has to satisfy a condition, which reads it as ``variable``."""
 
-    def __init__(self, instance: ConcreteInstance, random: Random) -> None:
+    variable: str
+    parameters: Sequence[str]
+    is_allowed: Function
+
+
+class _Oracle:
+    """Draws the havoc values of one step. One that the guard constrains gets an allowed value."""
+
+    def __init__(
+        self, instance: ConcreteInstance, state: Sample, choice: Callable[[str], _Choice | None], random: Random
+    ) -> None:
         self._instance = instance
+        self._state = state
+        self._choice = choice
         self._random = random
         self._chosen: dict[tuple[str, Key], Any] = {}
 
     def __call__(self, name: str, range_index: int, key: Key) -> Any:
         if (name, key) not in self._chosen:
-            self._chosen[name, key] = self._random.choice([*self._instance.values()[range_index]])
+            values = [*self._instance.values()[range_index]]
+            if choice := self._choice(name):
+                values = [value for value in values if self._allows(choice, key, value)] or values
+            self._chosen[name, key] = self._random.choice(values)
         return self._chosen[name, key]
+
+    def _allows(self, choice: _Choice, key: Key, value: Any) -> bool:
+        constants = {**self._state.constants, **dict(zip(choice.parameters, key, strict=True)), choice.variable: value}
+        return bool(choice.is_allowed(self._state.tables, constants, self._instance.values(), self)[0])
 
 
 class _CodedWrite:
@@ -113,9 +146,12 @@ class _CodedStep:
 
 
 class Simulation:
-    """Samples runs of ``rules``, which start in initial states of ``model``."""
+    """Samples runs of ``rules``, which start in initial states of ``model``.
 
-    def __init__(self, model: Model, rules: TranslatedRules) -> None:
+    ``ignored_budgets``: faults often leave these unchanged. A lemma that does not read them has to hold even so.
+    """
+
+    def __init__(self, model: Model, rules: TranslatedRules, ignored_budgets: Collection[Leaf] = ()) -> None:
         self._model = model
         self._rules = rules
         self._random = Random(0)
@@ -124,6 +160,9 @@ class Simulation:
         self._false_fact = ""
         self._domain = cache(self._values_of)
         self._function = cache(coder.function)
+        self._choice = cache(self._choice_of)
+        self._unspent = [coder.table_index[leaf.name] for leaf in ignored_budgets]
+        self._reached: dict[int, dict[Effect, list[Sequence[Table]]]] = {}
 
         links = {history.leaf: history.tracked[0] for history in rules.histories if isinstance(history, LinkHistory)}
         index = coder.table_index
@@ -134,8 +173,8 @@ class Simulation:
         self._steps = [_CodedStep(step, model, coder, written) for step in rules.steps]
         self._first = _CodedStep(rules.initially, model, coder, [leaf for leaf in written if leaf in self._ghosts])
 
-    def states(self, nodes: int, runs: int = 20) -> list[Sample]:
-        """Return the states of further runs. There are none if the model rejects this number of nodes."""
+    def states(self, nodes: int, count: int = 500) -> list[Sample]:
+        """Return about ``count`` states of further runs. There are none if the model rejects this number of nodes."""
         if nodes not in self._instances:
             try:
                 small = type(self._model)(**{**self._model.parameters, "n": nodes})
@@ -143,7 +182,8 @@ class Simulation:
                 return []
             self._instances[nodes] = ConcreteInstance(small, self._rules, self._coder, NUMBERS)
         instance = self._instances[nodes]
-        return [Sample(instance.constants, tables) for _ in range(runs) for tables in self._run(instance)]
+        runs = (self._run(instance) for _ in range(count // MIN_LENGTH + 1))
+        return [Sample(instance.constants, tables) for tables in islice(chain.from_iterable(runs), count)]
 
     def satisfies(self, samples: Sequence[Sample], formula: Term) -> bool:
         """Return whether a closed formula holds in all ``samples``, for random havoc values."""
@@ -151,7 +191,8 @@ class Simulation:
         for constants, tables in samples:
             check_deadlines()
             instance = self._instances[constants["n"]]
-            if not function(tables, constants, instance.values(), _Oracle(instance, self._random))[0]:
+            oracle = _Oracle(instance, Sample(constants, tables), self._choice, self._random)
+            if not function(tables, constants, instance.values(), oracle)[0]:
                 return False
         return True
 
@@ -168,28 +209,57 @@ class Simulation:
         random = self._random
         rates = [step.rate * random.choice(RATES) for step in self._steps]
         link_rate = cache(lambda link: random.choice(RATES))
-        tables = self._initial_tables(instance)
-        for _ in range(STEPS_PER_NODE * instance.nodes):
-            check_deadlines()
-            if tables is None:
-                return
+        reached = self._reached.setdefault(instance.nodes, {})
+        length = STEPS_PER_NODE * instance.nodes
+        if reached and random.random() < CONTINUED:
+            tables: Sequence[Table] | None = random.choice(random.choice([*reached.values()]))
+            length //= 2
+        elif (tables := self._initial_tables(instance)) is not None:
             yield tables
 
-            before = tables
-            tables = None
-            weights = [
-                rate * (s.network is None or bool(before[s.network]))
-                for s, rate in zip(self._steps, rates, strict=True)
-            ]
-            for _ in range(TRIES if any(weights) else 0):
-                (step,) = random.choices(self._steps, weights)
-                given: Key = ()
-                if step.network is not None:
-                    messages = sorted(before[step.network])
-                    ((source, target, *parts),) = random.choices(messages, [link_rate(key[:2]) for key in messages])
-                    given = (target, source, *parts)
-                if (tables := self._take(instance, step, given, before)) is not None:
-                    break
+        for _ in range(length):
+            check_deadlines()
+            if tables is None or (taken := self._random_step(instance, tables, rates, link_rate)) is None:
+                return
+            step, after = taken
+            if random.random() < OVERDRAWN:
+                for k in self._unspent:
+                    after[k] = tables[k]
+            reached.setdefault((step.name, *map(ne, tables, after), *map(_variety, after)), []).append(after)
+            tables = after
+            yield tables
+
+    def _random_step(
+        self,
+        instance: ConcreteInstance,
+        before: Sequence[Table],
+        rates: Sequence[float],
+        link_rate: Callable[[Key], float],
+    ) -> tuple[_CodedStep, list[Table]] | None:
+        """Return a step that changes the state, and the next state. Return None if none is found."""
+        random = self._random
+        pairs = zip(self._steps, rates, strict=True)
+        weights = [rate * (step.network is None or bool(before[step.network])) for step, rate in pairs]
+        for _ in range(TRIES if any(weights) else 0):
+            (step,) = random.choices(self._steps, weights)
+            given: Key = ()
+            if step.network is not None:
+                messages = sorted(before[step.network])
+                ((source, target, *parts),) = random.choices(messages, [link_rate(key[:2]) for key in messages])
+                given = (target, source, *parts)
+            after = self._take(instance, step, given, before)
+            if after is not None and after != before:
+                return step, after
+        return None
+
+    def _choice_of(self, name: str) -> _Choice | None:
+        witness = self._rules.vocabulary.witnesses.get(name)
+        if witness is None or not isinstance(witness.meaning, ChoiceWitness):
+            return None
+        meaning = witness.meaning
+        return _Choice(
+            name_of(meaning.variable), [*map(name_of, witness.parameters)], self._function(meaning.condition)
+        )
 
     def _initial_tables(self, instance: ConcreteInstance) -> Sequence[Table] | None:
         state = tuple(random_start(values, self._random) for values in instance.model.initial_values.values())
@@ -203,12 +273,13 @@ class Simulation:
 
     def _take(
         self, instance: ConcreteInstance, step: _CodedStep, given: Key, before: Sequence[Table]
-    ) -> Sequence[Table] | None:
+    ) -> list[Table] | None:
         """Take a step whose first arguments are ``given``. Return None if it is disabled, or leaves a type."""
         constants = {**instance.constants, **dict(zip(step.arguments, given, strict=False))}
         for name in step.arguments[len(given) :]:
             constants[name] = self._random.choice(self._domain(name, instance.nodes) or [NONE])
-        context = before, constants, instance.values(), _Oracle(instance, self._random)
+        oracle = _Oracle(instance, Sample(constants, before), self._choice, self._random)
+        context = before, constants, instance.values(), oracle
         if not step.is_enabled(*context)[0]:
             return None
         if step.facts is not None and not step.facts(*context)[0]:
@@ -243,6 +314,11 @@ class Simulation:
             sizes = self._rules.vocabulary.sizes(nodes, NUMBERS)
             numbers = range(with_sizes(kind.low, sizes).as_long(), with_sizes(kind.high, sizes).as_long())
         return [NONE, *numbers] if kind.optional else numbers
+
+
+def _variety(table: Table) -> int:
+    """Return whether a table has no, one or several values."""
+    return min(len(table if isinstance(table, frozenset | CopyTable) else {*table.values()}), 2)
 
 
 def _with_entry(table: Table, key: Key, value: Any) -> Table:

@@ -88,12 +88,14 @@ def cardinality_facts(ctx: TranslatorState, value: Term) -> Iterator[Term]:
 
 
 def translate_comparison(ctx: TranslatorState, comparison: Term) -> Term:
-    """Translate a comparison with a cardinality: exactly for any, several and a majority, otherwise as havoc."""
+    """Translate a comparison with a cardinality: exactly for any, one, several and a majority, otherwise as havoc."""
     number, tests = next(_cardinalities_in(ctx, comparison), (None, None))
     if number is None or tests is None:
         return comparison
 
-    known_tests = ((number > 0, tests.is_any), (number > 1, tests.is_several), (2 * number > N, tests.is_majority))
+    known_tests = [(number > 0, tests.is_any), (number > 1, tests.is_several), (2 * number > N, tests.is_majority)]
+    if tests.is_several is not None:
+        known_tests.append((number == 1, z3.And(tests.is_any, z3.Not(tests.is_several))))
     for test, meaning in known_tests:
         if meaning is None:
             continue

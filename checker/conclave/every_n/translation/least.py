@@ -19,6 +19,7 @@ from conclave.every_n.translation.generators import (
 )
 from conclave.every_n.translation.operators import choose, compare_order, term
 from conclave.every_n.translation.records import substitute
+from conclave.every_n.translation.rings import lap_in
 from conclave.every_n.translation.signature import TRUE, Term, as_bool, is_term
 from conclave.every_n.translation.symbolic_state import TranslatorState
 from conclave.every_n.translation.symbolic_values import (
@@ -189,27 +190,37 @@ def _best_unrolled(ctx: TranslatorState, cases: Sequence[Case], order: str) -> t
 def _best_quantified(ctx: TranslatorState, case: Case, order: str, tie: Tie) -> tuple[Term, Any]:
     """Return the condition that there is no value, and the best value, for a collection of unknown size."""
     (variable,) = case.variables
+    position = variable
     value, key = case.value
+    guard = case.guard
+    in_range = case.sources[0].in_range
+    if lap := lap_in(ctx, variable, guard):
+        by_node = substitute((value, key, guard, in_range), (lap.reached, lap.node))
+        value, key, guard, in_range = substitute(by_node, (variable, lap.hops))
+        variable = lap.node
+        position = lap.hops
+        is_node = ctx.vocabulary.node_kind.contains(variable)
+        guard = z3.And(is_node, guard)
+        in_range = z3.And(is_node, in_range)
 
     best = ctx.havoc(variable.sort(), is_determined=True)
 
     # A comparison of counts is a havoc value. As a function of both elements, its witness does not depend on ``best``.
     kind = ctx.vocabulary.kinds[str(variable)]
     rival = ctx.vocabulary.variable(f"rival of {variable}", kind)
-    in_range = case.sources[0].in_range
-    rival_key, rival_in_range = substitute((key, in_range), (variable, rival))
+    rival_key, rival_in_range, rival_position = substitute((key, in_range, position), (variable, rival))
     loop_vars = ctx.loop_vars
     ctx.loop_vars += (LoopVariable(variable, in_range), LoopVariable(rival, rival_in_range))
     wins = term(compare_order(ctx, f"{order}=", rival_key, key))
     if tie is not None:
         # The best element must strictly beat those that a tie would favor.
         is_better = term(compare_order(ctx, order, rival_key, key))
-        wins = z3.If(variable < rival if tie == "first" else variable > rival, is_better, wins)
+        wins = z3.If(position < rival_position if tie == "first" else position > rival_position, is_better, wins)
     ctx.loop_vars = loop_vars
     is_best = substitute(wins, (rival, best))
 
-    is_optimal = z3.ForAll([variable], z3.Implies(case.guard, is_best))
-    is_empty = z3.ForAll([variable], z3.Not(case.guard))
-    constraint = z3.Or(z3.And(substitute(case.guard, (variable, best)), is_optimal), is_empty)
+    is_optimal = z3.ForAll([variable], z3.Implies(guard, is_best))
+    is_empty = z3.ForAll([variable], z3.Not(guard))
+    constraint = z3.Or(z3.And(substitute(guard, (variable, best)), is_optimal), is_empty)
     ctx.require_choice(best, kind, constraint)
     return is_empty, substitute(value, (variable, best))

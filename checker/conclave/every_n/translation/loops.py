@@ -13,8 +13,9 @@ from conclave.base.errors import ModelMistake
 from conclave.every_n.translation.evidence import TermWitness
 from conclave.every_n.translation.formulas import is_unsat, subterms
 from conclave.every_n.translation.frames import Exit, Iteration, merge_exits, path_without, poisoned
-from conclave.every_n.translation.operators import is_concrete, is_sequence, ring_distance, term
+from conclave.every_n.translation.operators import is_concrete, is_sequence, term
 from conclave.every_n.translation.records import RecordValue, parts_of, substitute
+from conclave.every_n.translation.rings import ring_distance
 from conclave.every_n.translation.signature import TRUE, KindMismatch, Leaf, N, ScalarKind, Term, as_bool, is_term
 from conclave.every_n.translation.statements import store
 from conclave.every_n.translation.symbolic_state import TranslatorState
@@ -187,9 +188,10 @@ def _loop_variable(
     start = next((term for term in starts if ctx.is_valid(nodes.contains(term), on_path=True)), None)
 
     is_ring = as_bool(z3.And(nodes.low == 0, nodes.high == N)) is True and items.is_in_order
-    if start is not None and is_ring and as_bool(z3.And(kind.low >= 0, kind.high <= N)) is True:
+    least = next((k for k in (0, 1) if is_ring and as_bool(z3.And(kind.low >= k, kind.high <= N + k)) is True), None)
+    if start is not None and least is not None:
         variable = ctx.fresh(name, nodes)
-        steps = ring_distance(start, variable)
+        steps = ring_distance(start, variable, least)
         is_lap = items.is_whole and as_bool(z3.And(kind.low == 1, kind.high == N)) is True
         return variable, steps, z3.And(nodes.contains(variable), variable != start if is_lap else items.contains(steps))
 

@@ -15,6 +15,7 @@ import z3
 from conclave.every_n.translation import records, sets, signature
 from conclave.every_n.translation.cardinality import cardinality_of, translate_comparison
 from conclave.every_n.translation.records import RecordValue, SetLiteral, alternatives, as_tuple, is_object, parts_of
+from conclave.every_n.translation.rings import ring_target, wrapped
 from conclave.every_n.translation.signature import (
     FALSE,
     NIL,
@@ -215,19 +216,6 @@ def _set_pieces(value: Any) -> Sequence[tuple[SymbolicCollection | None, Any]]:
     return value.pieces
 
 
-def ring_distance(start: Term, node: Term) -> Term:
-    return z3.If(node >= start, node - start, node - start + N)
-
-
-def ring_target(steps: Term) -> Term | None:
-    """Return ``node`` if ``steps`` is ``start + ring_distance(start, node)``, and otherwise None."""
-    if not z3.is_add(steps) or steps.num_args() != 2 or steps.arg(1).decl().kind() != z3.Z3_OP_ITE:
-        return None
-    start, hops = steps.children()
-    node = hops.arg(1).arg(0) if hops.arg(1).num_args() else hops
-    return node if hops.eq(ring_distance(start, node)) else None
-
-
 def _divide(ctx: TranslatorState, symbol: str, a: Any, b: Any) -> Any:
     if isinstance(b, int) and b != 0 and isinstance(a, int):
         return _ARITHMETIC[symbol](a, b)
@@ -241,9 +229,9 @@ def _divide(ctx: TranslatorState, symbol: str, a: Any, b: Any) -> Any:
     if (end := ring_target(a)) is not None and ctx.is_in_range(end, z3.IntVal(0), N):
         return end
     if ctx.is_in_range(a, -N, 2 * N):  # avoid modulo by n, which is hard for solvers
-        return z3.If(a < 0, a + N, z3.If(a < N, a, a - N))
-    wrapped = z3.If(z3.And(a >= N, a < 2 * N), a - N, z3.If(z3.And(a < 0, a >= -N), a + N, a % N))
-    return z3.If(z3.And(a >= 0, a < N), a, wrapped)
+        return wrapped(a)
+    outside = z3.If(z3.And(a >= N, a < 2 * N), a - N, z3.If(z3.And(a < 0, a >= -N), a + N, a % N))
+    return z3.If(z3.And(a >= 0, a < N), a, outside)
 
 
 def equal(ctx: TranslatorState, a: Any, b: Any) -> Any:
