@@ -9,7 +9,7 @@ from conclave.base.errors import ModelMistake
 from conclave.language.classes.bound_rules import Expiry, Rule
 from conclave.language.classes.bytecode import is_environment_class
 from conclave.language.classes.marks import mark_value
-from conclave.language.data.domains import Domain, as_domain
+from conclave.language.data.domains import Domain, Map, as_domain
 from conclave.language.data.types import BoolType, MapType, Type
 from conclave.language.params import UNLIMITED
 from conclave.language.rules import Fairness, FairnessGroup, RuleKind, Timing
@@ -32,6 +32,11 @@ def timing_variables(model: Any) -> Iterator[tuple[str, Type, Any]]:
     nodes = getattr(type(model), "Node", None)
     if isinstance(nodes, Domain | EnumMeta) and is_timed(model):
         yield DUE, MapType(model._resolve(as_domain(nodes)), BoolType()), False
+
+
+def due_declaration(model: Any) -> Domain[Any]:
+    """Return ``DUE`` as a user would declare it."""
+    return Map(type(model).Node, bool)
 
 
 def with_timing(model: Any, rules: Sequence[Rule]) -> Iterator[Rule]:

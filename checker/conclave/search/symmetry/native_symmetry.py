@@ -22,7 +22,7 @@ from conclave.native.jit import JitModule
 from conclave.native.kernels.load_kernels import load_kernels
 from conclave.search.symmetry.group import Permutation, SymmetryGroup, names_along, plain_changes
 from conclave.search.symmetry.kernels_symmetry import Symmetry
-from conclave.search.symmetry.renaming import Renaming, cells_of
+from conclave.search.symmetry.renaming import Renaming, cells_of, declaration_of
 from conclave.transitions.evaluate_expr import evaluate
 from conclave.transitions.expr import Expr, Op, Terms, cells_in
 from conclave.transitions.system import TransitionSystem
@@ -197,7 +197,7 @@ class _NodeKeys:
         self.keys = [terms.int(0)] * nodes
         cells = cells_of(terms, system)
         for name, (value_type, numbers) in system.places.items():
-            declared = system.model.declared_variables.get(name)
+            declared = declaration_of(system.model, name)
             if declared is not None:
                 self._visit(declared, value_type, [cells[number] for number in numbers], (name, ()), terms.true)
 

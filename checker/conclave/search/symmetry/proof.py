@@ -29,7 +29,7 @@ from conclave.native.successors import Words, successors
 from conclave.search.memory.memory_search import MemorySearch
 from conclave.search.symmetry.group import Permutation
 from conclave.search.symmetry.normal_terms import NormalTerms
-from conclave.search.symmetry.renaming import Cells, Renaming, UnsupportedType, cells_of
+from conclave.search.symmetry.renaming import Cells, Renaming, UnsupportedType, cells_of, declaration_of
 from conclave.search.symmetry.resets import after_resets
 from conclave.transitions.evaluate_expr import evaluate
 from conclave.transitions.expr import Expr, Terms, TooLarge, cells_in
@@ -277,10 +277,9 @@ class SampledStates:
     def _renamed(self, renaming: Renaming, state: Words) -> Words:
         system = self._native.system
         layout = self._native.layout
-        declared = system.model.declared_variables
         values = system.decode(layout.unpack(state))
         renamed = tuple(
-            renaming.value(declared[name], value_type, value) if name in declared else value
+            renaming.value(declaration_of(system.model, name), value_type, value)
             for (name, (value_type, _)), value in zip(system.places.items(), values, strict=True)
         )
         return layout.pack(system.encode(renamed))

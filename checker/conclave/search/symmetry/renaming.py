@@ -16,7 +16,9 @@ from conclave.language.data.data_types import LiteralType, WideSetType
 from conclave.language.data.domains import Domain, is_same_domain
 from conclave.language.data.ever_sent import SentSetType
 from conclave.language.data.types import FifoLeaf, Type
+from conclave.language.model import Model
 from conclave.language.network import Network
+from conclave.language.timeouts.expansion import DUE, due_declaration
 from conclave.transitions.expr import Expr, Terms
 from conclave.transitions.system import TransitionSystem
 
@@ -27,6 +29,13 @@ class UnsupportedType(Exception):
 
 Cells = dict[int, Expr]
 """An expression for each cell."""
+
+
+def declaration_of(model: Model, name: str) -> Any:
+    """Return the declaration of a variable; None for the counters of a network, which mention no node."""
+    if name == DUE:
+        return due_declaration(model)
+    return model.declared_variables.get(name)
 
 
 class Renaming:
@@ -53,8 +62,8 @@ class Renaming:
         for name in names:
             value_type, numbers = system.places[name]
             leaves = [cells[number] for number in numbers]
-            declared = system.model.declared_variables.get(name)
-            if declared is not None:  # otherwise it is a counter of a network
+            declared = declaration_of(system.model, name)
+            if declared is not None:
                 leaves = self.leaves(declared, value_type, leaves)
             renamed.update(zip(numbers, leaves, strict=True))
         return renamed
