@@ -83,6 +83,7 @@ class TimedSteps:
         terms = self._terms
         is_allowed = self.allows(step.rule, step.arguments)
         due = self._due_after(step)
+        waits = self._model.rules[step.rule].expiry in (Expiry.ON_TIME, Expiry.TOGETHER)
         return replace(
             step,
             guard=terms.and_(step.guard, is_allowed),
@@ -90,6 +91,7 @@ class TimedSteps:
             checks=tuple(replace(check, guard=terms.and_(check.guard, is_allowed)) for check in step.checks),
             updates={**step.updates, **due},
             raw_updates=None if step.raw_updates is None else {**step.raw_updates, **due},
+            untimed=step if waits else None,
         )
 
     def _due_after(self, step: Instance) -> dict[int, Expr]:

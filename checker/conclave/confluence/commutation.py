@@ -1,6 +1,8 @@
 """A system as BDDs, and what both reductions ask of it: in which states two steps commute, and what a step hides."""
 
 from collections.abc import Collection, Iterator, Mapping, Sequence
+from functools import reduce
+from operator import or_, xor
 from typing import NamedTuple
 
 from oxidd.bcdd import BCDDFunction as Bdd
@@ -9,6 +11,7 @@ from conclave.bdd.diagrams import AND
 from conclave.confluence.abstract_steps import Abstraction, AbstractStep, LinkEffect, Slot, appended, side_by_side
 from conclave.confluence.dead_variables import dead_cells, reset_step
 from conclave.confluence.invariant import LocalInvariant
+from conclave.confluence.timing import always_delays_timeouts, due_cells, waits_for_others, without_timing
 from conclave.confluence.variables import Preimage, Variables
 from conclave.runs.subject import subject_of
 from conclave.transitions.expr import Expr, cells_in
@@ -55,7 +58,7 @@ class AbstractSystem:
         memory: int,
     ) -> None:
         self.system = system
-        self.instances = instances
+        self.instances = instances = [without_timing(system, instance) for instance in instances]
         self.variables = variables = Variables(system, instances, memory)
         abstraction = Abstraction(variables, open_links)
         self.invariant = LocalInvariant(abstraction)
@@ -71,15 +74,19 @@ class AbstractSystem:
 
         self.shifts = [] if system.normalizer is None else list(abstraction.shifts(system.normalizer()))
         self._visible = [(abstraction.truth(expr), cells_in([expr])) for expr in visible if not expr.is_const]
-        asked = [] if calls_python else [*observed, *(step.condition for step in system.cut_off)]
+        bounds = [step.condition if step.untimed is None else step.untimed for step in system.cut_off]
+        asked = [] if calls_python else [*observed, *bounds]
         questions = [(abstraction.truth(expr), cells_in([expr])) for expr in asked if not expr.is_const]
+        for instance, step in zip(instances, steps, strict=True):
+            if system.rules[instance.rule].delays_timeouts and not always_delays_timeouts(system, instance):
+                questions.append((self._has_effect(step), step.reads | step.writes))
 
         # The effects come last, because they must cover every variable that a translation has added.
         for step in steps:
             step.after = abstraction.after(step)
         self.opaque_bits = abstraction.opaque_bits
 
-        never_dead = system.variable_cells if calls_python else abstraction.opaque_cells
+        never_dead = system.variable_cells if calls_python else {*abstraction.opaque_cells, *due_cells(system)}
         self.dead = dead_cells(variables, [*steps, *self.shifts], questions, never_dead)
         resets = [reset_step(variables, cell, dead) for cell, dead in self.dead.items()]
         self.invariant.close([*steps, *resets], self.shifts)
@@ -88,22 +95,38 @@ class AbstractSystem:
         self._no_effect = LinkEffect(variables.false, variables.false, [])
         self._preimages: dict[tuple[AbstractStep, frozenset[int]], Preimage] = {}
         self.steps: dict[int, AbstractStep] = {}
-        """By the index of its instance, each step that is ever enabled or a model error."""
+        """By the index of its instance, each step that is ever enabled or a model error, except as in ``timing.py``."""
         self.local_cells: dict[int, set[int]] = {}
-        """For each process, the scalars that it owns or reads, and the shared ones."""
+        """For each process, the scalars that it owns, the shared ones, and the flags that it reads."""
+        self.none_is_due = variables.conjunction(~bit for cell in due_cells(system) for bit in variables.of(cell))
 
         self._keep_possible(steps)
+
+    def _has_effect(self, step: AbstractStep) -> Bdd:
+        """Return the states in which a step sends or changes a scalar. Counters may be shifted back, and never die."""
+        variables = self.variables
+        counters = {variable.name for variable in self.system.model.counting}
+        changes = [slot.is_used for effect in step.links.values() for slot in effect.appends]
+        for cell, bits in step.scalars.items():
+            if self.system.cells[cell].variable not in counters:
+                changes += map(xor, bits, variables.of(cell))
+        return step.succeeds & reduce(or_, changes, variables.false)
 
     def _keep_possible(self, steps: Sequence[AbstractStep]) -> None:
         """Fill in ``steps`` with those that the invariant allows, and ``local_cells``."""
         variables = self.variables
         for k, step in enumerate(steps):
+            if waits_for_others(self.system, self.instances[k]):
+                continue
             step.heads = frozenset(c for c in step.links if step.succeeds.imp(variables.links[c].has_head).valid())
             if (self.invariant.about(step.reads, step.heads) & (step.succeeds | step.fails)).satisfiable():
                 self.steps[k] = step
             process = self.system.process_of(self.instances[k])
             cells = self.local_cells.setdefault(process, {*variables.scalars[process], *variables.scalars[SHARED]})
-            cells |= step.reads & (variables.bits.keys() - variables.links.keys())
+            cells |= {cell for cell in self.scalars_read(step) if len(variables.bits[cell]) <= 1}
+
+    def scalars_read(self, step: AbstractStep) -> set[int]:
+        return (self.variables.bits.keys() - self.variables.links.keys()) & step.reads
 
     def is_driving(self, k: int) -> bool:
         """Return whether no run ends where the k-th step is enabled, and all that it does is known."""

@@ -32,7 +32,7 @@ Pol, *State Space Reduction by Proving Confluence*, CAV 2002.) What follows from
 * *Counters* are normalized after each step, which enables no fewer steps and changes no result. (1) is proved without
   that, and a condition must stay true under normalization.
 * *Dead variables* (``dead_variables.py``) are reset, and states that differ only in them count as equal in (1).
-* *Timers* need nothing: the guard of a tick says that no urgent step is enabled.
+* *Timers* need nothing: the guard of a tick says that no urgent step is enabled. ``timing.py`` has timeouts.
 * *Symmetry.* A condition is right only within the invariant, which need not be symmetric. So the search must never
   leave the states that steps and resets reach. These are symmetric if the symmetry commutes with steps *and* resets,
   which ``search/symmetry/proof.py`` proves. In them, the images of eager steps under a symmetry satisfy (1) to (3) as
@@ -54,7 +54,8 @@ def eager_condition(abstract: AbstractSystem, k: int) -> Bdd:
 
     # The condition may read only the cells in ``key``. All other variables are quantified away.
     link = abstract.system.block_of(instance.label).queue
-    key = abstract.local_cells[abstract.system.process_of(instance)] | (variables.links.keys() & {link})
+    key = abstract.local_cells[abstract.system.process_of(instance)] | abstract.scalars_read(step)
+    key |= variables.links.keys() & {link}
     hidden = variables.all_but(bit for cell in key for bit in variables.of(cell))
     enabled = abstract.invariant.about(key | step.reads) & step.succeeds
     condition = possible = enabled.exists(hidden)
@@ -74,4 +75,5 @@ def eager_condition(abstract: AbstractSystem, k: int) -> Bdd:
             condition &= ~conflict.exists(hidden)
             if other.writes & key and commutes.satisfiable():
                 must_stay.append((commutes, abstract.preimage(other, step)))
-    return variables.simplified(variables.greatest_stable(condition, must_stay, hidden), possible)
+    stable = variables.greatest_stable(condition, must_stay, hidden)
+    return variables.simplified(stable, possible) & abstract.none_is_due

@@ -1,7 +1,7 @@
 """Collects the eager steps, dead cells and stubborn sets of a system, as plain data."""
 
 from collections import defaultdict
-from collections.abc import Collection, Iterator, Sequence
+from collections.abc import Collection, Container, Iterator, Sequence
 from contextlib import suppress
 from itertools import groupby
 
@@ -10,6 +10,7 @@ from oxidd.bcdd import BCDDFunction as Bdd
 from conclave.confluence.commutation import AbstractSystem
 from conclave.confluence.conditions import eager_condition
 from conclave.confluence.stubborn_sets import StubbornSet
+from conclave.confluence.timing import delays_timeouts_unless_idle
 from conclave.runs.horizon import HORIZONS
 from conclave.runs.subject import subject_of
 from conclave.transitions.expr import Expr
@@ -27,8 +28,11 @@ def find_reduction(
     observed: Sequence[Expr],
     open_links: Collection[int],
     memory: int,
+    never_eager: Container[str] = (),
 ) -> Iterator[Reduction | None]:
     """Yield a reduction of which any part may be used. The arguments are those of ``AbstractSystem``.
+
+    never_eager: the rules whose steps have to be transitions of the reduced graph.
 
     None comes first if the proof turns out to be costly, so that the caller may do without it.
     Raises ``Unsupported``, and ``MemoryError`` if the BDDs grow too large.
@@ -48,8 +52,14 @@ def find_reduction(
             is_costly = True
             yield
 
-    # The slots of an unordered link keep changing places.
-    candidates = (k for k in abstract.steps if abstract.is_driving(k) and instances[k].message_code is None)
+    def may_be_eager(k: int) -> bool:
+        instance = instances[k]
+        is_unordered = instance.message_code is not None  # the slots of such a link keep changing places
+        if is_unordered or system.rules[instance.rule].name in never_eager:
+            return False
+        return abstract.is_driving(k) and delays_timeouts_unless_idle(system, instance)
+
+    candidates = filter(may_be_eager, abstract.steps)
     eager: dict[int, Bdd] = {}
     for _, steps in groupby(candidates, lambda k: instances[k].rule):
         with suppress(MemoryError):  # a rule is reduced for all nodes or for none, which keeps the symmetry

@@ -27,6 +27,7 @@ from oxidd.bcdd import BCDDFunction as Bdd
 from conclave.bdd.diagrams import AND
 from conclave.confluence.abstract_steps import AbstractStep
 from conclave.confluence.commutation import AbstractSystem
+from conclave.confluence.timing import always_delays_timeouts
 from conclave.confluence.variables import Preimage
 
 
@@ -41,7 +42,7 @@ class StubbornSet:
         self._others = [step for k, step in abstract.steps.items() if not is_own[k]]
 
         links = {link for step in self._own.values() for link in step.heads}
-        self._key = abstract.local_cells[process] | links
+        self._key = abstract.local_cells[process].union(links, *map(abstract.scalars_read, self._own.values()))
         bits = [bit for cell in self._key for bit in variables.of(cell)]
         self._hidden = variables.all_but([*bits, *(variables.links[link].has_head for link in links)])
 
@@ -56,7 +57,7 @@ class StubbornSet:
         # Some step is a key step, (2) above.
         condition = variables.false
         for k, step in self._own.items():
-            if abstract.is_driving(k):
+            if abstract.is_driving(k) and always_delays_timeouts(abstract.system, abstract.instances[k]):
                 condition |= possible & ~self._where_no_key(step)
 
         # Normalization enables no step of the process, and preserves the condition.
@@ -79,7 +80,8 @@ class StubbornSet:
                 condition &= ~other.succeeds.exists(hidden)
             if other.writes & self._key and condition.satisfiable():
                 must_stay.append((self._known(other) & other.succeeds & condition, abstract.preimage(other)))
-        return variables.simplified(variables.greatest_stable(condition, must_stay, hidden), possible)
+        stable = variables.greatest_stable(condition, must_stay, hidden)
+        return variables.simplified(stable, possible) & abstract.none_is_due
 
     def _known(self, *steps: AbstractStep) -> Bdd:
         cells = self._key.union(*(step.reads for step in steps))

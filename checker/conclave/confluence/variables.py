@@ -16,6 +16,7 @@ from conclave.base.deadline import check_deadlines
 from conclave.bdd.bit_vectors import Arithmetic, BitVector
 from conclave.bdd.diagrams import AND, BYTES_PER_NODE, new_manager
 from conclave.bdd.encoding import links_of
+from conclave.confluence.timing import due_cells
 from conclave.language.data.types import FifoLeaf
 from conclave.language.rules import RuleKind
 from conclave.transitions.expr import Expr, Op, cell_of, cells_in, subterms
@@ -31,6 +32,9 @@ NODES_PER_TASK = 3_000_000
 """BDD nodes that may be made for the invariant, and for the condition of each step: a few seconds of work."""
 MAX_PRODUCT = 200_000_000
 """Limit on the product of the sizes of two operands. An operation cannot be stopped, and may take that many steps."""
+
+_TIMING = SHARED - 1
+"""Owns the flags of ``timing.py``, so that no other condition comes to depend on them."""
 
 _MAX_DECISIONS = 500_000
 """A node may become two decisions, one for its complement, and ``native/eager.py`` numbers them with 20 bits."""
@@ -85,7 +89,7 @@ class Variables:
             for cell in cells_in([instance.guard, *written_cells(instance).values()]):
                 readers[cell].add(system.process_of(instance))
 
-        self.owner = _owners(system, instances, [*scalars, *links], readers)
+        self.owner = _owners(system, instances, [*scalars, *links], readers) | dict.fromkeys(due_cells(system), _TIMING)
         self.bits = {cell: [0] * system.cells[cell].leaf.bits for cell in self.owner}
         self._spare: dict[int | None, list[Bdd]] = {}
         self._add_variables(_bit_order(system, instances, self.owner), scalars, links, readers)

@@ -107,6 +107,8 @@ class Instance:
     raw_updates: Mapping[int, Expr] | None = None
     """The updates before normalization, if it may change them. The system's ``Normalizer`` yields ``updates``."""
     log: ExecutionLog = field(default=(), compare=False)
+    untimed: "Instance | None" = field(default=None, compare=False)
+    """For a timeout that expires on time or together with another, the step as its method defines it."""
 
 
 @dataclass(frozen=True)
@@ -185,6 +187,8 @@ class CutOffStep:
     block: LabelBlock
     condition: Expr
     message_code: Expr | None
+    untimed: Expr | None = None
+    """The condition apart from the timing of timeouts, if the model has any."""
 
 
 class Decision(NamedTuple):
