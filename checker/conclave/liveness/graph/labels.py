@@ -133,7 +133,7 @@ class Labels:
 
     def _choice_key(self, block: LabelBlock, label: int, message: int) -> tuple[Any, ...]:
         """Return a key that identifies a step up to its random parameters."""
-        return *_choice(self.system, block), label - block.first, message
+        return *choice_of(self.system, block), label - block.first, message
 
     def actors(self) -> tuple[BoolArray, NDArray[np.int64]]:
         """Return, for each label, whether it is a fault, and the index of the acting node or -1."""
@@ -193,7 +193,7 @@ class Labels:
         return (*block.arguments[:2], message, *block.arguments[2:])
 
 
-def _choice(system: TransitionSystem, block: LabelBlock) -> tuple[int, tuple[Argument, ...]]:
+def choice_of(system: TransitionSystem, block: LabelBlock) -> tuple[int, tuple[Argument, ...]]:
     """Return the rule, and the arguments that are not chosen at random."""
     random_names = {parameter.name for parameter in system.rules[block.rule].parameters if parameter.is_random}
     return block.rule, tuple(argument for argument in block.arguments if argument.name not in random_names)
@@ -273,7 +273,7 @@ def _contested_queues(system: TransitionSystem, queues: Collection[int]) -> Iter
     deliveries = defaultdict(list)
     for block, guard in steps:
         if block.queue in queues and system.rules[block.rule].kind is RuleKind.RECEIVE:
-            deliveries[block.queue].append((_choice(system, block), guard))
+            deliveries[block.queue].append((choice_of(system, block), guard))
 
     terms = system.terms
     for queue in queues:

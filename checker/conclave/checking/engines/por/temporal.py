@@ -1,25 +1,27 @@
 """Temporal properties on the graph of a search with partial-order reduction.
 
-If that graph has no cycle, all runs of the model are finite, and each ends in a stored state. These states decide an
-LTL formula such as "eventually always p". For ``AG (p -> EF q)``, every state reaches a stored one, in which p is still
-true.
+If that graph has no cycle, or none that a fair run could follow (``endless_runs.py``), each run ends in a stored state.
+These states decide an LTL formula such as "eventually always p". For ``AG (p -> EF q)``, every state reaches a stored
+one, in which p is still true.
 """
 
-from collections.abc import Iterator
+from collections.abc import Callable, Collection, Iterator
 from contextlib import suppress
-from functools import reduce
+from functools import cached_property, reduce
 
 import numpy as np
 
 from conclave.audit.by_coverage import audit_atoms
+from conclave.checking.engines.por.endless_runs import EndlessRuns
 from conclave.checking.verdicts.horizon import downgrade_without_progress
 from conclave.checking.verdicts.temporal import confirm_violation, decide, evaluate_all, valuation_of, witness_of
 from conclave.counterexamples.confirm import premise_of, reachability_goal
-from conclave.language.formulas.final_conditions import final_condition
+from conclave.language.formulas.final_conditions import excusing_steps, final_condition
 from conclave.language.formulas.formula import TRUE, Atom, Formula, Implies, atoms_of, is_ctl
 from conclave.language.formulas.negation_normal_form import Literal, Nnf, NnfAnd, NnfConstant, NnfOr, to_nnf
 from conclave.language.properties import TemporalProperty
 from conclave.language.rules import RuleKind
+from conclave.language.timeouts.expansion import is_timed
 from conclave.liveness.decide import find_vacuity
 from conclave.liveness.graph.csr import BoolArray, Int64Array
 from conclave.liveness.graph.shortest_paths import paths_from
@@ -30,6 +32,7 @@ from conclave.liveness.run_graph import RunGraph
 from conclave.liveness.symmetry.quotient_graph import QuotientGraph
 from conclave.liveness.symmetry.quotient_lasso import NeedsFullGraph
 from conclave.runs.replay import ReplayError, replay
+from conclave.runs.starved_timeouts import none_starves
 from conclave.runs.verdict import Outcome, Verdict, VerdictBuilder, met_initially
 from conclave.search.exploration import Exploration
 
@@ -37,19 +40,57 @@ _MAX_SUSPECTS = 20
 """The runs to so many final states are tried as counterexamples."""
 
 
-def temporal_verdicts(exploration: Exploration, builder: VerdictBuilder) -> Iterator[Verdict]:
-    """Yield the verdicts on those requested temporal properties that the stored states decide."""
-    temporal = exploration.request.selection.temporal
-    with suppress(NeedsFullGraph, MemoryError):
-        runs = QuotientGraph(exploration) if exploration.is_reduced else RunGraph(exploration)
-        evaluate_all(runs, temporal)
-        audit_atoms(exploration)
-        for prop, formula in temporal:
-            with suppress(NeedsFullGraph):
-                yield _verdict(runs, prop, resolve_atoms(exploration.model, formula), builder)
+class TemporalAnalysis:
+    """Decides the requested temporal properties on one finished search, as far as its stored states allow.
+
+    guarded: the rules that no eager step enables.
+    has_partial_states: whether stubborn sets may have put steps off.
+    """
+
+    def __init__(self, exploration: Exploration, guarded: Collection[str], has_partial_states: bool) -> None:
+        self._exploration = exploration
+        self._guarded = guarded
+        self._has_partial_states = has_partial_states
+        self.needs_all_steps = False
+        """Whether a search without stubborn sets might decide more."""
+
+    def verdicts(self, builder: VerdictBuilder) -> Iterator[Verdict]:
+        exploration = self._exploration
+        temporal = exploration.request.selection.temporal
+        with suppress(NeedsFullGraph, MemoryError):
+            runs = self._runs
+            evaluate_all(runs, temporal)
+            audit_atoms(exploration)
+            for prop, formula in temporal:
+                with suppress(NeedsFullGraph):
+                    yield _verdict(runs, prop, resolve_atoms(exploration.model, formula), builder, self._do_runs_end)
+
+    @cached_property
+    def _runs(self) -> RunGraph:
+        exploration = self._exploration
+        return QuotientGraph(exploration) if exploration.is_reduced else RunGraph(exploration)
+
+    @cached_property
+    def _endless_runs(self) -> EndlessRuns:
+        return EndlessRuns(self._runs, self._guarded)
+
+    def _do_runs_end(self, formula: Formula, is_almost_sure: bool) -> bool:
+        """Return whether the fair runs end, except for those that satisfy the formula by their steps alone."""
+        if self._runs.is_acyclic:
+            return True
+        if self._has_partial_states:
+            self.needs_all_steps = True
+            return False
+        return not self._endless_runs.may_exist([*excusing_steps(to_nnf(formula))], is_almost_sure)
 
 
-def _verdict(runs: RunGraph, prop: TemporalProperty, formula: Formula, builder: VerdictBuilder) -> Verdict:
+def _verdict(
+    runs: RunGraph,
+    prop: TemporalProperty,
+    formula: Formula,
+    builder: VerdictBuilder,
+    do_runs_end: Callable[[Formula, bool], bool],
+) -> Verdict:
     """Raise ``NeedsFullGraph`` unless there is a counterexample, or the property holds and not just vacuously."""
     graph = runs.graph
     valuation = valuation_of(runs, formula)
@@ -72,11 +113,10 @@ def _verdict(runs: RunGraph, prop: TemporalProperty, formula: Formula, builder: 
     else:
         ends = np.union1d(ends, idle_states(graph.offsets, graph.labels, runs.fairness.group_of_label))
         suspects = ends[~_values(runs, final_condition(to_nnf(formula)))[ends]]
-        is_proved = runs.is_acyclic and not suspects.size and _is_reached_without_faults(runs, ends)
-        is_proved = is_proved and _is_symmetric(runs, formula)
+        is_proved = not suspects.size and _is_reached_without_faults(runs, ends)
+        is_proved = is_proved and _is_symmetric(runs, formula) and do_runs_end(formula, prop.is_almost_sure)
 
-    # A suspect is a final state that does not satisfy the formula. The interpreter decides if its run refutes
-    # it.
+    # A suspect is a final state that does not satisfy the formula. The interpreter decides if its run refutes it.
     for state in suspects[:_MAX_SUSPECTS].tolist():
         initial, steps = runs.exploration.path(state)
         loop_start = None if is_ctl(formula) else len(steps)  # for LTL, the run stutters in its last state
@@ -84,6 +124,9 @@ def _verdict(runs: RunGraph, prop: TemporalProperty, formula: Formula, builder: 
         with suppress(ReplayError):  # an earlier state of the run satisfies the formula
             return confirm_violation(holds, trace, prop, formula)
 
+    model = runs.exploration.model
+    if is_proved and is_timed(model):
+        is_proved = do_runs_end(none_starves(model), False)
     if not is_proved or _may_be_vacuous(runs, prop, formula, ends):
         raise NeedsFullGraph
     if downgrade_without_progress(runs, formula, valuation, holds) is not holds:

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable, Iterator
 from contextlib import suppress
 from dataclasses import replace
+from typing import TYPE_CHECKING
 
 from conclave.base.deadline import Cause, GaveUp, cancel_alarm, interruptible
 from conclave.base.errors import ModelMistake
@@ -27,6 +28,7 @@ from conclave.liveness.resolve import resolve_atoms
 from conclave.runs.engine_names import EXPLORER, POR
 from conclave.runs.limits import Limit, LimitKind
 from conclave.runs.progress import Progress
+from conclave.runs.random_loops import chooses_at_random
 from conclave.runs.refutation import confirm_violation
 from conclave.runs.request import Request
 from conclave.runs.scope_text import Extent, Method
@@ -37,6 +39,9 @@ from conclave.search.search import NoConcreteRun, SearchStatus
 from conclave.transitions.expr import Expr
 from conclave.transitions.state_formulas import StateFormulas
 from conclave.transitions.system import Condition, Reduction, TransitionSystem
+
+if TYPE_CHECKING:
+    from conclave.liveness.graph.csr import BoolArray
 
 _FULL_LINK = Stop(
     Cause.UNSUPPORTED,
@@ -74,6 +79,7 @@ class ReducedCheck:
         self._hides_full_link = False
         self._system: TransitionSystem | None = None
         self._reduction: Reduction | None = None
+        self._guarded = frozenset[str]()
         self._reported: set[str] = set()
         self.obstacle: str | None = None
         """Why there is no reduction, if ``check`` has found none."""
@@ -97,11 +103,8 @@ class ReducedCheck:
         try:
             exploration = self._explore()
             if exploration.is_complete and _may_ignore_steps(exploration):
-                # Search again without stubborn sets, so that no step is put off.
-                assert exploration.system.reduction is not None
-                self._reduction = exploration.system.reduction._replace(stubborn={})
                 del exploration  # frees its memory
-                exploration = self._explore()
+                exploration = self._explore_all_steps()
         except (Unsupported, MemoryError) as problem:
             why = "its proof grows too large" if isinstance(problem, MemoryError) else problem
             self.obstacle = f"there is no reduction, since {why}"
@@ -144,6 +147,12 @@ class ReducedCheck:
             for_graph=True,
             system=self._with_reduction(self._system),
         )
+
+    def _explore_all_steps(self) -> Exploration:
+        """Search again without stubborn sets, so that no step is put off."""
+        assert self._reduction is not None
+        self._reduction = self._reduction._replace(stubborn={})
+        return self._explore()
 
     def _on_progress(self, progress: Progress) -> None:
         if self._request.on_progress is None:
@@ -194,11 +203,19 @@ class ReducedCheck:
                 raise Unsupported("the model may read a counter of a crashed node if a link grows longer")
 
         visible, observed = self._questions(proved)
+        never_eager = frozenset[str]()
+        if self._request.selection.temporal:
+            from conclave.checking.engines.por.endless_runs import rules_to_guard
+
+            self._guarded = rules_to_guard(proved)
+            never_eager = self._guarded | {rule.name for rule in proved.rules if chooses_at_random(rule)}
+            guards = (step.guard for step in proved.instances if proved.rules[step.rule].name in self._guarded)
+            visible += map(proved.terms.not_, guards)
         if isinstance(proved.terms, OpenLinkTerms) and proved.terms.is_indexed:
             raise Unsupported(INDEXING_UNSUPPORTED)
 
         self._hides_full_link = not open_links.issuperset(links_of(proved))
-        proof = find_reduction(proved, visible, observed, open_links, self._request.memory)
+        proof = find_reduction(proved, visible, observed, open_links, self._request.memory, never_eager)
         # An operation on BDDs cannot be interrupted; the handlers of actors must run in this thread.
         for reduction in iterate_in_thread(proof) if self._is_compiled else proof:
             yield None if reduction is None else _transfer(reduction, proved, system)
@@ -339,15 +356,17 @@ class ReducedCheck:
         verdicts = dict[str, Verdict]()
 
         if temporal and stopped is None:
-            from conclave.checking.engines.por.temporal import temporal_verdicts
-
             try:
-                with interruptible(request.deadline):
-                    for verdict in temporal_verdicts(exploration, builder):
-                        verdicts[verdict.property] = self._report(verdict)
+                if self._decide_temporal(exploration, verdicts):
+                    with suppress(Unsupported, MemoryError):
+                        exploration = self._explore_all_steps()
+                        stopped = stop_reason(exploration)
+                        if stopped is None:
+                            self._decide_temporal(exploration, verdicts)
             except GaveUp as problem:
-                cancel_alarm()
                 stopped = stopped_by(problem, request.deadline)
+            if stopped is not None:
+                cancel_alarm()
 
         stopped = stopped or left_to_explorer("the states of the reduced search do not decide this property")
         for prop, _ in temporal:
@@ -357,6 +376,16 @@ class ReducedCheck:
         ordered = [verdicts[prop.name] for prop, _ in temporal]
         is_interrupted = result.interrupted or stopped.cause is Cause.INTERRUPT
         return replace(result, verdicts=(*result.verdicts, *ordered), interrupted=is_interrupted)
+
+    def _decide_temporal(self, exploration: Exploration, verdicts: dict[str, Verdict]) -> bool:
+        """Add to ``verdicts``, and return whether a search without stubborn sets might add more."""
+        from conclave.checking.engines.por.temporal import TemporalAnalysis
+
+        with interruptible(self._request.deadline):
+            analysis = TemporalAnalysis(exploration, self._guarded, bool(_partial_states(exploration).any()))
+            for verdict in analysis.verdicts(self._builder(exploration)):
+                verdicts.setdefault(verdict.property, self._report(verdict))
+        return analysis.needs_all_steps
 
 
 def _transfer(reduction: Reduction, proved: TransitionSystem, system: TransitionSystem) -> Reduction:
@@ -388,12 +417,26 @@ def _forgotten_counters(system: TransitionSystem) -> set[str]:
     return {variable.name for variable in system.model.counting if variable.ignores_dead}
 
 
+def _partial_states(exploration: Exploration) -> BoolArray:
+    """Return the mask of the states from which the search has taken only a stubborn set."""
+    import numpy as np
+
+    from conclave.search.memory.state_graph import evaluate
+
+    search = exploration.search.all_in_memory
+    reduction = exploration.system.reduction
+    if reduction is None or not reduction.stubborn:
+        return np.zeros(search.states, np.bool_)
+    chosen = evaluate(search, exploration.native.address("stubborn_process"), exploration.request.threads)
+    return np.not_equal(chosen, 0)
+
+
 def _may_ignore_steps(exploration: Exploration) -> bool:
     """Return whether partial states form a cycle, on which other processes might be put off forever."""
     import numpy as np
 
     from conclave.liveness.graph.scc import has_cycle
-    from conclave.search.memory.state_graph import build_graph, evaluate
+    from conclave.search.memory.state_graph import build_graph
 
     request = exploration.request
     search = exploration.search.all_in_memory
@@ -403,7 +446,7 @@ def _may_ignore_steps(exploration: Exploration) -> bool:
     if search.memory + _GRAPH_BYTES * (search.states + search.transitions) > request.memory:
         return True  # there is no room to find out, so assume the worst
 
-    is_partial = evaluate(search, exploration.native.address("stubborn_process"), request.threads) != 0
+    is_partial = _partial_states(exploration)
     if not is_partial.any():
         return False
     graph = build_graph(search, request.threads)

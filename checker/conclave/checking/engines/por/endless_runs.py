@@ -1,0 +1,138 @@
+"""Shows on the graph of a reduced search that no run goes on forever, although the graph has cycles.
+
+An infinite run is mirrored by an infinite path of stored states (``confluence/conditions.py``), whose transitions are
+steps of that run. In the end, the path takes only *lasting* transitions, each infinitely often, and these are strongly
+connected. Transitions that cannot be lasting are removed, until no cycle is left. These cannot:
+
+* a step that excuses the run if it is taken infinitely often, such as a fault;
+* a step out of a state that enables a strongly fair step, if the component never takes that. The run lags behind the
+  path by some eager steps, so this needs a reason why the run enables that step, too. There are two:
+
+  - The rule is *guarded*: the reduction has no eager step that enables it.
+  - Both steps are timeouts that expire on time. The run has then halted, so it does not lag;
+
+* for a claim with probability 1, a random choice of which some outcome leaves the component.
+
+The steps of these rules are never eager, so the graph shows each. All other fairness is ignored. Stubborn sets put
+steps off, so the graph must have no partial state.
+"""
+
+from collections.abc import Collection, Iterator
+
+import numpy as np
+
+from conclave.base.deadline import check_deadlines
+from conclave.language.classes.bound_rules import Expiry, Rule
+from conclave.language.rules import Fairness, FairnessGroup
+from conclave.liveness.graph.csr import BoolArray, Int32Array
+from conclave.liveness.graph.labels import choice_of
+from conclave.liveness.graph.scc import find_sccs
+from conclave.liveness.run_graph import RunGraph
+from conclave.liveness.symmetry.quotient_graph import QuotientGraph
+from conclave.runs.random_loops import chooses_at_random
+from conclave.transitions.expr import Sort, cells_in
+from conclave.transitions.system import TransitionSystem
+
+
+def rules_to_guard(system: TransitionSystem) -> frozenset[str]:
+    """Return the strongly fair rules whose guards read no queue. Guarding one that does would leave no eager step."""
+    names = {rule.name for rule in system.rules if _is_strongly_fair(rule) and rule.expiry is None}
+    for instance in system.instances:
+        if any(system.cells[cell].kind is Sort.FIFO for cell in cells_in([instance.guard])):
+            names.discard(system.rules[instance.rule].name)
+    return frozenset(names)
+
+
+def _is_strongly_fair(rule: Rule) -> bool:
+    """Whether the rule has strong fairness that no step of another rule, and no other message, can satisfy."""
+    is_own = rule.per is not FairnessGroup.NODE and rule.network is None
+    return rule.is_fair and rule.fairness is Fairness.STRONG and is_own
+
+
+class EndlessRuns:
+    """The cycles of one reduced graph. ``guarded`` names the rules that no eager step enables."""
+
+    def __init__(self, runs: RunGraph, guarded: Collection[str]) -> None:
+        self._runs = runs
+        graph = runs.graph
+        rules = runs.exploration.system.rules
+        rule_of_label = runs.labels.rules()
+
+        def of_labels(values: list[bool]) -> BoolArray:
+            return np.asarray(np.array(values)[rule_of_label])
+
+        self._sources = np.repeat(np.arange(graph.states, dtype=np.int32), np.diff(graph.offsets))
+        self._is_on_time = of_labels([rule.expiry is Expiry.ON_TIME for rule in rules])
+        self._is_guarded = of_labels([rule.name in guarded for rule in rules])
+        self._is_random = of_labels([chooses_at_random(rule) for rule in rules])
+
+        self._group_of_label: Int32Array = runs.fairness.group_of_label
+        if isinstance(runs, QuotientGraph):  # along a path of representatives, the nodes change their names
+            methods = [rule.method for rule in rules]
+            self._group_of_label = np.array([methods.index(method) for method in methods], np.int32)[rule_of_label]
+        is_strong = of_labels([_is_strongly_fair(rule) for rule in rules])
+        self._is_demanded = is_strong & (self._is_guarded | self._is_on_time)
+
+    def may_exist(self, excusing_steps: Collection[str], is_almost_sure: bool = False) -> bool:
+        """Return False if each fair run ends, reaches the horizon, or takes one of these steps infinitely often."""
+        runs = self._runs
+        is_excused = np.logical_or.reduce([runs.labels.horizon(), *map(runs.step_mask, excusing_steps)])
+        lasting: BoolArray = ~is_excused[runs.graph.labels]
+        has_chance = is_almost_sure and self._are_choices_fixed()
+
+        while True:
+            check_deadlines()
+            component = self._components(lasting)
+            lasting &= component[self._sources] == component[runs.graph.targets]
+            count = np.count_nonzero(lasting)
+            for unfair in self._unfair(lasting, component):
+                lasting &= ~unfair
+            if has_chance:
+                lasting &= ~self._of_leaving_choices(lasting)
+            if not lasting.any():
+                return False
+            if np.count_nonzero(lasting) == count:
+                return True
+
+    def _components(self, kept: BoolArray) -> Int32Array:
+        graph = self._runs.graph.restricted(kept)
+        region = np.zeros(graph.states, np.int32)
+        return find_sccs(graph.offsets, graph.targets, region, np.arange(graph.states)).component
+
+    def _unfair(self, lasting: BoolArray, component: Int32Array) -> Iterator[BoolArray]:
+        """Yield for each fairness group the transitions that would starve it."""
+        labels = self._runs.graph.labels
+        sources = self._sources
+        for group in np.unique(self._group_of_label[self._is_demanded]):
+            is_member = self._group_of_label == group
+            is_served = np.zeros(component.size, np.bool_)
+            is_served[component[sources[lasting & is_member[labels]]]] = True
+
+            is_enabled = np.zeros(component.size, np.bool_)
+            is_enabled[sources[(is_member & self._is_demanded)[labels]]] = True
+            starves = (is_enabled & ~is_served[component])[sources]
+            yield starves if self._is_guarded[is_member].all() else starves & self._is_on_time[labels]
+
+    def _of_leaving_choices(self, lasting: BoolArray) -> BoolArray:
+        """Return the transitions of the random choices that have an outcome which is not lasting."""
+        labels = self._runs.graph.labels
+        choice_of_label, rules = self._runs.labels.choices()
+        random = np.flatnonzero(self._is_random[labels])
+        choices = self._sources[random].astype(np.int64) * len(rules) + choice_of_label[labels[random]]
+
+        leaves = np.zeros_like(lasting)
+        leaves[random] = np.isin(choices, choices[~lasting[random]])
+        return leaves
+
+    def _are_choices_fixed(self) -> bool:
+        """Return whether the outcomes of each choice are enabled together, and stay one choice under symmetry."""
+        runs = self._runs
+        system = runs.exploration.system
+        choices = [choice_of(system, system.block_of(instance.label)) for instance in system.instances]
+        random = [k for k, instance in enumerate(system.instances) if chooses_at_random(system.rules[instance.rule])]
+        count = len({choices[k] for k in random})
+        if len({(choices[k], system.instances[k].guard) for k in random}) > count:
+            return False
+
+        symmetries = runs.search.prover.proved.values() if isinstance(runs, QuotientGraph) else ()
+        return all(len({(choices[k], choices[proved.images[k]]) for k in random}) == count for proved in symmetries)

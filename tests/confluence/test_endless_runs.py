@@ -1,0 +1,116 @@
+"""A reduced search of a model with timeouts, strong fairness or chance gives the explorer's verdicts, or none."""
+
+from collections import Counter
+from dataclasses import replace
+
+import pytest
+from hypothesis import given, settings
+
+from conclave.base.thresholds import LOW_THRESHOLDS
+from conclave.checking.engines.por.endless_runs import EndlessRuns
+from conclave.checking.run_engine import run_engine
+from conclave.runs.request import Request
+from conclave.runs.verdict import Outcome
+from tests.generation import retries as generated
+from tests.generation.retries import LEADS, Action, Retries, retries
+from tests.language.snippets import load_class
+from tests.random_cases import cases
+
+KEEPS_PHASE = (0, 1, 2, LEADS)
+
+
+def both_engines(election: Retries):
+    model = load_class(election.source)(**election.parameters)
+    request = Request(model, memory=1 << 30, threads=1, has_company=True, is_bounded=True)
+    truth = run_engine(replace(request, options={"exhaustive": True, "no_symmetry": True}))
+    with pytest.MonkeyPatch.context() as patch:
+        patch.setenv(LOW_THRESHOLDS, "1")  # so that symmetry takes part
+        return truth, run_engine(replace(request, options={"reduced_only": True}), "por")
+
+
+def compare(election: Retries) -> None:
+    truth, reduced = both_engines(election)
+    for verdict in reduced.verdicts:
+        if verdict.outcome is not Outcome.UNKNOWN:
+            known = truth.verdict(verdict.property)
+            is_starved = known.outcome is Outcome.UNKNOWN and verdict.outcome is Outcome.VIOLATED
+            assert is_starved or verdict.outcome is known.outcome, verdict.property
+
+
+@pytest.mark.soundness
+def test_generated_elections(monkeypatch: pytest.MonkeyPatch) -> None:
+    answers = Counter()
+    may_exist = EndlessRuns.may_exist
+
+    def spy(*arguments) -> bool:
+        answer = may_exist(*arguments)
+        answers[answer] += 1
+        return answer
+
+    monkeypatch.setattr(EndlessRuns, "may_exist", spy)
+    settings(max_examples=cases(80), derandomize=True)(given(retries())(compare))()
+    assert answers[True] and answers[False], answers
+
+
+def cycling(cycle: str, way_out: Action, is_almost_sure: bool = False, **parameters: int) -> Retries:
+    """Nodes go back and forth between two phases, and ask a question each time round."""
+    actions = Action(cycle, 0, "True", 1, 1, asks=True), Action(cycle, 1, "True", 0, LEADS, asks=False), way_out
+    return Retries({"n": 2, **parameters}, is_almost_sure, "(i + 1) % self.n", actions, KEEPS_PHASE, KEEPS_PHASE)
+
+
+def leaving(decorator: str, condition: str = "True") -> Action:
+    return Action(decorator, 0, condition, LEADS, LEADS, asks=False)
+
+
+NOBODY_WAITS = "not any(self.waiting[j] for j in self.Node)"
+CASES = {
+    "a strongly fair rule": (cycling(generated.RULE, leaving(generated.STRONG_RULE)), True),
+    "a weakly fair rule": (cycling(generated.RULE, leaving(generated.RULE)), False),
+    "a rule that only answers enable": (cycling(generated.RULE, leaving(generated.STRONG_RULE, NOBODY_WAITS)), False),
+    "a timeout": (cycling(generated.TIMEOUT, leaving(generated.TIMEOUT), early_timeouts=1), True),
+    "a weakly fair timeout": (cycling(generated.TIMEOUT, leaving(generated.WEAK_TIMEOUT), early_timeouts=0), False),
+    "chance": (cycling(generated.RANDOM_RULE, leaving(generated.UNFAIR_RULE), is_almost_sure=True), True),
+    "chance, if every run counts": (cycling(generated.RANDOM_RULE, leaving(generated.UNFAIR_RULE)), False),
+}
+
+
+@pytest.mark.parametrize("way_out", CASES)
+def test_what_ends_a_cycle(way_out: str) -> None:
+    election, ends = CASES[way_out]
+    truth, reduced = both_engines(election)
+    assert reduced.figures.states < truth.figures.states
+    assert [run.verdict("termination").outcome is Outcome.HOLDS for run in (truth, reduced)] == [ends, ends]
+
+
+def test_timeouts_expire_together() -> None:
+    election = cycling(generated.TIMEOUT, leaving(generated.TIMEOUT), early_timeouts=0)
+    runs = both_engines(replace(election, avoided="self.waiting[0] and self.waiting[1]"))
+    assert [run.verdict("avoids").outcome for run in runs] == [Outcome.VIOLATED, Outcome.VIOLATED]
+
+
+def test_a_variable_is_live_if_timeouts_wait_for_the_step_that_sets_it() -> None:
+    """Nothing reads ``is_set``. If it were reset, ``set_it`` would always have an effect, and delay the timeout."""
+    source = """
+from conclave import *
+class Idle(Election):
+    is_set = Map(Election.Node, bool)
+    leads = Map(Election.Node, bool)
+    net = Network(Election.Node, carries=bool)
+    @rule(i=Election.Node)
+    def set_it(self, i):
+        self.is_set[i] = True
+    @timeout(i=Election.Node)
+    def stand(self, i):
+        when(not self.leads[i])
+        self.leads[i] = True
+        self.net.send(i, 1 - i, True)
+    @receive(net)
+    def ignore(self, i, sender, message):
+        pass
+    def is_leader(self, i):
+        return self.leads[i]
+"""
+    request = Request(
+        load_class(source)(n=2, early_timeouts=0), properties=["uniqueness"], options={"reduced_only": True}
+    )
+    assert run_engine(request, "por").verdict("uniqueness").outcome is Outcome.VIOLATED
