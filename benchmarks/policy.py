@@ -16,7 +16,7 @@ from benchmarks.questions import HELD_OUT
 from benchmarks.recording import Recording, load
 from conclave.base.scheduler import Scheduler
 from conclave.checking.engine import engines
-from conclave.checking.engines.auto.race import HEAD_START_SECONDS, Entrant, Race
+from conclave.checking.engines.auto.race import Entrant, Race
 from conclave.runs.engine_names import EVERY_N, EXPLORER
 from conclave.smt.effort import INDUCTION
 
@@ -50,8 +50,8 @@ def replay(recordings: Mapping[str, Recording], only: str = "") -> float:
             return START_SECONDS + tick * _TICK
 
         forecast = recordings[EXPLORER].estimate_at(work[EXPLORER], 0.0)
-        race.take_forecast(math.inf if forecast is None else forecast / SPEED_UP)
-        tasks = race.tasks() if only or race.explorer.seconds >= HEAD_START_SECONDS else [race.explorer]
+        race.take_forecast(math.inf if forecast is None else forecast / SPEED_UP, work[EXPLORER] / SPEED_UP)
+        tasks = [race.explorer, *race.useful] if only else race.tasks()
         running = scheduler.give_turns(task for task in tasks if only in ("", task.name))
         demands = {task: _demand(task.name, recordings[task.name], work[task.name]) for task in running}
         for task in running:

@@ -1,8 +1,8 @@
 """Shares the cores among tasks of which nobody knows how long they take: engines, rows of faults, live runs.
 
-Tasks take turns, and each turn doubles the time that a task has had. The task whose turn ends first, measured in its
-share, comes first. A task that estimates its whole time counts with a fraction of that, which lengthens its turn. So no
-task starves, and one that needs t seconds has them before the others have had more than a fixed multiple of t.
+Tasks take turns, and each of the first turns doubles the time that a task has had. The task whose turn ends first,
+measured in its share, comes first. A task that estimates its whole time counts with a fraction of that, which lengthens
+its turn. So no task starves, and one that needs t seconds has them before the others have had a fixed multiple of t.
 """
 
 from __future__ import annotations
@@ -20,6 +20,8 @@ if TYPE_CHECKING:
 FIRST_TURN_SECONDS = 1.0
 TRUST = 24.0
 """An estimate counts as a turn that is this many times shorter. ``benchmarks.policy`` has the data for both values."""
+_LONGEST_TURN_SECONDS = 8.0
+"""After a longer turn, a task that is nearly done would wait for most of a minute."""
 _MIN_PACE = 0.1
 """A task that only waits must lose its turn, too."""
 
@@ -64,7 +66,7 @@ class Task:
         """The value of ``seconds`` at which the present turn ends, or the next one."""
         end = FIRST_TURN_SECONDS
         while end <= self.seconds:
-            end *= 2
+            end += min(end, _LONGEST_TURN_SECONDS)
         return end
 
     @property

@@ -27,12 +27,16 @@ class PortfolioRole:
     time_share: its time relative to that of the others; see ``base/scheduler.py``.
     memory_share: the share of the memory that it may use until the explorer needs that.
     has_deadline: whether it is told when the time ends, because it then has an answer that it would else improve.
+    long_share: replaces ``time_share`` after its first turns, if its chances are different in a long check.
+    proves: False if it mostly finds counterexamples, and does not end by itself.
     """
 
     time_share: float
     memory_share: float
     options: Mapping[str, Any] = field(default_factory=dict)
     has_deadline: bool = False
+    long_share: float | None = None
+    proves: bool = True
 
 
 class Engine(ABC):

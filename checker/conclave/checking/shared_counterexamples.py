@@ -3,7 +3,7 @@
 A run that ends without agreement also violates recovery, even if the model has too many states for its graph.
 """
 
-from collections.abc import Sequence
+from collections.abc import Collection, Iterable, Sequence
 from contextlib import suppress
 from dataclasses import replace
 
@@ -17,14 +17,21 @@ from conclave.runs.verdict import Outcome, Run, Verdict
 
 
 def share_counterexamples(request: Request, result: Run) -> Run:
-    # A run beyond a bound needs a proof of its own, and one of every-n has another number of nodes.
-    known = [verdict for verdict in result.violated.values() if not verdict.beyond and verdict.engine != EVERY_N]
-    if not known or not subject_of(result.model).has_editable_rules:
-        return result
+    names = [verdict.property for verdict in result.verdicts if _is_open(verdict)]
+    refuted = {verdict.property: verdict for verdict in refutations(request, names, result.violated.values())}
+    return replace(result, verdicts=tuple(refuted.get(verdict.property, verdict) for verdict in result.verdicts))
 
-    linear = {prop.name for prop, formula in request.selection.temporal if not is_ctl(formula)}
-    verdicts = (_refuted(v, known) if v.property in linear and _is_open(v) else v for v in result.verdicts)
-    return replace(result, verdicts=tuple(verdicts))
+
+def refutations(request: Request, names: Collection[str], violations: Iterable[Verdict]) -> list[Verdict]:
+    """Return a verdict for each of the named LTL properties that the run of one of the violations refutes, too."""
+    # A run beyond a bound needs a proof of its own, and one of every-n has another number of nodes.
+    known = [verdict for verdict in violations if not verdict.beyond and verdict.engine != EVERY_N]
+    if not known or not subject_of(request.model).has_editable_rules:
+        return []
+
+    linear = [prop.name for prop, formula in request.selection.temporal if not is_ctl(formula)]
+    found = (_refutation(name, known) for name in linear if name in names)
+    return [verdict for verdict in found if verdict is not None]
 
 
 def _is_open(verdict: Verdict) -> bool:
@@ -34,7 +41,7 @@ def _is_open(verdict: Verdict) -> bool:
     return not verdict.is_final and verdict.cause is not Cause.MODEL_ERROR  # that has to be fixed first
 
 
-def _refuted(verdict: Verdict, known: Sequence[Verdict]) -> Verdict:
+def _refutation(name: str, known: Sequence[Verdict]) -> Verdict | None:
     from conclave.checking.saved.judging import NoViolation, judge  # it imports NumPy
 
     for source in known:
@@ -44,6 +51,6 @@ def _refuted(verdict: Verdict, known: Sequence[Verdict]) -> Verdict:
         if trace.loop_start is None:  # the judge refuses this unless the run may end there
             trace = replace(trace, loop_start=len(trace))
         with suppress(NoViolation):
-            found = judge(trace, verdict.property)
+            found = judge(trace, name)
             return replace(found, engine=source.engine, scope=source.scope, extent=source.extent)
-    return verdict
+    return None

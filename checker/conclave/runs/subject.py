@@ -20,7 +20,6 @@ from conclave.language.data.values import TypeView, show_nested
 from conclave.language.diagnostics.source_positions import position_of
 from conclave.language.election import Election
 from conclave.language.model import Model
-from conclave.language.network import Order
 from conclave.runs.step_wording import BY_NUMBER, StepWording
 
 if TYPE_CHECKING:
@@ -276,10 +275,7 @@ class RuleSubject(Subject):
         return Advice(remedy, position_of(type(self.model).is_leader))
 
     def describe_growing_link(self, network: str, source: str, target: str, usual: str) -> tuple[str, str]:
-        place = f"the link of {network} from {source} to {target}"
-        if self.model.networks[network].order is Order.FIFO:
-            return place, f"{usual}. Without an edit, --engine bdd may prove properties for links of any length"
-        return place, usual
+        return f"the link of {network} from {source} to {target}", usual
 
 
 def subject_class(model: type[Model]) -> type[Subject]:

@@ -393,6 +393,8 @@ class Run:
     """For programs, the longest time without a leader that live runs have met."""
     unchecked: tuple[str, ...] = ()
     """The properties in ``left_out`` that were asked for."""
+    looked_beyond: frozenset[str] = frozenset()
+    """The properties whose verdicts have been tested beyond the horizon already."""
 
     def assuming(self, assumptions: list[str]) -> Run:
         notes = (*self.notes, *(f"assumed: {line}" for line in assumptions))

@@ -25,8 +25,10 @@ def _look_beyond(request: Request, result: Run) -> Run:
     names = [verdict.property for verdict in result.verdicts if _ends_at_horizon(verdict)]
     temporal = {prop.name for prop, _ in request.selection.temporal}
     names += [v.property for v in result.verdicts if v.cause is Cause.UNBOUNDED and v.property in temporal]
+    names = [name for name in names if name not in result.looked_beyond]
     if not names:
         return result
+    result = replace(result, looked_beyond=result.looked_beyond.union(names))
 
     from conclave.checking.beyond.counting import check_counted
     from conclave.checking.beyond.look import look_beyond

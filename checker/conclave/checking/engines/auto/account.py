@@ -5,8 +5,9 @@ from dataclasses import replace
 
 from conclave.base.deadline import Cause
 from conclave.checking.engines.auto.race import Entrant, Race
+from conclave.language.model import Model
 from conclave.language.properties import NO_MODEL_ERROR
-from conclave.runs.engine_names import EXPLORER, SIMULATE
+from conclave.runs.engine_names import EVERY_N, EXPLORER
 from conclave.runs.verdict import Run
 
 
@@ -25,14 +26,24 @@ def with_next_step(result: Run, race: Race) -> Run:
     stated = [name for name in names if name != NO_MODEL_ERROR.name] or names
     candidates = [entrant for entrant in race.entrants if not entrant.ending and entrant.decidable & {*stated}]
     notes = list(result.notes)
-    if candidates:
-        # Random runs have a large share, but prove nothing.
-        best = max(candidates, key=lambda entrant: (entrant.name != SIMULATE, entrant.is_promising, entrant.share))
+    candidates.sort(key=lambda entrant: (not entrant.role.proves, not entrant.is_promising, -entrant.share))
+    best = next((entrant for entrant in candidates if not _refuses(entrant, result.model)), None)
+    if best is not None:
         parameters = [f"{name}={value}" for name, value in result.parameters.items()]
         selection = [word for name in stated if name in best.decidable for word in ("--property", name)]
         command = shlex.join(["conclave", "run", result.name, *parameters, "--engine", best.name, *selection])
         notes.append(f"most promising: {command}")
     return replace(result, verdicts=tuple(verdicts), notes=tuple(notes))
+
+
+def _refuses(entrant: Entrant, model: Model) -> bool:
+    """The others compile a model as the explorer does. ``every-n`` may not have got to its own translation yet."""
+    if entrant.name != EVERY_N:
+        return False
+
+    from conclave.checking.engines.every_n.engine import translation_error
+
+    return translation_error(model) is not None
 
 
 def _describe_attempt(entrant: Entrant) -> str:

@@ -8,11 +8,11 @@ each engine that declares a ``PortfolioRole``: see ``portfolio.py``.
 from __future__ import annotations
 
 from dataclasses import replace
-from functools import partial
 
 from conclave.base.deadline import Deadline
+from conclave.checking.beyond.revision import revise_beyond_horizon
 from conclave.checking.engine import Engine
-from conclave.checking.engines.auto.portfolio import Portfolio
+from conclave.checking.engines.auto.portfolio import Portfolio, has_endless_states
 from conclave.checking.engines.explorer.engine import ExplorerEngine
 from conclave.checking.engines.symbolic.engine import TRY_PROOFS, BoundedSearchEngine
 from conclave.checking.run_engine import check_with_open_sizes, run_engine
@@ -36,14 +36,21 @@ class AutoEngine(Engine):
     options = ExplorerEngine.options
 
     def check(self, request: Request) -> Run:
-        search = partial(check_with_open_sizes, name=EXPLORER)
         if request.options or request.has_company:
-            return search(request)
+            return check_with_open_sizes(request, EXPLORER)
         if too_many_initial(request.model):
             return _check_with_solvers(request)
         if request.threads == 1 or request.memory < _MIN_BYTES:
-            return search(request)
-        return Portfolio(request).check(search)
+            return check_with_open_sizes(request, EXPLORER)
+        return Portfolio(request).check(_search_and_look)
+
+
+def _search_and_look(request: Request) -> Run:
+    """If the states do not end, look beyond them at once: that may leave nothing to do for the other engines."""
+    result = check_with_open_sizes(request, EXPLORER)
+    if not has_endless_states(result):
+        return result
+    return revise_beyond_horizon(request, result)
 
 
 def _check_with_solvers(request: Request) -> Run:

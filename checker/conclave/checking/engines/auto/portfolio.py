@@ -19,19 +19,29 @@ from conclave.base.scheduler import Scheduler, Task
 from conclave.base.thresholds import has_low_thresholds, threshold
 from conclave.checking.engine import engines
 from conclave.checking.engines.auto.account import with_next_step
-from conclave.checking.engines.auto.race import HEAD_START_SECONDS, PATIENCE_SECONDS, Entrant, Race
+from conclave.checking.engines.auto.race import PATIENCE_SECONDS, Entrant, Race
+from conclave.checking.shared_counterexamples import refutations
 from conclave.checking.verdicts.unknown import WILL_NOT_FIT, all_unknown, out_of_time
 from conclave.language.properties import NO_MODEL_ERROR
 from conclave.runs.engine_names import EXPLORER
 from conclave.runs.merging import merge
 from conclave.runs.progress import Progress
 from conclave.runs.request import Request
-from conclave.runs.verdict import ALL_DECIDED, SEARCH_ON, STOPPED_AT_ERROR, Outcome, Run, Stop, Verdict
+from conclave.runs.subject import subject_of
+from conclave.runs.verdict import ALL_DECIDED, SEARCH_ON, STOPPED_AT_ERROR, Outcome, Run, Stop, Verdict, withheld
 
 if TYPE_CHECKING:
     from conclave.checking.engines.auto.worker import Answer
 
 TOO_MANY_STATES = Stop(Cause.MEMORY, f"{WILL_NOT_FIT}; {SEARCH_ON}, with --disk DIR if need be")
+ENDLESS_PATIENCE_SECONDS = 10.0
+"""Without a time limit, the provers get this long if the states do not end. The remedy for that must not wait long."""
+
+
+def has_endless_states(result: Run) -> bool:
+    """Return whether something grows forever, in a model that the other engines can read."""
+    is_unbounded = any(verdict.cause is Cause.UNBOUNDED for verdict in result.verdicts)
+    return is_unbounded and subject_of(result.model).has_editable_rules
 
 
 def entrants_for(request: Request) -> list[Entrant]:
@@ -46,7 +56,7 @@ class Portfolio:
     def __init__(self, request: Request) -> None:
         self._request = request
         self._deadline = Deadline(request.deadline.seconds, request.deadline.started, is_needless=self._poll)
-        self._race = Race(request.selection.names, ())
+        self._race = Race(request.selection.names, (), request.deadline.seconds)
         self._temporal = {prop.name for prop, _ in request.selection.temporal}
         self._scheduler = Scheduler(request.threads or usable_cores())
         started = time.thread_time()
@@ -56,11 +66,14 @@ class Portfolio:
 
         self._progress = Progress(request.title, limit=request.memory)
         self._has_workers = False
-        self._is_searching = True
+        self._is_endless = False
         self._activity = ""
         self._left_out: set[str] = set()
         self._answers: list[Answer] = []
+        self._replayed = 0
         self._verdicts: list[Verdict] = []
+        self._unshared: list[Verdict] = []
+        """The violations whose runs have not yet been tried on the other properties."""
         self._reported: set[str] = set()
         self._patience = PATIENCE_SECONDS if request.deadline.seconds is None else math.inf
         self._stop: Stop | None = None
@@ -71,7 +84,9 @@ class Portfolio:
         self._scheduler.give_turns([self._race.explorer])
         try:
             result = self._search(search)
-            if any(verdict.cause is Cause.MEMORY for verdict in result.verdicts) and self._has_workers:
+            if has_endless_states(result):
+                result = self._go_on_with_endless_states(result)
+            elif any(verdict.cause is Cause.MEMORY for verdict in result.verdicts) and self._has_workers:
                 result = self._go_on_without_explorer(result)
         finally:
             self._next_poll = math.inf
@@ -121,10 +136,8 @@ class Portfolio:
             race.undecided -= {*progress.violated, *progress.left_out}
             self._progress = progress
 
-        forecast = self._progress.expected_seconds
-        if not self._progress.will_fit or forecast > (self._deadline.seconds or math.inf):
-            forecast = math.inf
-        race.take_forecast(forecast)
+        forecast = self._progress.expected_seconds if self._progress.will_fit else math.inf
+        race.take_forecast(forecast, self._deadline.elapsed)
 
         self._forward(progress)
         self._await_turn()
@@ -133,7 +146,7 @@ class Portfolio:
         """Return whether no other engine would get a turn yet. Most checks end before any is forked."""
         explorer = self._race.explorer
         self._scheduler.give_turns([explorer])
-        if explorer.seconds < HEAD_START_SECONDS:
+        if self._race.is_explorer_alone:
             return True
 
         self._race.entrants = self._race.entrants or entrants_for(self._request)
@@ -142,7 +155,7 @@ class Portfolio:
     def _await_turn(self) -> None:
         """Return when the explorer may go on. It waits only here, where no limit of its own counts the time."""
         if not self._has_workers:
-            if self._is_explorer_enough() and not has_low_thresholds():
+            if self._race.is_searching and self._is_explorer_enough() and not has_low_thresholds():
                 return
             self._start_workers()
 
@@ -158,11 +171,21 @@ class Portfolio:
             self._step()
             self._forward(replace(self._progress, seconds=self._deadline.elapsed, activity=self._activity, memory=0))
 
+    def _go_on_with_endless_states(self, result: Run) -> Run:
+        self._is_endless = True
+        if self._request.deadline.seconds is None:
+            self._patience = min(self._patience, self._deadline.elapsed + ENDLESS_PATIENCE_SECONDS)
+        return self._go_on_without_explorer(result)
+
     def _go_on_without_explorer(self, result: Run) -> Run:
-        self._is_searching = False
+        self._race.is_searching = False
         self._race.explorer.expected_seconds = math.inf
         self._race.undecided &= {verdict.property for verdict in result.verdicts if not verdict.is_final}
+        self._unshared += result.violated.values()
+        if result.interrupted or self._deadline.remaining == 0:
+            return result
         try:
+            self._share_counterexamples()
             self._await_turn()
         except KeyboardInterrupt:
             return replace(result, interrupted=self._request.deadline.remaining != 0)
@@ -200,7 +223,7 @@ class Portfolio:
         if self._progress.states:  # only a compiled model lets the explorer's result say why they are left out
             self._race.undecided -= self._left_out
 
-        tasks: list[Task] = [task for task in self._race.tasks() if self._is_searching or task.name != EXPLORER]
+        tasks: list[Task] = [task for task in self._race.tasks() if self._race.is_searching or task.name != EXPLORER]
         self._scheduler.give_turns(tasks)
         self._stop = self._stop or self._reason_to_stop()
         self._deadline.is_cancelled = self._stop is not None or self._bug is not None
@@ -222,7 +245,7 @@ class Portfolio:
         else:
             if worker.is_finished:
                 self._retire(entrant, "it has no more answers")
-            elif self._is_searching and self._progress.memory + worker.used_memory > self._request.memory:
+            elif self._race.is_searching and self._progress.memory + worker.used_memory > self._request.memory:
                 self._retire(entrant, "the explorer needed its memory")
 
     def _receive(self, entrant: Entrant, message: Answer | Progress) -> None:
@@ -251,11 +274,11 @@ class Portfolio:
     def _reason_to_stop(self) -> Stop | None:
         undecided = self._race.undecided
         is_late = self._deadline.elapsed > self._patience
-        if not self._is_searching:
-            return TOO_MANY_STATES if is_late or not self._race.useful else None
+        if not self._race.is_searching:
+            return TOO_MANY_STATES if is_late or not self._is_anybody_awaited() else None
         if self._request.selection.names <= {*self._progress.violated}:
             return None  # the explorer stops by itself once it has the clearest counterexample
-        if self._answers and not undecided:
+        if (self._answers or self._verdicts) and not undecided:
             return ALL_DECIDED
         if self._progress.will_fit:
             return None
@@ -263,24 +286,47 @@ class Portfolio:
         # The explorer will prove nothing, but it may still refute a state property.
         if is_late and (self._has_model_error or undecided <= {NO_MODEL_ERROR.name, *self._temporal}):
             return TOO_MANY_STATES
+        if any(entrant.is_promising for entrant in self._race.useful):
+            return None
         return TOO_MANY_STATES if self._answers and undecided == {NO_MODEL_ERROR.name} else None
+
+    def _is_anybody_awaited(self) -> bool:
+        """Return whether the check goes on without the explorer. Only a time limit ends the search for violations."""
+        has_limit = self._request.deadline.seconds is not None
+        wants_violations = not self._is_endless or (has_limit and self._race.undecided != {NO_MODEL_ERROR.name})
+        return any(wants_violations or entrant.role.proves for entrant in self._race.useful)
 
     # The results.
 
     def _report(self, verdict: Verdict) -> None:
-        if self._request.on_verdict is not None and verdict.property not in self._reported:
-            self._reported.add(verdict.property)
+        if verdict.property in self._reported:
+            return
+        self._reported.add(verdict.property)
+        if verdict.outcome is Outcome.VIOLATED:
+            self._unshared.append(verdict)
+        if self._request.on_verdict is not None:
             self._request.on_verdict(verdict)
 
     def _replay_answers(self) -> None:
-        for answer in self._answers[len(self._verdicts) :]:
+        for answer in self._answers[self._replayed :]:
             verdict = replace(answer.verdict(self._request.model), is_beside_explorer=True)
             self._verdicts.append(verdict)
+            self._replayed += 1
             if verdict.outcome is Outcome.VIOLATED:
                 self._report(verdict)
 
+    def _share_counterexamples(self) -> None:
+        """Let no engine go on with a property that a known run refutes."""
+        while self._unshared:
+            source = self._unshared.pop()
+            for verdict in refutations(self._request, self._race.undecided, [source]):
+                self._verdicts.append(replace(verdict, is_beside_explorer=source.is_beside_explorer))
+                self._race.undecided.discard(verdict.property)
+
     def _forward(self, progress: Progress) -> None:
         self._replay_answers()
+        if self._has_workers:
+            self._share_counterexamples()
         if self._request.on_progress is not None:
             refuted = [verdict.property for verdict in self._verdicts if verdict.outcome is Outcome.VIOLATED]
             violated = tuple(dict.fromkeys([*self._progress.violated, *refuted]))
@@ -288,7 +334,9 @@ class Portfolio:
 
     def _merged(self, searched: Run) -> Run:
         self._replay_answers()
-        result = merge(searched, self._verdicts)
+        result = merge(self._without_refuted_spreads(searched), self._verdicts)
+        others = {verdict.property for verdict in result.verdicts if verdict.is_beside_explorer}
+        result = replace(result, looked_beyond=result.looked_beyond - others)
         verdicts = [self._with_reason(verdict) for verdict in result.verdicts]
 
         requested = [verdict for verdict in verdicts if verdict.property in self._request.selection.names]
@@ -297,9 +345,16 @@ class Portfolio:
             verdicts = [verdict for verdict in verdicts if verdict.outcome is not Outcome.UNKNOWN]
         return with_next_step(replace(result, verdicts=tuple(verdicts)), self._race)
 
+    def _without_refuted_spreads(self, searched: Run) -> Run:
+        """What holds in the counted copy, up to a spread, may fail in a run of the model with a wider one."""
+        refuted = {verdict.property for verdict in self._verdicts if verdict.outcome is Outcome.VIOLATED}
+        refuted &= searched.looked_beyond
+        stop = Stop(Cause.HORIZON, "it fails beyond the horizon")
+        return withheld(searched, stop, lambda verdict: verdict.property in refuted and verdict.trace is None)
+
     def _with_reason(self, verdict: Verdict) -> Verdict:
         """Say why the search was cancelled. For too many states, the explorer's own reason has more advice."""
         stop = STOPPED_AT_ERROR if self._stop and self._has_model_error else self._stop
-        if verdict.is_final or stop is None or verdict.cause is stop.cause is Cause.MEMORY:
+        if verdict.is_final or stop is None or verdict.cause is stop.cause is Cause.MEMORY or self._is_endless:
             return verdict
         return replace(verdict, **stop._asdict())

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import math
 from collections.abc import Iterable
 from dataclasses import dataclass, field
 
@@ -11,12 +12,24 @@ from conclave.language.properties import NO_MODEL_ERROR
 from conclave.runs.engine_names import EXPLORER, POR
 
 HEAD_START_SECONDS = 1.5
-"""The explorer works alone for this much processor time. Most checks end in it, with the same output each time."""
+"""The explorer works alone for this much processor time. Most checks end in it, with the same output each time.
+Only ``por`` joins earlier, once the explorer expects to need more than that from there on."""
+OPENING_SECONDS = 4.0
+"""After this much time of its own, an engine has its ``long_share``."""
 PATIENCE_SECONDS = 120.0
 """Without a time limit, the other engines get this long for what the explorer will not decide. They also keep their
 whole shares beside a search that expects to take longer."""
 PROMISE_FACTOR = 8.0
 """Multiplies the share of an engine that is on its way to a proof, and divides that of one that saves no time."""
+_HOPELESS_SHARE = 0.5
+"""The share of a search that does not expect to finish. It may still find a counterexample."""
+_PROMISING_SHARE = 24.0
+"""Beside such a search, all promises count the same: many are not kept."""
+_TRIAL_SECONDS = 1.2
+_TRIAL_FACTOR = 4.0
+"""Beside a long search, ``por`` has this many times its share at first: it often needs no more than such a trial."""
+_TIME_LIMIT_SHARE = 1 / 3
+"""Forecasts tend to be low. So the check relies on a search only if it expects to take this share of the limit."""
 _PARALLEL_CORES = 2
 """The explorer can use all cores. It counts as this many, so that a larger machine runs all engines at once."""
 
@@ -38,7 +51,10 @@ class Entrant(Task):
 class Race:
     """undecided: the requested properties that have no answer yet."""
 
-    def __init__(self, requested: Iterable[str], entrants: Iterable[Entrant]) -> None:
+    def __init__(self, requested: Iterable[str], entrants: Iterable[Entrant], time_limit: float | None = None) -> None:
+        self._time_limit = time_limit or math.inf
+        self._is_search_long = False
+        self.is_searching = True
         self.undecided = set(requested)
         self._requested = frozenset(self.undecided)
         self.entrants = list(entrants)
@@ -48,24 +64,58 @@ class Race:
     def useful(self) -> list[Entrant]:
         return [entrant for entrant in self.entrants if not entrant.ending and entrant.decidable & self.undecided]
 
-    def take_forecast(self, wall_seconds: float) -> None:
-        """Note how long the explorer expects to take. A busy machine must not make a model look large."""
+    @property
+    def is_explorer_alone(self) -> bool:
+        """Whether no other engine competes yet."""
+        return self._has_head_start and not self._is_search_long
+
+    @property
+    def _has_head_start(self) -> bool:
+        return self.is_searching and self.explorer.seconds < HEAD_START_SECONDS
+
+    def take_forecast(self, wall_seconds: float, elapsed: float = 0.0) -> None:
+        """Note how long the explorer expects to take in all. A busy machine must not make a model look large."""
+        if wall_seconds > self._time_limit:
+            wall_seconds = math.inf
         explorer = self.explorer
         pace = min(1.0, explorer.seconds / explorer.wall_seconds) if explorer.wall_seconds else 1.0
         explorer.expected_seconds = pace * wall_seconds
+        self._is_search_long |= pace * (wall_seconds - elapsed) > HEAD_START_SECONDS
 
     def tasks(self) -> list[Task]:
         """Return the tasks that compete for the cores, with their present shares."""
-        useful = self.useful
+        useful = [entrant for entrant in self.useful if not self._has_head_start or self._is_on_trial(entrant)]
         for entrant in useful:
             entrant.share = self._share_of(entrant)
+        is_long_in_vain = self._is_search_hopeless and self.explorer.seconds >= OPENING_SECONDS
+        self.explorer.share = _HOPELESS_SHARE if is_long_in_vain else 1.0
         return [self.explorer, *useful]
 
+    @property
+    def _is_search_hopeless(self) -> bool:
+        return not self.is_searching or self.explorer.expected_seconds >= PATIENCE_SECONDS
+
     def _share_of(self, entrant: Entrant) -> float:
-        share = entrant.role.time_share
+        share = self._plain_share(entrant)
         if self._is_search_needed_despite(entrant):
-            return share / PROMISE_FACTOR
-        return share * PROMISE_FACTOR if entrant.is_promising else share
+            return min(share, entrant.role.time_share) / PROMISE_FACTOR
+        if entrant.is_promising:
+            return _PROMISING_SHARE if self._is_search_hopeless else entrant.role.time_share * PROMISE_FACTOR
+        if self._is_on_trial(entrant) and entrant.seconds < _TRIAL_SECONDS:
+            return share * _TRIAL_FACTOR
+        return share
+
+    def _is_on_trial(self, entrant: Entrant) -> bool:
+        return entrant.name == POR and self._is_search_long and self.undecided <= entrant.decidable
+
+    def _plain_share(self, entrant: Entrant) -> float:
+        role = entrant.role
+        long_share = role.long_share or role.time_share
+        if entrant.seconds >= OPENING_SECONDS:
+            return long_share
+        if self._is_search_hopeless:  # the check will be long
+            return max(role.time_share, long_share)
+        return role.time_share
 
     def _is_search_needed_despite(self, entrant: Entrant) -> bool:
         """Return whether the check waits for the explorer anyway. It mostly takes a search to exclude model errors."""
@@ -73,4 +123,5 @@ class Race:
             return False
         if self.undecided == {NO_MODEL_ERROR.name} != self._requested:
             return True  # the explorer either finishes, or finds that its states will not fit
-        return NO_MODEL_ERROR.name in self._requested and self.explorer.expected_seconds < PATIENCE_SECONDS
+        is_in_reach = self.explorer.expected_seconds < min(PATIENCE_SECONDS, _TIME_LIMIT_SHARE * self._time_limit)
+        return NO_MODEL_ERROR.name in self._requested and is_in_reach

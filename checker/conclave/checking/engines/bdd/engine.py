@@ -26,7 +26,9 @@ class BddEngine(Engine):
     name = BDD
     summary = "decision diagrams: proves safety and liveness without lemmas"
     options = (CERTIFICATE,)
-    role = PortfolioRole(time_share=1.5, memory_share=0.5, has_deadline=True) if has_bdd_library() else None
+    role = (
+        PortfolioRole(time_share=1.5, memory_share=0.5, has_deadline=True, long_share=6) if has_bdd_library() else None
+    )
 
     def check(self, request: Request) -> Run:
         require_bdd_library()

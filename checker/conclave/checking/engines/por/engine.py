@@ -31,7 +31,7 @@ _CAPACITY_STATES = 1_000_000
 _FEW_STATES = 1_500_000
 """The explorer finds this many states in about the time that the rest of a costly proof takes."""
 
-_ROLE = PortfolioRole(time_share=8, memory_share=0.25, options={REDUCED_ONLY.name: True})
+_ROLE = PortfolioRole(time_share=8, memory_share=0.25, options={REDUCED_ONLY.name: True}, long_share=6)
 
 
 class _Answered(BaseException):

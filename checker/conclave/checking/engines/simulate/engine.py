@@ -205,7 +205,7 @@ class SimulateEngine(Engine):
     name = SIMULATE
     summary = "random runs of large models: finds violations, proves nothing"
     options = (RUNS, STEPS, SEED)
-    role = PortfolioRole(time_share=8, memory_share=0.125, options={RUNS.name: 10**12})
+    role = PortfolioRole(time_share=8, memory_share=0.125, options={RUNS.name: 10**12}, long_share=0.5, proves=False)
 
     def supports(self, formula: Formula | None) -> bool:
         return formula is None or not is_ctl(formula)

@@ -415,7 +415,7 @@ class BoundedSearchEngine(SymbolicEngine):
     name = BOUNDED
     summary = "bounded model checking up to --depth, with Z3 or CaDiCaL"
     options = (*SymbolicEngine.options, TRY_PROOFS)
-    role = PortfolioRole(time_share=1.5, memory_share=0.25, options={TRY_PROOFS.name: True})
+    role = PortfolioRole(time_share=1, memory_share=0.25, options={TRY_PROOFS.name: True}, long_share=0.5, proves=False)
 
     def stages(self, request: Request, full: Effort) -> list[tuple[str, Effort]]:
         """Start with small depths, so that a hard property does not delay the others."""
