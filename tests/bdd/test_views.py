@@ -29,6 +29,7 @@ def views_of(model) -> tuple[Attempt, Proof, object]:
     subject = proof_subject(model, [], {}, True, None)
     attempt = Attempt(Encoding(subject.system, True), Abstraction.VIEWS, 1 << 20, lambda: None)
     list(attempt.search.search())
+    subject.require_capacity_independence(attempt.encoding)
     return attempt, attempt.proof({}), subject
 
 

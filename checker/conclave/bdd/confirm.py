@@ -1,6 +1,7 @@
 """Confirms a proof with Z3 on a freshly built encoding, and writes and checks its SMT-LIB certificate."""
 
 import json
+from dataclasses import replace
 from typing import Any, NamedTuple
 
 from conclave.base.cores import usable_cores
@@ -39,14 +40,24 @@ class ConfirmationScript:
             simulation = Simulation(encoding)
             self.preamble = [*obligations.preamble(), *simulation.preamble()]
         subject.require_capacity_independence(encoding)
-        self.obligations = [*simulation.obligations, *obligations.obligations]
+        self.of_states = [*simulation.obligations, *obligations.of_states]
+        """The obligations that suffice for state properties. They are confirmed first."""
+        self._of_runs = obligations.of_runs
+        self.obligations = [*self.of_states, *self._of_runs]
 
     def confirm(self, limits: Limits, threads: int | None = None) -> Confirmation:
         """Test the invariant on random runs, then check all obligations with Z3, by default on all cores."""
+        count = len(self.obligations)
         step = find_escaping_step(self.encoding, self._proof.invariant_parts)
         if step:
-            return Confirmation(0, len(self.obligations), f"a random run, at {step}")
-        return discharge(self.preamble, self.obligations, limits, threads or usable_cores())
+            return Confirmation(0, count, f"a random run, at {step}")
+
+        threads = threads or usable_cores()
+        first = discharge(self.preamble, self.of_states, limits, threads)
+        if first.refuted or first.stopped is not None or not self._of_runs:
+            return replace(first, count=count)
+        second = discharge(self.preamble, self._of_runs, limits, threads)
+        return replace(second, proved=first.proved + second.proved, count=count)
 
     def certificate(self, origin: CertificateSubject) -> str:
         """Return the script as text. It also embeds the proof as JSON, from which it can be regenerated."""

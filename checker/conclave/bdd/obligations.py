@@ -49,6 +49,7 @@ class Obligations:
     """The obligations of a proof about an encoding. Raises ``LookupError`` if the proof names unknown things.
 
     ``needs_no_horizon``: the encoding is faithful only as long as no step exceeds its bounds.
+    ``of_states``, ``of_runs``: the obligations that all properties need, and the further ones of temporal properties.
     """
 
     def __init__(
@@ -68,17 +69,21 @@ class Obligations:
         # An argument about runs is sound only if no bound cuts a run off.
         has_no_horizon = needs_no_horizon or any(prop.runs for prop in props)
         obligations = [*self._invariant_obligations(has_no_horizon)]
+        obligations += [self._excluded(f"{prop.name}: no bad state", prop.bad_states(encoding)) for prop in props]
+        of_states = {obligation.parts for obligation in obligations}
         for prop in props:
-            obligations.append(self._excluded(f"{prop.name}: no bad state", prop.bad_states(encoding)))
             arguments = proof.arguments[prop.name]
             if len(arguments) != len(prop.runs):
                 raise LookupError(f"{plural(len(prop.runs), 'argument')} about the runs that violate {prop.name}")
             for shape, argument in zip(prop.runs, arguments, strict=True):
                 obligations += self._run_obligations(prop.name, shape, argument)
 
-        # Properties share obligations. Of those with the same formulas, one is enough.
-        distinct = {obligation.parts: obligation for obligation in reversed(obligations)}
-        self.obligations = list(reversed(distinct.values()))
+        # Properties share obligations. Of those with the same formulas, the first one is enough.
+        distinct: dict[tuple[str, ...], Obligation] = {}
+        for obligation in obligations:
+            distinct.setdefault(obligation.parts, obligation)
+        self.of_states = [obligation for parts, obligation in distinct.items() if parts in of_states]
+        self.of_runs = [obligation for parts, obligation in distinct.items() if parts not in of_states]
 
     def preamble(self) -> list[str]:
         variables = [self._encoding.variables[number] for number in sorted(self._constants)]

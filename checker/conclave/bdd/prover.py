@@ -97,7 +97,7 @@ class Attempt:
             self.search = ViewSearch(encoding, max_nodes)
         else:
             self.search = ReachabilitySearch(encoding, self.is_lossy, max_nodes)
-        self._general_ranks: dict[frozenset[EncodedStep], tuple[Rank, ...] | None] = {}
+        self._general_ranks: dict[tuple[frozenset[EncodedStep], bool], tuple[Rank, ...] | None] = {}
 
     def has_state(self, parts: Sequence[Expr], among: Bdd | None = None) -> bool:
         """Return whether some state found so far (or in ``among``) satisfies all conditions in ``parts``."""
@@ -141,33 +141,45 @@ class Attempt:
 
         # The region takes a fixpoint to compute, so it is left out if the argument works for all reachable states.
         region = None
-        general = self._termination_ranks(steps)
-        if general is None or self.has_state(end):
+        if self.has_state(end):
             region = self._region(shape)
             if self.has_state(end, region):
                 raise NotProved("a run may end without it")
-        exported = None if region is None else diagrams.export_diagram(region)
-        if general is not None:
-            return Argument(exported, general, is_general=True)
+        if (general := self._termination_ranks(steps, is_quick=True)) is not None:
+            return self._argument(region, general, is_general=True)
 
         states = self.search.states if region is None else region
         states = diagrams.restrict(states, map(encoding.condition, (*shape.within, *shape.lasting)))
         ranking = Ranking(self.search, states, steps, self._on_progress)
-        if not ranking.prune(fairness_constraints(encoding, shape)):
+        fairness = fairness_constraints(encoding, shape)
+        if ranking.prune_quickly(fairness):
+            return self._argument(region, ranking.ranks, is_general=False)
+        if (general := self._termination_ranks(steps, is_quick=False)) is not None:
+            return self._argument(region, general, is_general=True)
+
+        if region is None and (region := self._region(shape)) is not None:
+            ranking.restrict(region)
+        if not ranking.prune(fairness):
             rules = ", ".join(dict.fromkeys(step.rule.name for step in ranking.remaining))
             raise NotProved(f"a fair run may go on forever without it, by {rules}")
-        return Argument(exported, tuple(ranking.ranks), is_general=False)
+        return self._argument(region, ranking.ranks, is_general=False)
 
-    def _termination_ranks(self, steps: list[EncodedStep]) -> tuple[Rank, ...] | None:
+    def _argument(self, region: Bdd | None, ranks: Sequence[Rank], is_general: bool) -> Argument:
+        exported = None if region is None else self.search.diagrams.export_diagram(region)
+        return Argument(exported, tuple(ranks), is_general)
+
+    def _termination_ranks(self, steps: list[EncodedStep], is_quick: bool) -> tuple[Rank, ...] | None:
         """Return ranks showing that all runs of ``steps`` are finite, or None. They are shared by all properties."""
         key = frozenset(steps)
-        for cached_steps, ranks in self._general_ranks.items():
+        for (cached_steps, _), ranks in self._general_ranks.items():
             # Ranks for more steps also serve for fewer. A failure says nothing about fewer steps.
-            if key <= cached_steps and (ranks is not None or key == cached_steps):
+            if key <= cached_steps and ranks is not None:
                 return ranks
-        ranking = Ranking(self.search, self.search.states, steps, self._on_progress)
-        self._general_ranks[key] = tuple(ranking.ranks) if ranking.prune({}) else None
-        return self._general_ranks[key]
+        if (key, is_quick) not in self._general_ranks:
+            ranking = Ranking(self.search, self.search.states, steps, self._on_progress)
+            is_finite = ranking.prune_quickly({}) if is_quick else ranking.prune({})
+            self._general_ranks[key, is_quick] = tuple(ranking.ranks) if is_finite else None
+        return self._general_ranks[key, is_quick]
 
     def _region(self, shape: BadRuns) -> Bdd | None:
         """Compute the states of bad runs from their trigger on, as a fixpoint. None stands for all reachable states."""

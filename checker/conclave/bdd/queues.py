@@ -148,8 +148,11 @@ class QueueFlattener:
         left = entries_of(a)
         right = entries_of(b)
         merged = {}
-        for key, (_, message) in {**left, **right}.items():
-            (p, x), (q, y) = (side.get(key, (terms.false, message)) for side in (left, right))
+        for key, entry in {**left, **right}.items():
+            if left.get(key) is right.get(key):  # most messages are left alone
+                merged[key] = entry
+                continue
+            (p, x), (q, y) = (side.get(key, (terms.false, entry[1])) for side in (left, right))
             merged[key] = (terms.ite(condition, p, q), terms.ite(condition, x, y))
         return MessageSet(next(queue.cell for queue in (a, b) if isinstance(queue, MessageSet)), merged)
 

@@ -2,7 +2,7 @@
 
 For each step, ``remaining`` has the states in which a bad run may take it infinitely often, and each rank removes some.
 Cheap ranks are tried first: a threshold on a variable, the guard of a rule, a message that is never sent. The rest is
-pruned by forward closures, as in the fair-cycle fixpoint of Emerson and Lei (LICS 1986).
+pruned by closures, as in the fair-cycle fixpoint of Emerson and Lei (LICS 1986).
 """
 
 from collections import defaultdict
@@ -25,6 +25,9 @@ MAX_THRESHOLD_VALUES = 64
 """For a variable with more values, only single bits are tried as ranks."""
 MAX_EQUALITY_VALUES = 8
 """For a variable with at most this many values, each single value is tried as a rank, too."""
+MIN_BACKWARD_NODES = 1_000
+BACKWARD_GROWTH = 2
+"""A backward closure is given up if it has this many more nodes than this multiple of those of the invariant."""
 
 Edges = dict[EncodedStep, Bdd]
 """A set of transitions: for each step, the states and inputs from which it is taken."""
@@ -43,6 +46,8 @@ class Ranking:
         self.remaining: Edges = {}
         self._keep({step: self._diagrams.restrict(states, [step.precondition, step.guard]) for step in steps})
         self.ranks: list[Rank] = []
+        self._tried_backward: set[str] = set()
+        self._max_backward_nodes = MIN_BACKWARD_NODES + BACKWARD_GROWTH * search.size
 
     def prune_by_predicates(self) -> bool:
         """Prune with ranks from variables, guards and messages. Return whether no transition remains."""
@@ -62,13 +67,26 @@ class Ranking:
                 is_split = True
         return not self.remaining
 
-    def prune(self, fairness: Mapping[str, FairnessConstraint]) -> bool:
-        """Remove all transitions that are neither on nor after a fair cycle. Return whether none remains."""
+    def prune_quickly(self, fairness: Mapping[str, FairnessConstraint]) -> bool:
+        """Prune without forward closures. These are large diagrams, which Z3 then has to confirm for every step."""
+        strong = {name: constraint for name, constraint in fairness.items() if constraint.is_strong}
         while not self.prune_by_predicates():
-            pruned = (self._prune_by_fairness(*item) for item in fairness.items() if self.remaining)
-            if not self._prune_by_step() and not sum(pruned):
+            starved = {name: one for name, one in strong.items() if self.remaining.keys().isdisjoint(one.steps)}
+            if not self._prune_by_all(starved) and not self._prune_by_waiting_rule():
                 return False
         return True
+
+    def prune(self, fairness: Mapping[str, FairnessConstraint]) -> bool:
+        """Remove all transitions that are neither on nor after a fair cycle. Return whether none remains."""
+        strong = {name: constraint for name, constraint in fairness.items() if constraint.is_strong}
+        while not self.prune_quickly(fairness):
+            if not (self._prune_by_step() or self._prune_by_all(strong) or self._prune_by_all(fairness)):
+                return False
+        return True
+
+    def restrict(self, states: Bdd) -> None:
+        """Keep only the transitions from ``states``. The ranks so far stay valid."""
+        self._keep({step: sources & states for step, sources in self.remaining.items()})
 
     def _keep(self, edges: Edges) -> None:
         for step, states in edges.items():
@@ -177,6 +195,54 @@ class Ranking:
 
     # Closures.
 
+    def _prune_by_waiting_rule(self) -> bool:
+        """Use that a rule which waits for the network, such as a timeout, may never be enabled again after its step.
+
+        The states that lead to its guard are computed backward, and regardless of what is reachable. They mostly form
+        a far smaller diagram than the states after the step, in which all that it has sent is under way.
+        """
+        waiting = defaultdict[str, list[EncodedStep]](list)
+        for step in self.remaining:
+            read = self._encoding.variables.read_by([step.guard])
+            if step.link is None and any(var.role is Role.HAS for var in read):
+                waiting[step.rule.name].append(step)
+
+        for name, steps in waiting.items():
+            if name in self._tried_backward:
+                continue
+            self._tried_backward.add(name)
+            ahead = self._states_ahead_of(steps)
+            if ahead is not None:
+                leaving = {step: ahead & self._relations[step].preimage(~ahead) for step in self.remaining}
+                self._keep({step: states & ~leaving[step] for step, states in self.remaining.items()})
+                export = self._diagrams.export_diagram
+                self.ranks.append(Rank(RankKind.ENTERS, export(self._diagrams.true), export(~ahead)))
+                return True
+        return False
+
+    def _states_ahead_of(self, steps: list[EncodedStep]) -> Bdd | None:
+        """Return the states from which one of ``steps`` may be reached; None if all their successors are among them.
+
+        The result is None, too, if the diagram grows too large.
+        """
+        diagrams = self._diagrams
+        successors = reduce(or_, (self._relations[step].image(self.remaining[step]) for step in steps))
+        guards = (diagrams.restrict(diagrams.true, [step.precondition, step.guard]) for step in steps)
+        states = reduce(or_, (guard.exists(diagrams.inputs()) for guard in guards))
+        inputs = diagrams.inputs()
+
+        before = None
+        while states != before:
+            before = states
+            for step in reversed(self.remaining):
+                self._pause()
+                states |= self._relations[step].preimage(states).exists(inputs)
+                if states.node_count() > self._max_backward_nodes:
+                    return None
+            if not (successors & ~states).satisfiable():
+                return None
+        return states
+
     def _prune_by_step(self) -> bool:
         """Use that a step lies on a cycle only in states reachable after it. Steps with small BDDs are tried first."""
         export = self._diagrams.export_diagram
@@ -189,6 +255,10 @@ class Ranking:
                 self.ranks.append(Rank(RankKind.ENTERS, export(self._diagrams.true), export(after)))
                 return True
         return False
+
+    def _prune_by_all(self, fairness: Mapping[str, FairnessConstraint]) -> bool:
+        pruned = [self._prune_by_fairness(name, constraint) for name, constraint in fairness.items() if self.remaining]
+        return any(pruned)
 
     def _prune_by_fairness(self, name: str, constraint: FairnessConstraint) -> bool:
         """Use that a run which serves ``constraint`` infinitely often stays in the states reachable after that.

@@ -41,9 +41,9 @@ class TimedSteps:
         for step in instances:
             rule = rules[step.rule]
             if rule.delays_timeouts:
-                progress += [self._may_fail(step), self._terms.and_(step.guard, self._has_effect(step))]
+                progress.append(self._is_due(step, self._has_effect(step)))
             elif rule.expiry is Expiry.ON_TIME:
-                self._note_running(rule, step.arguments, self._terms.or_(step.guard, step.error))
+                self._note_running(rule, step.arguments, self._is_due(step, self._terms.true))
         for index, arguments, condition in cut_off:
             if rules[index].delays_timeouts:
                 progress.append(condition)
@@ -51,13 +51,17 @@ class TimedSteps:
                 self._note_running(rules[index], arguments, condition)
         self._has_halted = self._terms.not_(self._terms.or_(*progress))
 
-    def _may_fail(self, step: Instance) -> Expr:
-        """Return the step's model errors. A link whose length the ``Terms`` leave unbounded is never full."""
+    def _is_due(self, step: Instance, has_effect: Expr) -> Expr:
+        """Return the condition that a step is enabled and has an effect, or is a model error.
+
+        A link whose length the ``Terms`` leave unbounded is never full.
+        """
         terms = self._terms
         checks = [check for check in step.checks if not self._is_unbounded(check.capacity_of)]
-        if len(checks) == len(step.checks):
-            return step.error
-        return terms.or_(*(terms.and_(check.path, check.guard, terms.not_(check.holds)) for check in checks))
+        if has_effect is terms.true:  # the guard then covers the errors that come after it
+            checks = [check for check in checks if check.guard is not step.guard]
+        failures = (terms.and_(check.path, check.guard, terms.not_(check.holds)) for check in checks)
+        return terms.or_(*failures, terms.and_(step.guard, has_effect))
 
     def _is_unbounded(self, queue: Expr | None) -> bool:
         return queue is not None and self._terms.max_length(queue) > self._terms.shape(queue)[1]

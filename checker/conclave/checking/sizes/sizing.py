@@ -17,6 +17,7 @@ from conclave.base.deadline import Cause, GaveUp, interruptible
 from conclave.base.errors import ModelMistake
 from conclave.checking.engine import engines
 from conclave.checking.sizes.growth_text import describe_growth
+from conclave.checking.sizes.sampling import with_sampled_sizes
 from conclave.checking.verdicts.unknown import stop_with_remedy
 from conclave.frontend.source import body_of, node_position
 from conclave.language.data.domains import Domain, is_unbounded
@@ -165,6 +166,9 @@ class _SizeSearch:
             links = fifo_networks(model)
             longer = {name: max(size, _FIRST_CAPACITY) for name, size in _values(model).items() if name in links}
             model = resized(model, longer)
+        elif self._engine == BDD:  # only its slowest encoding can show an overflow
+            with suppress(GaveUp), interruptible(self._request.deadline):
+                model = with_sampled_sizes(model)
         elif self._engine == EXPLORER and (guess := _guess_capacities(self._request)):
             with suppress(ModelMistake):
                 return self._search(resized(model, guess))

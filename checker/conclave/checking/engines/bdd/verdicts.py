@@ -2,7 +2,6 @@
 
 from collections.abc import Iterator
 from dataclasses import replace
-from functools import partial
 from pathlib import Path
 
 from conclave.audit.random_runs import RandomRunAudit
@@ -215,10 +214,18 @@ class BddCheck:
 
         self._audit.confirm(names, self._request.deadline.elapsed)
         horizon = subject.system.horizon if proved.meets_horizon else ()
-        method = _describe_method(subject, check)
-        extent = Extent(Method.SYMBOLIC, is_confirmed=check.stopped is None, details=(method,), limits=horizon)
-        builder = replace(self._builder, extent=extent)
-        self._notes.append(f"{', '.join(names)}: {method}")
+        confirmed = names
+        if check.stopped is not None:
+            has_invariant = script is not None and check.proved >= len(script.of_states)
+            confirmed = [name for name in names if has_invariant and isinstance(self._properties[name], Property)]
+
+        builders: dict[str, VerdictBuilder] = {}
+        for is_confirmed in (True, False):
+            if group := [name for name in names if (name in confirmed) == is_confirmed]:
+                method = _describe_method(subject, is_confirmed)
+                extent = Extent(Method.SYMBOLIC, is_confirmed=is_confirmed, details=(method,), limits=horizon)
+                builders |= dict.fromkeys(group, replace(self._builder, extent=extent))
+                self._notes.append(f"{', '.join(group)}: {method}")
         if check.stopped is not None:
             # The time may end before the obligations are built.
             total = plural(check.count, "obligation") if check.count else "the obligations"
@@ -227,8 +234,11 @@ class BddCheck:
         if self._certificate is not None and script is not None:
             self._save_certificate(self._certificate, script, names[0])
 
-        holds = partial(builder.build, outcome=Outcome.HOLDS, certificate=self._certificate)
-        return [holds(self._properties[name], vacuous=self._vacuity_reason(proved, name)) for name in names]
+        return [self._holds(builders[name], proved, name) for name in names]
+
+    def _holds(self, builder: VerdictBuilder, proved: Proved, name: str) -> Verdict:
+        vacuous = self._vacuity_reason(proved, name)
+        return builder.build(self._properties[name], Outcome.HOLDS, certificate=self._certificate, vacuous=vacuous)
 
     def _save_certificate(self, path: Path, script: ConfirmationScript, name: str) -> None:
         settings = tuple(f"{key}={value}" for key, value in shown_parameters(self._request.model).items())
@@ -266,9 +276,9 @@ class BddCheck:
         return None
 
 
-def _describe_method(subject: ProofSubject, check: Confirmation) -> str:
+def _describe_method(subject: ProofSubject, is_confirmed: bool) -> str:
     sets = " with links as sets, which have no capacity" if subject.has_sets else ""
-    status = "confirmed" if check.stopped is None else "not wholly confirmed"
+    status = "confirmed" if is_confirmed else "not wholly confirmed"
     return f"by decision diagrams{sets}, {status} by Z3"
 
 

@@ -1,0 +1,51 @@
+"""Enlarges the open sizes that random runs exceed, such as an ``int`` that has to hold the number of a node.
+
+It only saves searches: the engine still has to show that the sizes suffice.
+"""
+
+from itertools import islice
+from random import Random
+
+from conclave.base.deadline import check_deadlines
+from conclave.base.errors import ModelFault, ModelMistake
+from conclave.language.data.sizes import INTERPRETER_CAPACITY, Overflow, open_sizes, resized
+from conclave.language.model import Model
+from conclave.runs.interpreter import Interpreter
+from conclave.runs.random_states import random_initial_state
+from conclave.runs.swarm import random_run
+
+_RUNS = 6
+_RUN_LENGTH = 80
+_MAX_SIZE = 16
+"""A size that needs more may well grow forever, which the search for sizes has to find out."""
+
+
+def with_sampled_sizes(model: Model) -> Model:
+    """Return the model with sizes that some random runs get along with. Networks keep their capacities."""
+    names = {size.name for size in open_sizes(model) if size.is_in_state}
+    if names <= model.networks.keys():
+        return model
+
+    long_links = dict.fromkeys(names & model.networks.keys(), INTERPRETER_CAPACITY)
+    sizes: dict[str, int] = {}
+    try:
+        while (overflow := _first_overflow(resized(model, {**long_links, **sizes}))) is not None:
+            name = overflow.size.name
+            if name not in names or name in long_links or not sizes.get(name, 0) < overflow.needed <= _MAX_SIZE:
+                return model
+            sizes[name] = overflow.needed
+        return resized(model, sizes) if sizes else model
+    except (ModelFault, ModelMistake):  # the engine reports these in its own way
+        return model
+
+
+def _first_overflow(model: Model) -> Overflow | None:
+    random = Random(0)
+    interpreter = Interpreter(model)
+    for _ in range(_RUNS):
+        run = random_run(interpreter, random_initial_state(model, random), random, interpreter.perform)
+        for _, outcome in islice(run, _RUN_LENGTH):
+            check_deadlines()
+            if outcome is not None and isinstance(outcome.fault, Overflow):
+                return outcome.fault
+    return None
