@@ -20,6 +20,7 @@ from conclave.bdd.proof import Diagram
 from conclave.bdd.variables import EncodedVariable, Role, VariableTable
 from conclave.language.data.types import MapType, Type
 from conclave.language.rules import RuleKind
+from conclave.runs.memory_limit import free_address_space, require_address_space, share_one_arena
 from conclave.transitions.expr import Expr, Op, Sort, postorder
 from conclave.transitions.system import TransitionSystem
 
@@ -92,7 +93,10 @@ def _keys(value_type: Type) -> Iterator[SortKey]:
 
 def new_manager(max_nodes: int) -> BCDDManager:
     """Return a manager with one thread, whose operations raise ``MemoryError`` beyond ``max_nodes`` nodes."""
-    os.environ.setdefault("OXIDD_STACK_SIZE", str(STACK_BYTES))
+    stack = STACK_BYTES if free_address_space() is None else STACK_BYTES // 4
+    stack = int(os.environ.setdefault("OXIDD_STACK_SIZE", str(stack)))
+    share_one_arena()
+    require_address_space(stack + max_nodes * BYTES_PER_NODE)  # OxiDD aborts if it cannot reserve that
     return BCDDManager(max_nodes, min(max_nodes, _CACHE_ENTRIES), 1)
 
 

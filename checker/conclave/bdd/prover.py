@@ -32,7 +32,7 @@ from conclave.bdd.views import ViewSearch
 from conclave.language.model import State
 from conclave.language.properties import NO_MODEL_ERROR
 from conclave.language.steps import Step
-from conclave.runs.memory_limit import fit_address_space
+from conclave.runs.memory_limit import fit_address_space, memory_remedy
 from conclave.transitions.evaluate_expr import StepEvaluator
 from conclave.transitions.expr import Expr, Sort
 from conclave.transitions.system import CellState, TransitionSystem
@@ -304,7 +304,7 @@ class BddProver:
             except Unsupported as error:
                 self._rule_out(task, self._undecided(task), f"not with {task.title}: {error}")
             except MemoryError:
-                self._rule_out(task, self._undecided(task), f"out of memory with {task.title}; give more with --memory")
+                self._rule_out(task, self._undecided(task), f"out of memory with {task.title}; {memory_remedy()}")
 
             # Free the diagrams of the attempts that have nothing left to decide.
             for peer in self._tasks:

@@ -44,6 +44,8 @@ def run_engine(request: Request, name: str = EXPLORER) -> Run:
             result = _add_missing_verdicts(request, name, call_on_large_stack(lambda: dispatch(request, name)))
     except GaveUp as problem:  # the deadline passed at a point where the engine does not handle it
         result = all_unknown(request, name, stop_with_remedy(problem.cause, problem), partial_results)
+    except MemoryError:
+        result = all_unknown(request, name, stop_with_remedy(Cause.MEMORY, "out of memory"), partial_results)
 
     result = replace(result, verdicts=withdraw_uncovered(result.verdicts))
     result = subject_of(result.model).explain_growth(result)

@@ -56,6 +56,9 @@ from conclave.language.params import Parameter
 from conclave.runs.limits import Limit, LimitKind
 from conclave.transitions.expr import Expr
 
+_MIN_CACHED_ITEMS = 64
+"""A constant collection of this size is converted only once."""
+
 _SIMPLE_TYPES = frozenset({types.IntType, types.BoolType, types.EnumType})
 
 
@@ -193,7 +196,14 @@ class Evaluator(ABC):
         if isinstance(value, (Parameter, Domain)):
             problem = f"{node.text} is a declaration, not its value in this model"
             raise node.refuse(problem, _self_remedy(type(self.model), value, node.text))
-        return from_plain(self.terms, value, node.text)
+        if type(value) not in (list, tuple, dict, set, frozenset) or len(value) < _MIN_CACHED_ITEMS:
+            return from_plain(self.terms, value, node.text)
+
+        tables = self.context.cells.tables
+        key = id(value), node.text
+        if key not in tables:
+            tables[key] = value, from_plain(self.terms, value, node.text)
+        return tables[key][1]
 
     def box(self, content: Any) -> Box:
         return Box(content, self.context.path)

@@ -14,7 +14,7 @@ from conclave.base.stack import deep_stack
 from conclave.compiler import assignments, subscripts
 from conclave.compiler.context import Fork
 from conclave.compiler.evaluator import Evaluator
-from conclave.compiler.iteration import is_ordered, visit
+from conclave.compiler.iteration import has_python_order, is_ordered, visit
 from conclave.compiler.kinds import has_type, is_iterator, is_none
 from conclave.compiler.local_variables import Names, merge_names
 from conclave.compiler.loop_limits import RunningStates
@@ -302,7 +302,9 @@ class Executor:
         collection = evaluator.evaluate(node.over, frame)
         is_lazy = isinstance(collection, Stream) or is_iterator(collection)
         content = evaluator.rvalue(collection, node) if isinstance(collection, Cases) else collection
-        order_check = None if is_ordered(evaluator, content, node) else OrderCheck(evaluator, node, frame)
+        order_check = None
+        if not is_ordered(evaluator, content, node):
+            order_check = OrderCheck(evaluator, node, frame, has_python_order(evaluator, content, node))
 
         def body(item: Any) -> None:
             with nullcontext() if order_check is None else order_check.iteration():
@@ -327,6 +329,8 @@ class Executor:
                 order_check.finish()
 
         self._loop(unroll, node.otherwise)
+        if order_check is not None:
+            order_check.leave()
 
     def _while(self, node: core.While) -> None:
         """Nest each iteration inside the previous one, so that interval bounds show when the loop must end."""

@@ -60,6 +60,9 @@ GENERIC_ELEMENT = -2
 
 MAX_ITERATIONS = 10_000
 
+_MIN_HASH_SLOTS = 8
+"""The table of a set has at least this many slots, and is less than two thirds full."""
+
 Visitor = Callable[[Any, Expr], None]
 """Receives an element, as an object (see ``Evaluator.to_object``), and its presence condition."""
 
@@ -117,7 +120,8 @@ def _visit_elements(evaluator: Evaluator, collection: Any, node: Node, on_item: 
     try:
         for k in evaluator.loop_limits.turns(len(entries)):
             item, present = entries[k]
-            if wants_more is not None and wants_more() is terms.false:
+            is_over = wants_more is not None and wants_more() is terms.false
+            if is_over and not (k and _may_have_come_first(evaluator, collection, node)):
                 return elements.is_ordered
             if len(context.history) > since and has_item_writes(evaluator, collection, since, node):
                 current = to_list(evaluator, collection, node)
@@ -212,6 +216,26 @@ def is_ordered(evaluator: Evaluator, collection: Any, node: Node) -> bool:
     if isinstance(content, Opaque):
         return not isinstance(content.value, Set) or isinstance(content.value, MappingView) or len(content.value) < 2
     return not has_type(content, LocalSetType) or to_list(evaluator, content, node).is_ordered
+
+
+def has_python_order(evaluator: Evaluator, collection: Any, node: Node) -> bool:
+    """Return whether the elements are visited as in CPython: by guarantee, or as small numbers in a hash table."""
+    if is_ordered(evaluator, collection, node):
+        return True
+    if not is_set(evaluator.peek(collection)):
+        return False
+
+    entries = to_list(evaluator, collection, node).entries(evaluator.terms)
+    if not all(type(item) is Value and has_type(item, types.IntType) and item.leaf.is_const for item, _ in entries):
+        return False
+    numbers = [item.leaf.data for item, _ in entries]
+    slots = max(_MIN_HASH_SLOTS, sum(present.low for _, present in entries) * 3 // 2)
+    return numbers == sorted(numbers) and all(0 <= number < slots for number in numbers)
+
+
+def _may_have_come_first(evaluator: Evaluator, collection: Any, node: Node) -> bool:
+    """Return whether a consumer that is satisfied has to see the remaining elements, to notice that order matters."""
+    return evaluator.context.path is not evaluator.terms.false and not has_python_order(evaluator, collection, node)
 
 
 def to_list(evaluator: Evaluator, collection: Any, node: Node) -> Aggregate:
@@ -379,6 +403,8 @@ class _GeneratorUnroller:
     wants_more: WantsMore
     is_all: bool | None
     in_order: bool = True
+    is_past_exit: bool = False
+    """Whether the consumer is satisfied, but in another order might have got the current element."""
 
     def unroll(self, k: int, present: Expr, first: Any = None) -> bool:
         """Unroll clause ``k`` and the clauses inside it. Return whether all iterables so far were ordered."""
@@ -419,18 +445,26 @@ class _GeneratorUnroller:
                 test(0, terms.and_(present, is_in))
 
             check_deadlines()  # a single rule can take very long to unroll
-            is_wanted = terms.true if self.wants_more is None else self.wants_more()
+            is_wanted = self._is_wanted()
+            was_past_exit = self.is_past_exit
+            if is_wanted is terms.false and _may_have_come_first(evaluator, collection, clause.over):
+                self.is_past_exit = True
+                is_wanted = terms.true
             context.branch(terms.and_(is_wanted, is_in), body, lambda: None)
+            self.is_past_exit = was_past_exit
 
         is_quantified = self.is_all is not None and not _assigns_user_name(node)
         with scanning(evaluator, collection, clause.over, is_quantified) as elements:
-            is_in_order = visit(evaluator, elements, clause.over, iterate, self.wants_more)
+            is_in_order = visit(evaluator, elements, clause.over, iterate, self.wants_more and self._is_wanted)
         if not is_in_order:
             self.in_order = False
             if not has_order and not self._is_order_free(before, first_box):
                 problem = "what is computed here may go wrong or changes the state, and a set made here has no order"
                 raise clause.over.refuse(problem, SORT_REMEDY)
         return self.in_order
+
+    def _is_wanted(self) -> Expr:
+        return self.evaluator.terms.true if self.wants_more is None or self.is_past_exit else self.wants_more()
 
     def _is_order_free(self, before: tuple[Any, ...], first_box: int) -> bool:
         """Return whether the order of visiting a set, possibly with an early exit, had no effect."""

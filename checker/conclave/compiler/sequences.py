@@ -83,9 +83,14 @@ def checked_index(evaluator: Evaluator, sequence: Aggregate, index: Any, node: N
 
 def element(evaluator: Evaluator, sequence: Aggregate, index: Any, node: Node) -> Any:
     k = checked_index(evaluator, sequence, index, node)
-    if k.is_const and sequence.presence is None and sequence.is_ordered:
+    terms = evaluator.terms
+    if sequence.presence is not None or not sequence.is_ordered:
+        return at_rank(evaluator, sequence.entries(terms), ranks(evaluator, sequence, node), k)
+    if k.is_const:
         return sequence.items[k.data] if sequence.items else NOTHING
-    return at_rank(evaluator, sequence.entries(evaluator.terms), ranks(evaluator, sequence, node), k)
+
+    possible = range(k.low, min(k.high + 1, len(sequence.items)))
+    return at_rank(evaluator, [(sequence.items[i], terms.true) for i in possible], [*map(terms.int, possible)], k)
 
 
 SliceBounds = tuple[Expr | None, Expr | None, int]

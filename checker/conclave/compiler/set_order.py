@@ -5,7 +5,7 @@ Any other local variable that the loop assigns cannot be read in a later iterati
 """
 
 from collections import Counter
-from collections.abc import Iterator
+from collections.abc import Collection, Iterator
 from contextlib import contextmanager
 from functools import lru_cache
 from itertools import product
@@ -13,7 +13,7 @@ from typing import Any
 
 from conclave.compiler.context import READ, WRITE, Footprint
 from conclave.compiler.evaluator import Evaluator
-from conclave.compiler.kinds import is_set
+from conclave.compiler.kinds import is_set, is_string
 from conclave.compiler.symbolic_values import BOX_NUMBERS, Aggregate, Cases, Frame, Poison
 from conclave.frontend import core
 
@@ -24,8 +24,10 @@ _COMMUTING_OPERATORS = ("+", "-", "*", "|", "&", "^")
 class OrderCheck:
     """Records the footprints of the iterations of one loop over a set."""
 
-    def __init__(self, evaluator: Evaluator, loop: core.For, frame: Frame) -> None:
+    def __init__(self, evaluator: Evaluator, loop: core.For, frame: Frame, has_python_order: bool) -> None:
+        """``has_python_order``: the elements happen to come in the order of CPython."""
         self.evaluator = evaluator
+        self.has_python_order = has_python_order
         self.loop = loop
         self.frame = frame
         self.footprints: list[Footprint] = []
@@ -48,8 +50,13 @@ class OrderCheck:
         finally:
             context.footprints, context.loop_start = before
 
-    def _poison_locals(self) -> None:
-        for name in core.assigned(self.loop) - self.accumulators.keys():
+    def leave(self) -> None:
+        """Call this after the loop, where the paths that have left it early come in with their own variables."""
+        if not self.has_python_order:
+            self._poison_locals(core.assigned(*self.loop.otherwise))
+
+    def _poison_locals(self, spared: Collection[str] = ()) -> None:
+        for name in core.assigned(self.loop).difference(self.accumulators, spared):
             self.frame.names[name] = Poison(f"{name} depends on the order of a set, which has none", self.remedy)
 
     def finish(self) -> None:
@@ -81,7 +88,8 @@ class OrderCheck:
         names = self.frame.names
         for name, old in self.accumulators.items():
             value = evaluator.rvalue(names.get(name), self.loop)
-            if names.get(name) is not old and isinstance(value, Aggregate | Cases) and not is_set(value):
+            is_sequence = isinstance(value, Aggregate | Cases) and not is_set(value)
+            if names.get(name) is not old and (is_sequence or (is_string(value) and not self.has_python_order)):
                 return False
         return True
 
@@ -91,6 +99,11 @@ class OrderCheck:
         if not exits:
             return True
         context = self.evaluator.context
+
+        # If some iteration surely exits, the later ones were not executed, so their footprints are missing.
+        is_cut_short = context.path is self.evaluator.terms.false and not self.has_python_order
+        if is_cut_short and any(map(_may_have_effect, core.walk(*self.loop.body))):
+            return False
 
         written = (target for footprint in self.footprints for target, kinds in footprint.items() if kinds != {READ})
         is_read_only = not any(isinstance(target, tuple) and target[0].number < self.first_box for target in written)
@@ -111,6 +124,12 @@ def _exits(body: core.Block, in_loop: bool = False) -> Iterator[core.Block]:
             yield from (*_exits(statement.then, in_loop), *_exits(statement.otherwise, in_loop))
         elif isinstance(statement, core.For | core.While):
             yield from (*_exits(statement.body, True), *_exits(statement.otherwise, in_loop))
+
+
+def _may_have_effect(node: core.Node) -> bool:
+    if isinstance(node, core.Assign | core.Update):
+        return not isinstance(node.target, core.Local)
+    return isinstance(node, core.Evaluate | core.Delete | core.Assert | core.Fail)
 
 
 def _is_constant(statement: core.Statement) -> bool:

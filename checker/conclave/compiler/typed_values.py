@@ -8,6 +8,7 @@ from itertools import combinations
 from numbers import Number
 from typing import Any
 
+from conclave.base.deadline import check_deadlines
 from conclave.compiler.kinds import cases_of, is_instance_type
 from conclave.compiler.symbolic_values import NONE, SET, Aggregate, Box, Opaque, Static, Value, from_cases
 from conclave.language.data import types
@@ -132,7 +133,11 @@ def to_builtin(terms: Terms, value: Any, name: str | None = None) -> Any:
         items = sorted(base.__iter__(value), key=repr)
         return SET.with_entries([(from_plain(terms, item), terms.true) for item in items])
     parts = dict.items(value) if base is dict else base.__iter__(value)
-    return Aggregate(tuple(from_plain(terms, item, name) for item in parts), base.__name__)
+    converted = []
+    for item in parts:
+        check_deadlines()  # a generated table can be long
+        converted.append(from_plain(terms, item, name))
+    return Aggregate(tuple(converted), base.__name__)
 
 
 @lru_cache(maxsize=1024)

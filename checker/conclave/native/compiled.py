@@ -9,7 +9,7 @@ from dataclasses import replace
 from functools import cached_property
 from typing import TYPE_CHECKING
 
-from conclave.base.deadline import check_deadlines
+from conclave.base.deadline import Cause, GaveUp, check_deadlines
 from conclave.compiler.branches import BranchFinder
 from conclave.native.assembly import ModuleBuilder
 from conclave.native.jit import JitModule, SubprocessJitModule
@@ -17,6 +17,7 @@ from conclave.native.layout import StateLayout
 from conclave.native.predicates import add_check
 from conclave.native.probes import Probes, Sample, read_records
 from conclave.native.step import add_step
+from conclave.runs.memory_limit import default_memory
 from conclave.transitions.expr import Expr, Terms, cells_in
 from conclave.transitions.system import Predicate, Reduction, TransitionSystem
 
@@ -32,6 +33,28 @@ _SECONDS_PER_LINE = 5e-5
 
 _PROCESS_START_SECONDS = 0.1
 
+MAX_LABELS = 2**32 - 1
+"""Step labels are 32 bits wide."""
+_LABEL_BYTES = 8
+"""A search keeps the kind of each label in a table, and copies that once."""
+FEW_LABELS = 1 << 24
+"""Up to here, that table costs little."""
+
+
+class TooManyLabels(GaveUp):
+    """Each message that an unordered link can carry has a label of its own."""
+
+    cause = Cause.UNSUPPORTED
+
+    @classmethod
+    def of(cls, system: TransitionSystem) -> TooManyLabels:
+        block = max(system.blocks, key=lambda block: block.count)
+        network = system.rules[block.rule].network
+        return cls(
+            f"a message of {network} has {block.count.bit_length() - 1} bits, too many for an explicit search with "
+            "order=any; give its fields smaller types (Range, capacity=), choose a smaller n, or use --engine bmc"
+        )
+
 
 class NativeSystem:
     """The machine code of a transition system. Its addresses are valid while this object lives.
@@ -44,6 +67,10 @@ class NativeSystem:
     """
 
     def __init__(self, system: TransitionSystem, optimized: bool | None = None, is_probed: bool = False) -> None:
+        is_table_too_large = system.labels > FEW_LABELS and system.labels * _LABEL_BYTES > default_memory()
+        if system.labels > MAX_LABELS or is_table_too_large:
+            raise TooManyLabels.of(system)
+
         self.system = system
         self.layout = StateLayout(system)
         self.words = self.layout.words

@@ -19,6 +19,8 @@ _DEFAULT_SHARE = 0.8
 SEARCH_FACTOR = 16
 _ENGINE_FACTOR = 4
 """Bytes of address space per byte of the memory limit: for a search, which reserves its arrays, and for other work."""
+_SPARE_BYTES = 64 << 20
+_M_ARENA_MAX = -8
 
 
 def parse_memory(text: str) -> int:
@@ -40,6 +42,22 @@ def fit_address_space(limit: int, factor: int = _ENGINE_FACTOR) -> int:
     if headroom is None:
         return limit
     return max(1, min(limit, headroom // factor))
+
+
+def require_address_space(needed: int) -> None:
+    """Raise ``MemoryError`` unless that many bytes can be reserved. This is for libraries that would abort."""
+    headroom = free_address_space()
+    if headroom is not None and headroom < needed + _SPARE_BYTES:
+        raise MemoryError("the address space is used up")
+
+
+def share_one_arena() -> None:
+    """If the address space is limited, keep glibc from reserving 64 MB of it for each further thread."""
+    if free_address_space() is not None:
+        import ctypes
+
+        with suppress(AttributeError):  # another C library
+            ctypes.CDLL(None).mallopt(_M_ARENA_MAX, 1)
 
 
 def memory_remedy() -> str:

@@ -17,14 +17,14 @@ from numpy.typing import NDArray
 
 from conclave.base.errors import ModelFault, ModelMistake
 from conclave.compiler.checks import check_some_node_is_up
-from conclave.compiler.compile import MAX_LABELS, Candidate
+from conclave.compiler.compile import Candidate
 from conclave.compiler.survey import Survey
 from conclave.frontend import core
 from conclave.language.data.counters import ignoring_dead_counters
 from conclave.language.model import Model
 from conclave.language.properties import Property, Scope, is_checked_if_enabled
 from conclave.language.steps import Argument
-from conclave.native.compiled import NativeSystem
+from conclave.native.compiled import MAX_LABELS, NativeSystem
 from conclave.native.jit import JitModule
 from conclave.native.kernels.structs import PER_CHECK
 from conclave.native.layout import StateLayout

@@ -12,7 +12,7 @@ from conclave.checking.beyond.stepper import OutOfWork
 from conclave.compiler.compile import compile_model
 from conclave.compiler.meter import WORK_PER_SECOND, Meter
 from conclave.language.model import Model
-from conclave.native.compiled import compile_native
+from conclave.native.compiled import FEW_LABELS, compile_native
 from conclave.runs.property_selection import select_properties
 from conclave.runs.random_states import random_initial_state
 from conclave.runs.trace import Trace
@@ -34,6 +34,8 @@ def violating_runs(model: Model, lifted: Model, names: Collection[str]) -> Itera
     try:
         system = compile_model(lifted, properties, meter=Meter(_COMPILER_WORK, _give_up))
     except (OutOfWork, ModelMistake):  # the wider types may be more than the compiler takes
+        return
+    if system.labels > FEW_LABELS:
         return
 
     native = compile_native(system, optimized=False)

@@ -9,12 +9,14 @@ import pkgutil
 import re
 import sys
 import traceback
+from codecs import BOM_UTF16_BE, BOM_UTF16_LE
 from contextlib import redirect_stdout
 from pathlib import Path
 from types import ModuleType
 from typing import Any
 
 from conclave.actors.actor import Actor
+from conclave.base.deadline import GaveUp
 from conclave.base.errors import ConclaveError, ModelMistake, Position, UsageError
 from conclave.base.is_file import is_file
 from conclave.base.sent_files import local_path
@@ -207,7 +209,7 @@ def _load(path: Path) -> ModuleType:
             resolve_lazy_imports(known)
     except BaseException as problem:
         del sys.modules[name]
-        if isinstance(problem, Exception | SystemExit):
+        if isinstance(problem, Exception | SystemExit) and not isinstance(problem, GaveUp):
             raise explain_load_error(path, problem) from None
         raise
 
@@ -238,6 +240,8 @@ def explain_load_error(path: Path, problem: BaseException) -> ConclaveError:
     if isinstance(problem, RuntimeError) and problem.__cause__:
         cause = problem.__cause__
 
+    if "null bytes" in str(cause) and (_read_or_none(path) or b"").startswith((BOM_UTF16_LE, BOM_UTF16_BE)):
+        return ModelMistake("this text is in UTF-16", "save the file as UTF-8", Position(str(path), 1, 1))
     if isinstance(cause, SyntaxError):
         position = Position(cause.filename or str(path), cause.lineno or 1, cause.offset or 1)
         if re.search("codec can't decode|Non-UTF-8 code", str(cause.msg)):  # the words depend on Python's version

@@ -65,6 +65,8 @@ def compilation_stopped(request: Request, engine: str, problem: GaveUp) -> Run:
 
 
 def compilation_stop(request: Request, problem: GaveUp) -> Stop:
+    if problem.cause is Cause.UNSUPPORTED:  # more time would not help, and the message has its own remedy
+        return Stop(problem.cause, str(problem))
     if request.deadline.remaining == 0:  # the alarm of the time limit looks like an interrupt
         problem = OutOfTime.after(request.deadline)
     return stop_with_remedy(problem.cause, f"{problem}, while the model was being compiled", SMALLER)

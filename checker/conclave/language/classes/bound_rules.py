@@ -16,7 +16,7 @@ from conclave.language.data.domains import Domain, Uniform, as_domain, is_same_d
 from conclave.language.data.types import EnumType, MapType, OptionalType, Plain, Type
 from conclave.language.data.weighted import Weighted
 from conclave.language.diagnostics.mistakes import map_all
-from conclave.language.diagnostics.source_positions import position_of
+from conclave.language.diagnostics.source_positions import is_environment_file, position_of
 from conclave.language.network import Links, Network
 from conclave.language.params import UNLIMITED
 from conclave.language.party import Parties
@@ -293,6 +293,9 @@ def _check_instance_count(rule: str, parameters: Sequence[RuleParameter], pos: P
     count = prod(parameter.type.size for parameter in parameters)
     if count <= MAX_INSTANCES:
         return
+
+    if is_environment_file(pos.file):
+        raise ModelMistake(f"the fault {rule} can happen in {count} ways, too many to check", "choose a smaller n")
 
     remedy = "give its parameters smaller types"
     if any(isinstance(parameter.type, MapType) for parameter in parameters):

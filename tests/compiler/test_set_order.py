@@ -1,0 +1,85 @@
+"""What depends on the order of a set is refused, or compiled as Python runs it."""
+
+from random import Random
+
+import pytest
+
+from conclave.base.errors import ModelMistake
+from tests.compiler.comparing import difference
+from tests.random_cases import cases
+from tests.random_models import RandomModel
+
+USES = [
+    "self.x = next(iter(S)) % 7",
+    "self.x = next(j % 7 for j in S)",
+    "self.x = next((j % 7 for j in S if j != K), 0)",
+    "self.x = next((j % 7 for j in S if j != self.y), 0)",
+    "self.x = next(j for _ in range(2) for j in S) % 7",
+    "self.x = next(j for j in S for _ in range(2)) % 7",
+    "self.x = next(k for k in (j for j in S)) % 7",
+    "self.x = next(iter([j // 4 for j in S])) % 7",
+    "self.x = next(iter({j: 0 for j in S})) % 7",
+    "self.x = next(filter(None, S), 0) % 7",
+    "self.x = next(map(abs, S)) % 7",
+    "self.x = int(any(7 // (j - K) for j in S))",
+    "self.x = int(all(7 // (j - K) > 9 for j in S))",
+    "self.x = int(any(self.mark(j) for j in S))",
+    "self.x = int(any(map(self.mark, S)))",
+    "for j in S:\n    break\nself.x = j % 7",
+    "for j in S:\n    if j != self.y:\n        break\nself.x = j % 7",
+    "for j in S:\n    if j == K:\n        break\n    self.marks[j % 7] = True",
+    "for j in S:\n    if j == K:\n        return\n    self.mark(j)",
+    "for j in S:\n    self.x = j % 7",
+    "text = ''\nfor j in S:\n    text += 'abcdefg'[j % 7]\nself.x = 'abcdefg'.index(text[0])",
+]
+ORDER_FREE = [
+    "self.x = int(any(j > K for j in S))",
+    "self.x = int(all(j != K for j in S))",
+    "for j in S:\n    self.marks[j % 7] = True",
+    "found = False\nfor j in S:\n    if j == K:\n        found = True\n        break\nself.x = int(found)",
+]
+FORMS = ["{{{}}}", "set([{}])", "frozenset([{}])", "{{k for k in [{}]}}", "CONSTANT"]
+
+
+def difference_of(use: str, numbers: list[int], form: str, key: int) -> str:
+    elements = ", ".join(map(str, numbers))
+    body = use.replace("K", str(key)).replace("S", form.format(elements)).replace("\n", "\n        ")
+    source = f"""from conclave import *
+CONSTANT = frozenset([{elements}])
+class M(Model):
+    x = Var(Range(7))
+    y = Var(Range(3), initial=Anything)
+    marks = Map(Range(7), bool)
+    def mark(self, j):
+        self.marks[j % 7] = True
+        return True
+    @rule
+    def go(self):
+        {body}
+"""
+    found, _ = difference(RandomModel(source, ()).model(), [], most=3)
+    return found and f"{found}\n{source}"
+
+
+@pytest.mark.soundness
+@pytest.mark.parametrize("use", USES)
+def test_a_use_is_refused_or_agrees_with_python(use: str) -> None:
+    random = Random(use)
+    for _ in range(cases(48)):
+        numbers = random.sample(random.choice([range(8), range(18), range(-2, 12)]), random.randint(2, 4))
+        try:
+            found = difference_of(use, numbers, random.choice(FORMS), random.choice(numbers))
+        except ModelMistake as mistake:
+            assert "sorted(" in mistake.remedy or "min(" in mistake.remedy
+        else:
+            assert not found
+
+
+@pytest.mark.parametrize("use", ORDER_FREE)
+def test_a_use_in_which_order_does_not_matter_is_accepted(use: str) -> None:
+    assert not difference_of(use, [9, 3, 1], FORMS[0], 1)
+
+
+@pytest.mark.parametrize("numbers", [[2, 0, 1], [*range(11, 0, -1)]])
+def test_small_numbers_come_in_ascending_order(numbers: list[int]) -> None:
+    assert not difference_of(USES[0], numbers, FORMS[0], 0)
