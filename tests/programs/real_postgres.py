@@ -8,6 +8,7 @@ import socket
 import struct
 import subprocess
 import tempfile
+import time
 from contextlib import contextmanager
 
 import pytest
@@ -66,6 +67,13 @@ def _cells(body, columns):
         if text and oid == 1186:  # the model does not tell a day from 24 hours
             text = re.sub(r"(\d+) days? -?(\d+)", lambda part: str(24 * int(part[1]) + int(part[2])), text)
         yield round(float(text), 9) if text and oid in (700, 701, 1700) else text
+
+
+def wait_until(condition):
+    limit = time.monotonic() + 60
+    while not condition():
+        assert time.monotonic() < limit
+        time.sleep(0.002)
 
 
 class Client:

@@ -12,15 +12,17 @@ import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
-from conclave import check
+from conclave import PostgresServer, RedisServer, ZooKeeperServer, check
 from conclave.actors.rewriting import HIDDEN
+from conclave.checking.loading.find_model import find_model
 from conclave.programs import departures
 from conclave.programs.departures import DEPARTURES, Treatment
 from conclave.programs.drivers import hooks
-from conclave.programs.loading import library
+from conclave.programs.loading import at_import, library
 from tests.programs.departure_table import PAGE, page_with_table
+from tests.programs.real_postgres import LOG_IN, request
 from tests.programs.test_programs import write_program
-from tests.random_cases import middle
+from tests.random_cases import large, middle
 
 SOURCES = [path for path in Path(departures.__file__).parent.rglob("*.py") if path.name != "departures.py"]
 
@@ -56,6 +58,19 @@ class Recorder:
         return ()
 
 
+def patched_in_redis():
+    """Return the commands that are not left to fakeredis, and the members of Lua that are assigned."""
+    servers = Path(departures.__file__).parent / "servers"
+    cases = [
+        node
+        for node in ast.walk(ast.parse((servers / "redis_commands.py").read_text()))
+        if type(node) is ast.MatchValue
+    ]
+    lua = re.findall(r"(?m)^([\w., ]+) = (?:function|nil)", (servers / "redis_coverage.py").read_text())
+    commands = {("fakeredis", case.value.value.split()[0]) for case in cases}
+    return commands | {("lua", name) for names in lua for name in names.split(", ")}
+
+
 def patched_names(monkeypatch):
     tables = [library.VIRTUAL, library.REPLACED, library.REBOUND, hooks.REFUSED, {"builtins": library.BUILTINS}]
     members = {(module, name) for table in tables for module, names in table.items() for name in names}
@@ -69,6 +84,10 @@ def patched_names(monkeypatch):
         adjust(Recorder(assigned))
         assert assigned, f"the adjustment of {module} patches in a way that this test does not see"
         patched |= {(module, name) for name in assigned}
+
+    patched |= {("twins", name) for name in (*library.ACCELERATORS, "_io")}
+    patched |= {("at import", name) for name in at_import._INDIFFERENT}
+    patched |= patched_in_redis()
 
     spec = SimpleNamespace(name="psycopg.pq.pq_ctypes", loader=SimpleNamespace())
     hooks.redirect(spec)
@@ -101,6 +120,23 @@ def test_verdicts_name_only_lines_of_the_table_and_each_of_them():
     assert {getattr(departures, name) for name in used} == marking
 
 
+def test_a_named_departure_says_what_a_user_can_do(tmp_path):
+    """It names a parameter or a remedy, or says what the program must not depend on."""
+    lines = [one.text for one in DEPARTURES if one.treatment is Treatment.NAMED]
+    assert not [line for line in lines if not re.search(r"\)$|last_tick=|depends on|needs only", line)]
+    parameters = find_model(str(write_program(tmp_path, "pass", "", "")))(n=1)._tables.behavior.config.values
+    for name in re.findall(r"see (\w+)=", " ".join(lines)):
+        assert name in parameters
+
+
+@pytest.mark.parametrize("server", [middle(RedisServer), middle(PostgresServer), ZooKeeperServer])
+def test_a_verdict_names_what_a_server_simplifies(tmp_path, server):
+    pytest.importorskip({RedisServer: "fakeredis", PostgresServer: "pglast"}.get(server, "conclave"))
+    line = getattr(departures, f"{server.__name__.removesuffix('Server').upper()}_ALONE")
+    members = f"store = Party('store', actor=conclave.{server.__name__})"
+    assert line in run(tmp_path, "time.sleep(1); self.leader = 0", members, "import conclave", n=1).assumptions
+
+
 @pytest.mark.quick
 def test_the_manual_has_the_table():
     assert departures.NO_TYPING in PAGE.read_text()
@@ -117,6 +153,18 @@ def outcome(result):
     return result.verdicts[-1].outcome.value
 
 
+USES = """
+import contextlib, functools, io, logging, os, pickle, socket, sys, threading, warnings
+def load(data):
+    with contextlib.suppress(Exception): pickle.loads(data)
+def flood():
+    with socket.socket(type=socket.SOCK_DGRAM) as one:
+        one.setsockopt(socket.SOL_SOCKET, socket.SO_RCVBUF, 1024)
+        one.bind(("", 0))
+        for _ in range(3): one.sendto(b"x", one.getsockname())
+"""
+
+
 @pytest.mark.parametrize(
     ("call", "line"),
     [
@@ -126,12 +174,15 @@ def outcome(result):
         middle("threading.current_thread().name", departures.THREAD_NAMES),
         middle("functools.cache(abs).cache_info()", departures.CACHE_COUNTS),
         middle("socket.gethostbyname('node0')", departures.HOST_NAMES),
+        middle("int(time.time())", departures.FIXED_DATE),
+        middle("sys.stdout = io.StringIO(); print(1)", departures.REDIRECTED_OUTPUT),
+        middle("load(b'?')", departures.INVALID_PICKLES),
+        middle("flood()", departures.UNLIMITED_DATAGRAMS),
     ],
 )
 def test_a_departure_is_named_only_if_it_is_used(tmp_path, call, line):
-    top = "import functools, logging, os, socket, threading, warnings"
     main = f"if self.n == 2: {call}\ntime.sleep(1); self.leader = 0"
-    assert [line in run(tmp_path, main, top=top, n=n).assumptions for n in (1, 2)] == [False, True]
+    assert [line in run(tmp_path, main, top=USES, n=n).assumptions for n in (1, 2)] == [False, True]
 
 
 HOOKS = """
@@ -169,6 +220,14 @@ def test_logging_has_the_effects_of_the_real_one(tmp_path):
 def test_both_ends_of_a_wide_range_are_tried(tmp_path, greatest):
     main = f"if random.randint(7, {greatest}) == (7, {greatest})[self.me]: self.leader = self.me"
     assert outcome(run(tmp_path, main, top="import random")) == "violated"
+
+
+@pytest.mark.parametrize(("options", "expected"), [middle(19, "holds"), (20, "violated")])
+def test_random_options_lets_each_value_of_a_range_be_tried(tmp_path, options, expected):
+    main = "time.sleep(1)\nif random.randint(1, 20) == 7 or self.me == 0: self.leader = self.me"
+    result = run(tmp_path, main, top="import random", random_options=options)
+    assert outcome(result) == expected
+    assert (departures.ENDS_OF_RANGES in result.assumptions) == (expected == "holds")
 
 
 @pytest.mark.parametrize(("wait", "expected"), [(0.002, "unknown"), middle(1, "holds")])
@@ -300,3 +359,45 @@ def test_a_session_of_postgres_may_outlast_its_connection(tmp_path, options, exp
     if trace := result.verdicts[-1].trace:  # the server has not given the connection up itself
         timeouts = [one.step for one in trace.steps if one.step.rule == "connections_time_out"]
         assert all(step.arguments[0].value == 0 for step in timeouts)
+
+
+def seconds_until_linux_gives_up(idle, interval, count, user_timeout):
+    """The timer of keepalives to a machine that is off, as tcp(7) describes it, from the last traffic on."""
+    elapsed = idle
+    unanswered = 0
+    while not (unanswered > 0 and 1000 * elapsed >= user_timeout if user_timeout else unanswered >= count):
+        unanswered += 1
+        elapsed += interval
+    return elapsed
+
+
+@settings(max_examples=30, derandomize=True, deadline=None)
+@given(st.integers(1, 99), st.integers(0, 99), st.integers(0, 12), st.just(0) | st.integers(1, 200_000))
+def test_keepalives_to_a_machine_that_is_off_take_as_long_as_in_linux(idle, interval, count, user_timeout):
+    pytest.importorskip("pglast")
+    from conclave.programs.servers.postgres import database, settings
+
+    session = database.Session()
+    given = {"keepalives_idle": idle, "keepalives_interval": interval, "keepalives_count": count}
+    for name, value in (given | {"user_timeout": user_timeout}).items():
+        settings.change(session, f"tcp_{name}", str(value))
+    expected = seconds_until_linux_gives_up(idle, interval or 75, count or 9, user_timeout)
+    assert settings.keepalive(session, is_answered=False) == 1000 * expected
+
+
+LASTING = """store = Party('postgres', actor=PostgresServer)
+@invariant
+def ends_soon(actors): return max(actors.store.deadlines(), default=0) <= 3000"""
+
+
+@pytest.mark.parametrize(
+    ("count", "crashes", "expected"), [middle(3, 1, "violated"), large(2, 1, "holds"), large(3, 0, "holds")]
+)
+def test_the_session_of_a_machine_that_vanishes_lasts_for_all_its_keepalives(tmp_path, count, crashes, expected):
+    pytest.importorskip("pglast")
+    keepalives = f"SET tcp_keepalives_idle = 1; SET tcp_keepalives_interval = 1; SET tcp_keepalives_count = {count}"
+    data = LOG_IN + request(f"{keepalives}; SELECT pg_advisory_lock(7)")
+    main = "self.link = socket.socket(); self.link.connect_ex(('postgres', 5432))\n"
+    main += f"with contextlib.suppress(OSError): self.link.send({data!r})"
+    result = run(tmp_path, main, LASTING, "import contextlib, socket", "ends_soon", n=1, partitions=1, crashes=crashes)
+    assert outcome(result) == expected

@@ -1,6 +1,5 @@
-"""``RedisServer`` against a real ``redis-server``, byte for byte, on generated sequences of commands."""
+"""``RedisServer`` on chosen commands, some of them against a real ``redis-server``, and with real clients."""
 
-import hashlib
 import io
 import re
 import shutil
@@ -29,24 +28,7 @@ pytestmark = pytest.mark.usefixtures("short_audit")
 redis = pytest.importorskip("redis")
 pytest.importorskip("fakeredis")
 
-UNIT = 100_000
-"""Seconds. Times are multiples of it, so that the real time of a test does not show."""
 PATIENCE = 60
-CRLF = b"\r\n"
-LOCK = redis.lock.Lock
-FENCE = "if redis.call('set', KEYS[1], ARGV[1], 'NX', 'PX', ARGV[2]) then return redis.call('incr', 'count') end"
-SCRIPTS = [LOCK.LUA_RELEASE_SCRIPT, LOCK.LUA_EXTEND_SCRIPT, LOCK.LUA_REACQUIRE_SCRIPT, FENCE]
-SCRIPTS += ["return {redis.call('get', KEYS[1]), 1.5, true, {ARGV[1]}}", "return redis.call('hget', KEYS[1], 'f')"]
-TEMPLATES = """SET key value
-SET key value NX PX ms|SET key value NX EX s|SET key value XX PX ms|SET key value XX KEEPTTL
-SET key value NX GET|SET key value GET|SETNX key value|SETEX key s value|PSETEX key ms value|GETSET key value|GET key
-GETDEL key|GETEX key PX ms|MGET key key|DEL key|DEL key key|UNLINK key|EXISTS key|TYPE key|INCR key
-INCRBY key 2|DECR key|EXPIRE key s|PEXPIRE key ms|PEXPIRE key ms XX|EXPIRE key s NX|PEXPIRE key 0|PERSIST key|TTL key
-PTTL key|SET key value PX 0|SET key|NONSENSE|PING|WATCH key|WATCH key key|UNWATCH|MULTI|MULTI|EXEC|EXEC|EXEC|DISCARD
-EVAL script 1 key value ms 0|EVAL script 1 key value ms 1|EVALSHA sha 1 key value ms 0|SCRIPT LOAD script|SCRIPT FLUSH
-HSET key f value|HSETNX key g value|HGETALL key|HINCRBY key f 1|HDEL key f|RPUSH key value|LPUSH key value|LPOP key
-LRANGE key 0 -1|BLPOP key 0|SADD key value|SCARD key|SISMEMBER key value|ZADD key 1.5 value|ZRANK key value
-ZSCORE key value|ZREM key value|RENAME key other|SELECT db|PUBLISH news value"""
 
 
 class Driven(RedisServer):
@@ -92,54 +74,6 @@ def read_reply(file, is_nested=False):
     if sign == b"$" and rest != b"-1":
         return sign, file.read(int(rest) + 2)
     return sign, rest.split()[0] if sign == b"-" else f"{int(rest):.2g}" if sign == b":" else rest
-
-
-def random_command(random, templates):
-    script, units = random.choice(SCRIPTS), random.randint(1, 3) * UNIT
-    choices = {"key": ["lock", "lock", "other"], "value": ["a", "1", ""], "db": [0, 0, 1], "script": [script]}
-    choices |= {"s": [units], "ms": [1000 * units], "sha": [hashlib.sha1(script.encode()).hexdigest()]}
-    words = [str(random.choice(choices.get(word, [word]))).encode() for word in random.choice(templates).split()]
-    return b"*%d\r\n" % len(words) + b"".join(b"$%d\r\n%b\r\n" % (len(word), word) for word in words)
-
-
-@pytest.mark.parametrize("seed", range(8))
-@pytest.mark.sample(2)
-def test_it_answers_as_redis_does(real, seed):
-    random, ours, history = Random(seed), Driven(), []
-    admins = [redis.Redis(unix_socket_path=real, db=number) for number in (0, 1)]
-    admins[0].flushall(), admins[0].script_flush()
-    templates = [*random.sample(re.split(r"[|\n]", TEMPLATES), 40), "WATCH key", "MULTI", "EXEC", "DEL key"]
-    with ExitStack() as stack:
-        files = {}
-        for who in [(0, 0), (1, 0), (2, 0), (3, 0)]:
-            connection = stack.enter_context(socket.socket(socket.AF_UNIX))
-            connection.settimeout(PATIENCE), connection.connect(real)
-            files[who] = stack.enter_context(connection.makefile("rwb"))
-            if seed % 2:
-                files[who].write(b"HELLO 3\r\n"), files[who].flush(), read_reply(files[who]), ours.ask("HELLO 3", who)
-
-        def exchange(who, data):
-            history.append(f"{who[0]}: {b' '.join(data.split(CRLF)[2::2])[:60]}")
-            files[who].write(data), files[who].flush()
-            cut = random.randrange(len(data))
-            ours.on_data(who, data[:cut]), ours.on_data(who, data[cut:])
-            for receiver in list(ours.output):
-                replies = io.BytesIO(ours.output.pop(receiver))
-                while replies.tell() < len(replies.getvalue()):
-                    assert read_reply(replies) == read_reply(files[receiver]), " ; ".join(history[-7:])
-            await_blocked(admins[0], len(ours._blocked), " ; ".join(history[-7:]))
-
-        exchange((3, 0), b"SUBSCRIBE news\r\n")
-        for _ in range(250):
-            free = [who for who in list(files)[:3] if who not in ours._blocked]
-            allowed = [template for template in templates if len(free) > 1 or "BLPOP" not in template]
-            who = random.choice(free)
-            is_queueing = who in ours._sessions and ours._sessions[who].setup
-            exchange(who, random_command(random, ["EXEC"] if is_queueing and random.random() < 0.3 else allowed))
-            if random.random() < 0.1 and not any(session.watched for session in ours._sessions.values()):
-                ours.elapse(1000 * UNIT)
-                for admin, key in [(db, key) for db in admins for key in db.keys("*") if db.ttl(key) > 0]:
-                    admin.expire(key, (round(admin.ttl(key) / UNIT) - 1) * UNIT)
 
 
 @pytest.mark.parametrize("seed", range(4))

@@ -322,14 +322,15 @@ def test_ids_do_not_depend_on_the_lines_of_conclave_or_of_python(tmp_path):
 
 
 def test_a_program_may_have_the_names_of_these_faults(tmp_path):
-    members = "skew = Param(5)\npreemptions = Param(2)\n@invariant\ndef hash_seeds(self): return self.skew == 5"
+    members = "skew = Param(5)\npreemptions = Param(2)\nrandom_options = Param(1)\n"
+    members += "@invariant\ndef hash_seeds(self): return self.skew == 5"
     path = write_program(tmp_path, "time.sleep(1); self.at = str(time.time()), hash('a')", members=members)
     run = check(path, n=1, engine="explorer")
     assert run.holds and not run.warnings and "no faults" in run.verdicts[0].scope
 
     # Only what this program has touched is assumed.
     assumptions = run_as_dict(run)["assumptions"]
-    topics = ["not proved", "hash_seeds=", "last_tick=", "tick_ms=", "delays="]
+    topics = ["not proved", "hash_seeds=", "2023-11-14", "last_tick=", "tick_ms=", "delays="]
     assert len(assumptions) == len(topics) and all(map(str.__contains__, assumptions, topics))
     assert all(f"assumed: {line}" in run.remarks for line in assumptions)
 

@@ -65,9 +65,11 @@ CLOCKS_AGREE = _named(
     "wall clocks agree within microseconds, and that of node 0 is the earliest (see skew=)",
     "time: time time_ns",
 )
-READINGS_TAKE_TIME = _named("time", "{count} readings of a clock without a wait take a tick")
+FIXED_DATE = _named("time", "runs begin on 2023-11-14 at 22:13:20 UTC (for a later time, sleep in main)")
+READINGS_TAKE_TIME = _named("time", "{count} readings of a clock without a wait take a tick (add a sleep)")
 FAILURES_TAKE_TIME = _named(
-    "time", "{count} failed calls of a socket without a wait take a tick, and further ones about 1 ms or more"
+    "time",
+    "{count} failed calls of a socket without a wait take a tick, and further ones about 1 ms or more (add a sleep)",
 )
 INSTANT_REQUESTS = _named("time", "{count} or more requests in a row take less than a tick (see delays=)")
 LONG_POLLING = _add(
@@ -90,9 +92,13 @@ NO_PREEMPTION = _named(
     "threads switch only where they wait (see preemptions=)",
     "_thread: start_new start_new_thread start_joinable_thread; sys: setswitchinterval",
 )
-PREEMPTION_POINTS = _named("threads", "a thread is preempted only at a lock, a queue, a socket or a file")
-EARLY_PREEMPTION = _named("threads", "a thread is preempted only in the first {count} calls of a step")
-FIRST_CHOICES = _named("threads", "only the first {count} choices of a step are varied")
+PREEMPTION_POINTS = _named(
+    "threads", "a thread is preempted only at a lock, a queue, a socket or a file (guard shared data with a lock)"
+)
+EARLY_PREEMPTION = _named(
+    "threads", "a thread is preempted only in the first {count} calls of a step (split the work by a sleep)"
+)
+FIRST_CHOICES = _named("threads", "only the first {count} choices of a step are varied (split the work by a sleep)")
 THREAD_NAMES = _named(
     "threads",
     "nothing depends on the numbers in the default names of threads and tasks (give them a name=)",
@@ -116,7 +122,9 @@ _refused(
     "an exception that ends a thread or a callback is a model error, unless it is an OSError",
     "threading: excepthook; asyncio.base_events: BaseEventLoop.default_exception_handler",
 )
-TIED_TIMERS = _named("asyncio", "asyncio's timers of one tick fire in one round, or when the loop is idle")
+TIED_TIMERS = _named(
+    "asyncio", "asyncio's timers of one tick fire in one round, or when the loop is idle (give them different times)"
+)
 INSTANT_RESOLVER = _named(
     "asyncio",
     "asyncio resolves a host name at once, unless all threads of its executor exist already (give an address)",
@@ -136,7 +144,9 @@ HIDDEN_STATE = _named(
 HASH_SEEDS = _named(
     "CPython", "hash() of strings is tried with {count} seeds in each process (see hash_seeds=)", "builtins: hash"
 )
-LIBRARY_HASHES = _named("CPython", "in installed packages, hash() of a string is the same in all processes")
+LIBRARY_HASHES = _named(
+    "CPython", "in installed packages, hash() of a string is the same in all processes (set PYTHONHASHSEED)"
+)
 SETS_OF_OBJECTS = _named(
     "CPython",
     "nothing depends on the order of a set of objects (loop over sorted(...))",
@@ -149,22 +159,32 @@ LARGE_SETS = _named(
 )
 GARBAGE = _named(
     "CPython",
-    "garbage in a cycle is finalized at the end of a step, at the latest when there is more of it, or never",
+    "garbage in a cycle is finalized at the end of a step, at the latest when there is more of it, or never "
+    "(close objects explicitly)",
     "gc: collect disable enable isenabled; weakref: finalize.__init__",
 )
-UNTRACKED_GARBAGE = _named("CPython", "no {kind} is finalized in a cycle or at the exit: its slots lack __weakref__")
+UNTRACKED_GARBAGE = _named(
+    "CPython", "no {kind} is finalized in a cycle or at the exit: its slots lack __weakref__ (add that slot)"
+)
 LOGGING = _named(
     "CPython",
-    "logging prints each record from INFO on, and runs handlers and filters only if one of them is your own",
-    "logging: Logger._log Logger.isEnabledFor",
+    "logging prints each record from INFO on, and runs handlers and filters only if one of them is your own "
+    "(add one to run all)",
+    "logging: Logger._log Logger.isEnabledFor; at import: logging",
 )
 WARNINGS = _named(
     "CPython",
-    "warnings are neither raised nor recorded",
+    "warnings are neither raised nor recorded (test them apart)",
     "warnings: warn simplefilter filterwarnings resetwarnings _deprecated catch_warnings; _warnings: warn",
 )
 CACHE_COUNTS = _named(
     "CPython", "nothing depends on the hits and misses of an lru_cache", "_functools: _lru_cache_wrapper"
+)
+REDIRECTED_OUTPUT = _named("CPython", "print ignores an assignment to sys.stdout (give it file=)")
+INVALID_PICKLES = _named(
+    "CPython",
+    "nothing depends on the class of the error for an invalid pickle (catch Exception)",
+    "pickle: _Unpickler.load _Unpickler.dispatch",
 )
 NO_TRACING = _named(
     "CPython",
@@ -181,6 +201,12 @@ _exact(
 )
 _exact(
     "CPython",
+    "io, asyncio, datetime, json, pickle, queue, uuid, zoneinfo and ElementTree run as their twins in Python",
+    "twins: _io _asyncio _datetime _json _pickle _queue _uuid _zoneinfo _elementtree; _pyio: IOBase._checkReadable; "
+    "json.decoder: _decode_uXXXX; json.scanner: NUMBER_RE",
+)
+_exact(
+    "CPython",
     "output goes to the counterexample; there are no crash dumps and no line editing",
     "builtins: print; sys: stdout stderr __stdout__ __stderr__; "
     "faulthandler: enable disable is_enabled register unregister; readline: set_completer parse_and_bind",
@@ -190,17 +216,19 @@ _exact(
 
 ENDS_OF_RANGES = _named(
     "random",
-    "a random number from a range is its least or its greatest (self.choose tries each)",
+    "a random number from a range is its least or its greatest "
+    "(self.choose tries each; for integers, see random_options=)",
     "_random: Random; random: uniform SystemRandom.random",
 )
 SAMPLED_DRAWS = _named(
     "random",
-    "of more than {count} random options, one is tried that differs among processes, and one that ties",
+    "of more than {count} random options, one is tried that differs among processes, and one that ties "
+    "(see random_options=)",
     "random: Random._randbelow SystemRandom._randbelow SystemRandom.getrandbits Random.choices choices",
 )
 WIDE_IDS = _named(
     "random",
-    "random ids of more than 32 bits differ, and only one order of them is tried",
+    "random ids of more than 32 bits differ, and only one order of them is tried (self.choose tries each)",
     "posix: urandom; uuid: uuid1",
 )
 FRESH_IDS = _named("random", "a random id is out of use when its line has drawn {count} more (see fresh_values=)")
@@ -209,9 +237,15 @@ FRESH_IDS = _named("random", "a random id is out of use when its line has drawn 
 
 _READERS = " ".join(ANNOTATION_READERS)
 SHARED_IMPORTS = _named(
-    "imports", "an installed library is imported once, and its import may miss what a process has assigned elsewhere"
+    "imports",
+    "an installed library is imported once, and its import may miss what a process has assigned elsewhere "
+    "(pass settings in calls)",
+    "at import: billiard.process bson.objectid dateutil.parser._parser opentelemetry.context pysyncobj.monotonic rich "
+    "rich.style",
 )
-COMPILED_PACKAGE = _named("imports", "the compiled package {name} only computes")
+COMPILED_PACKAGE = _named(
+    "imports", "the compiled package {name} only computes (replace its calls in main if it does more)"
+)
 _exact(
     "imports",
     "the search for installed packages, and functions that read the modules and files of the process",
@@ -231,11 +265,19 @@ _refused(
 
 FIRST_TICK = _named("processes", "all processes start in the first tick{order} (see late_starts=)")
 SERVERS_FIRST = _named("processes", "servers are up first (see crashes= and restarts= of their Party)")
-DISTINCT_PIDS = _named("processes", "two processes never have the same pid, and a restart changes it", "posix: getpid")
-NO_REUSE = _named(
-    "processes", "no unrelated process gets the pid of one that has ended", "posix: kill; psutil: pid_exists"
+DISTINCT_PIDS = _named(
+    "processes",
+    "two processes never have the same pid, and a restart changes it (in containers, use another id)",
+    "posix: getpid",
 )
-NO_TYPING = _named("processes", "nobody types at the terminal", "builtins: input; sys: stdin __stdin__")
+NO_REUSE = _named(
+    "processes",
+    "no unrelated process gets the pid of one that has ended (hold a flock on the PID file)",
+    "posix: kill; psutil: pid_exists",
+)
+NO_TYPING = _named(
+    "processes", "nobody types at the terminal (give lines in sys.stdin)", "builtins: input; sys: stdin __stdin__"
+)
 HOST_FACTS = _named(
     "processes",
     "each host has one processor, and nothing depends on its other limits or on the parent of a process",
@@ -246,35 +288,38 @@ _exact(
     "the end of a process, its environment, its user, the name of its host, and signals to itself",
     "posix: _exit abort putenv unsetenv uname register_at_fork getuid geteuid getgid getegid getgroups getlogin; "
     "pwd: getpwuid getpwnam getpwall struct_passwd; grp: getgrgid getgrnam getgrall struct_group; uuid: getnode; "
-    "_signal: signal getsignal raise_signal set_wakeup_fd siginterrupt pause valid_signals",
+    "_signal: signal getsignal raise_signal set_wakeup_fd siginterrupt pause valid_signals default_int_handler",
 )
 _refused(
     "processes",
     "subprocesses, and each call of the system that is not virtual",
     "posix: fork forkpty posix_spawn posix_spawnp sendfile copy_file_range pidfd_open; subprocess: Popen._get_handles; "
     "concurrent.futures.process: ProcessPoolExecutor.__init__; multiprocessing.pool: Pool._setup_queues; "
-    "multiprocessing.process: BaseProcess.start",
+    "multiprocessing.process: BaseProcess.start; at import: subprocess multiprocessing.process",
 )
 
 # Files
 
 SHARED_DISK = _named(
     "files",
-    "the shared directory is one local disk: calls on it are atomic, and a crash loses nothing that was written",
+    "the shared directory is one local disk: calls on it are atomic, and a crash loses nothing that was written "
+    "(use no NFS)",
 )
-DIRECTORY_IN_REACH = _named("files", "no process is cut off from the shared directory")
+DIRECTORY_IN_REACH = _named("files", "no process is cut off from the shared directory (use no NFS)")
 FILE_TIMES = _named(
     "files",
-    "files that change in one tick have the same time, and reading leaves it",
+    "files that change in one tick have the same time, and reading leaves it (see tick_ms=)",
     "posix: stat lstat fstat stat_result utime",
 )
-SORTED_LISTINGS = _named("files", "libraries and properties list private directories in sorted order")
+SORTED_LISTINGS = _named("files", "libraries and properties list private directories in sorted order (sort listings)")
 TWO_LISTINGS = _named(
     "files",
-    "a process lists its private directories in ascending or in descending order",
+    "a process lists its private directories in ascending or in descending order (sort listings)",
     "posix: listdir scandir DirEntry",
 )
-REAL_FILE = _named("files", "programs begin with the real {name}, and change only their copy")
+REAL_FILE = _named(
+    "files", "programs begin with the real {name}, and change only their copy (delete it to begin without)"
+)
 _exact("files", "a log has no content until something reads it", "_pyio: BufferedWriter.write")
 _explored("files", "what a crash leaves of writes that are not synced", "posix: fsync fdatasync sync write pwrite")
 _exact(
@@ -290,24 +335,35 @@ _exact(
 
 UNLIMITED_BUFFERS = _named(
     "network",
-    "TCP has unlimited buffers, and what one process writes to another arrives whole and in order",
+    "TCP has unlimited buffers, and what one process writes to another arrives whole and in order "
+    "(read until a message is complete)",
     "_socket: socket SocketType socketpair",
 )
-ANY_PORT = _named("network", "a process that listens on one of its TCP ports accepts connections on all of them")
+ANY_PORT = _named(
+    "network",
+    "a process that listens on one of its TCP ports accepts connections on all of them (listen on all in one step)",
+)
 TOLD_OF_CRASHES = _named("network", "the peers of a process that crashes are told at once (see partitions=)")
+ONE_ENDING = _named(
+    "network",
+    "all connections with a process that crashes or is cut off end with the same error (handle all errors alike)",
+)
+UNLIMITED_DATAGRAMS = _named("network", "a full buffer drops no datagram (see losses=)")
 TCP_TIMEOUT = _named("network", "a connection that is cut off may time out {moment} (see tcp_timeout=)")
 HELD_WRITES = _named("network", "a connection that hangs is reset if more than {count} writes wait (see held_writes=)")
 NO_HALF_OPEN = _named(
-    "network", "if one end gives up a connection, the other learns of it once the link works{exception}"
+    "network",
+    "if one end gives up a connection, the other learns of it once the link works{exception} "
+    "(give each read a timeout)",
 )
 HOST_NAMES = _named(
     "network",
-    "a host name always resolves, at once, and stands for its own address",
+    "a host name always resolves, at once, and stands for its own address (catch OSError when you connect)",
     "_socket: getaddrinfo gethostbyaddr gethostbyname gethostbyname_ex getnameinfo",
 )
 TLS = _named(
     "network",
-    "TLS is transparent: each handshake succeeds at once, and no certificate is checked",
+    "TLS is transparent: each handshake succeeds at once, and no certificate is checked (test certificates apart)",
     "ssl: SSLContext _create_stdlib_context create_default_context _create_default_https_context "
     "_create_unverified_context MemoryBIO SSLObject SSLSocket get_server_certificate wrap_socket create_connection",
 )
@@ -334,13 +390,19 @@ _exact(
 )
 WERKZEUG_DRAIN = _named(
     "Werkzeug",
-    "Werkzeug closes a connection right after its response, and not 10 ms later",
+    "Werkzeug closes a connection right after its response, and not 10 ms later (see delays=)",
     "werkzeug.serving: selectors",
 )
 WERKZEUG_RELOADER = _named(
-    "Werkzeug", "the script runs once, without Werkzeug's reloader", "werkzeug.serving: run_simple"
+    "Werkzeug",
+    "the script runs once, without Werkzeug's reloader (pass use_reloader=False)",
+    "werkzeug.serving: run_simple",
 )
-PYDANTIC_PLUGINS = _named("pydantic", "no plugin of pydantic is installed", "pydantic.plugin._loader: get_plugins")
+PYDANTIC_PLUGINS = _named(
+    "pydantic",
+    "no plugin of pydantic is installed (set PYDANTIC_DISABLE_PLUGINS=1)",
+    "pydantic.plugin._loader: get_plugins",
+)
 _exact(
     "pydantic",
     "dates are converted for its compiled core, and schemas name classes without addresses",
@@ -368,8 +430,10 @@ _refused(
     "last_zxid, and the times of nodes",
     "kazoo.client: KazooClient.last_zxid; kazoo.protocol.states: ZnodeStat.ctime ZnodeStat.mtime",
 )
-PSYCOPG_TLS = _named("psycopg", "psycopg's TLS handshake succeeds")
-PSYCOPG_TIMEOUT = _named("psycopg", "psycopg's default connect_timeout of {seconds} s does not expire")
+PSYCOPG_TLS = _named("psycopg", "psycopg's TLS handshake succeeds (test certificates apart)")
+PSYCOPG_TIMEOUT = _named(
+    "psycopg", "psycopg's default connect_timeout of {seconds} s does not expire (set connect_timeout)"
+)
 _exact(
     "psycopg",
     "libpq is a layer in Python, which waits without polling",
@@ -385,39 +449,88 @@ _explored(
 
 # Servers
 
-FEW_ORDERS = _named("servers", "more than {count} {items} are listed in one order, rotated or reversed")
-_refused("servers", "each command, statement and request that a server does not model")
-REDIS_LOADING = _named("Redis", "after a restart, Redis answers LOADING at most once, and not within MULTI")
-REDIS_TIME = _named("Redis", "TIME of Redis stands still within a tick")
-REDIS_HASHES = _named("Redis", "Redis lists the fields of all hashes from the oldest, or of all from the newest")
-REDIS_INFO = _named("Redis", "INFO of Redis has the version, the role and a few settings, and no statistics")
+FEW_ORDERS = _named("servers", "more than {count} {items} are listed in one order, rotated or reversed (sort them)")
+_refused(
+    "servers", "each command, statement and request that a server does not model", "lua: math.random math.randomseed"
+)
+REDIS_ALONE = _named(
+    "Redis",
+    "Redis is one server that evicts no key and accepts every password (for a failover, give its Party a restart)",
+    "fakeredis: auth hello",
+)
+REDIS_VOLATILE = _named(
+    "Redis", "a restart of Redis loses all keys, and brings no older ones back (turn off RDB and AOF)"
+)
+REDIS_LOADING = _named(
+    "Redis", "after a restart, Redis answers LOADING at most once, and not within MULTI (retry without a limit)"
+)
+REDIS_TIME = _named("Redis", "TIME of Redis stands still within a tick (see tick_ms=)", "fakeredis: time")
+REDIS_HASHES = _named(
+    "Redis", "Redis lists the fields of all hashes from the oldest, or of all from the newest (sort them)"
+)
+REDIS_INFO = _named(
+    "Redis",
+    "INFO of Redis has the version, the role and a few settings, and no statistics (read no other fields)",
+    "fakeredis: info",
+)
 REDIS_JSON = _named(
-    "Redis", "nothing depends on the order of keys from cjson.encode, or on how it writes an empty table"
+    "Redis",
+    "nothing depends on the order of keys from cjson.encode, or on how it writes a table with no values or with gaps",
+    "lua: cjson.encode",
+)
+_exact(
+    "Redis",
+    "the other commands and Lua, as fakeredis has them, with corrections",
+    "fakeredis: flushall flushdb getex psetex script eval evalsha; "
+    "lua: cjson.decode redis.sha1hex redis.replicate_commands",
 )
 POSTGRES_ALONE = _named(
-    "PostgreSQL", "PostgreSQL is one server, on which a statement and its commit take no time unless they wait"
+    "PostgreSQL",
+    "PostgreSQL is one server with the locale C that accepts every login; statements and commits take no time unless "
+    "they wait (see delays=)",
 )
-POSTGRES_SERIALS = _named("PostgreSQL", "after a crash of PostgreSQL, serial columns skip no numbers, or {count}")
-POSTGRES_STARTING = _named("PostgreSQL", 'after a restart, PostgreSQL answers "starting up" at most once to each node')
+POSTGRES_SERIALS = _named(
+    "PostgreSQL", "after a crash of PostgreSQL, serial columns skip no numbers, or {count} (rely only on their order)"
+)
+POSTGRES_STARTING = _named(
+    "PostgreSQL", 'after a restart, PostgreSQL answers "starting up" at most once to each node (retry without a limit)'
+)
 POSTGRES_PIDS = _named(
-    "PostgreSQL", "PostgreSQL's pids rise or fall with the nodes, and those of a node repeat after {count} connections"
+    "PostgreSQL",
+    "PostgreSQL's pids rise or fall with the nodes, and those of a node repeat after {count} connections "
+    "(do not elect by pid)",
 )
 POSTGRES_NUMERIC = _named(
     "PostgreSQL", "nothing depends on the trailing zeros of a numeric, or on digits of a computed one beyond the 15th"
 )
+POSTGRES_KEEPALIVES = _named(
+    "PostgreSQL", "no unacknowledged reply delays the keepalives of an orphaned session (set idle_session_timeout)"
+)
 _explored("PostgreSQL", "whether a session that holds a lock outlasts a connection that its client has given up")
-ZOOKEEPER_STARTING = _named("ZooKeeper", "ZooKeeper turns at most one connection away while it starts again")
+ZOOKEEPER_ALONE = _named("ZooKeeper", "no client of ZooKeeper reads from a follower that lags (sync before a read)")
+ZOOKEEPER_STARTING = _named(
+    "ZooKeeper", "ZooKeeper turns at most one connection away while it starts again (retry without a limit)"
+)
 ZOOKEEPER_STATUS = _named("ZooKeeper", "of ZooKeeper's reply to srvr, a program needs only the version and the mode")
 ZOOKEEPER_EXPIRY = _named(
-    "ZooKeeper", "a session of ZooKeeper expires at its timeout or a whole tickTime later, not in between"
+    "ZooKeeper",
+    "a session of ZooKeeper expires at its timeout or a whole tickTime later, not in between "
+    "(see tick_time in a subclass)",
 )
-ZOOKEEPER_CREDENTIALS = _named("ZooKeeper", "ZooKeeper accepts all credentials")
-KUBERNETES_STARTING = _named("Kubernetes", "Kubernetes turns at most one request away while it starts again")
-KUBERNETES_DISCOVERY = _named("Kubernetes", "the discovery of Kubernetes shows only Leases and ConfigMaps")
+ZOOKEEPER_CREDENTIALS = _named("ZooKeeper", "ZooKeeper accepts all credentials (test them apart)")
+KUBERNETES_STARTING = _named(
+    "Kubernetes", "Kubernetes turns at most one request away while it starts again (retry without a limit)"
+)
+KUBERNETES_DISCOVERY = _named(
+    "Kubernetes", "the discovery of Kubernetes shows only Leases and ConfigMaps (ask for no other resources)"
+)
 KUBERNETES_ACCESS = _named(
-    "Kubernetes", "Kubernetes has every namespace, allows every request, and counts versions without gaps"
+    "Kubernetes",
+    "Kubernetes has every namespace, allows every request, and counts versions without gaps (test your roles apart)",
 )
-KUBERNETES_LISTS = _named("Kubernetes", "a list of Kubernetes has only what the programs have created")
+KUBERNETES_LISTS = _named(
+    "Kubernetes", "a list of Kubernetes has only what the programs have created (select by a label)"
+)
 KUBERNETES_CREATION = _named(
     "Kubernetes", "no library depends on a creationTimestamp: your files name none, so all objects have the same"
 )

@@ -27,9 +27,13 @@ class ProgramSystem(ProgramLinks):
     tick_ms = Param(0, "milliseconds to which waits are rounded up (0: the tick that divides all)", least=0)
     fresh_values = Param(3, "random ids that a line draws before they repeat", least=1)
     hash_seeds = Param(ADDED_SETTINGS["hash_seeds"], "seeds with which each process tries hash() of strings", least=1)
+    random_options = Param(
+        ADDED_SETTINGS["random_options"], "options of a random draw up to which each is tried", least=8, most=5000
+    )
     skew = Param(0, "ticks by which the wall clocks of two processes may differ", least=0, most=1000)
     preemptions = Param(0, "how often a thread loses the processor although it need not wait", least=0, unlimited=True)
     __has_hash_seeds__ = flags.HASH_SEEDS
+    __has_random_options__ = flags.RANDOM_OPTIONS
     __has_skew__ = flags.SKEW
     __has_preemptions__ = flags.PREEMPTIONS
 

@@ -42,7 +42,7 @@ from conclave.programs.machine.file_system import FileSystem, home_of
 from conclave.programs.machine.gaps import as_failure
 from conclave.programs.machine.network import Network
 from conclave.programs.machine.packets import Alarm, FileCall, FileResult, Reset, Segment
-from conclave.programs.machine.peers import has_timed_out, keeps_orphans
+from conclave.programs.machine.peers import Status, has_timed_out, keeps_orphans, status_of
 from conclave.programs.machine.scheduler import (
     Machine,
     Phrase,
@@ -178,7 +178,7 @@ class ServerProcess(VirtualProcess):
             for connection in sorted(connection for connection in self._connections if connection[0] == sender):
                 self._connections.remove(connection)
                 if keeps_orphans(type(server), self.config.values) and not has_timed_out(self):
-                    server.__before_reset__(connection)
+                    server.__before_reset__(connection, status_of(self, sender) is Status.DOWN)
                 server.on_close(connection)
             return
 

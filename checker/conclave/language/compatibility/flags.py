@@ -32,5 +32,6 @@ TCP_TIMEOUT = added("tcp_timeout")
 
 # programs/model.py
 HASH_SEEDS = added("hash_seeds")
+RANDOM_OPTIONS = added("random_options")
 SKEW = added("skew")
 PREEMPTIONS = added("preemptions", "preemption", "preempting")

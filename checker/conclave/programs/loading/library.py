@@ -12,6 +12,7 @@ import signal
 import sys
 from collections.abc import Callable
 from copy import copy
+from itertools import count, pairwise
 from types import SimpleNamespace
 from typing import Any
 
@@ -24,6 +25,7 @@ from conclave.programs.loading.kazoo import KAZOO
 from conclave.programs.loading.logs import adjust_logging
 from conclave.programs.loading.packages import PACKAGES
 from conclave.programs.loading.pydantic import PYDANTIC
+from conclave.programs.loading.twins import TWINS
 from conclave.programs.machine import entropy, finalizers, gaps, pids, signals, traits, users
 from conclave.programs.machine.addresses import address_of
 from conclave.programs.machine.clock import TIME, set_zone
@@ -109,6 +111,9 @@ def _unsupported(*arguments: Any, **keywords: Any) -> None:
 
 
 def _print(*values: Any, file: Any = None, **options: Any) -> None:
+    process = Machine.current and Machine.current.process
+    if file is None and process and process.modules.sys.stdout is not CONSOLE:
+        process.world.assumptions.add(departures.REDIRECTED_OUTPUT)
     if file is None or file is CONSOLE:
         was_quiet = quiet()
         print(*values, **options)
@@ -128,8 +133,13 @@ class _Count:
     """``itertools.count``, with a state that can be put back."""
 
     def __init__(self, start: Any = 0, step: Any = 1) -> None:
+        if not all(hasattr(type(number), "__float__") for number in (start, step)):
+            raise TypeError("a number is required")
         self.value = start
         self.step = step
+
+    def __repr__(self) -> str:
+        return repr(count(self.value, self.step))
 
     def __iter__(self) -> _Count:
         return self
@@ -184,6 +194,14 @@ def _filter_warnings(action: str, *arguments: Any, **keywords: Any) -> None:
         current().world.assumptions.add(departures.WARNINGS)
 
 
+def _cache_key(arguments: tuple[Any, ...], keywords: dict[str, Any], is_typed: bool) -> Any:
+    if is_typed:
+        return arguments, *keywords.items(), *map(type, (*arguments, *keywords.values()))
+    if len(arguments) == 1 and not keywords and type(arguments[0]) in (int, str):
+        return arguments[0]  # so CPython tells 1 from 1.0 and True
+    return arguments, *keywords.items()
+
+
 def _cached(function: Any, limit: int | None, is_typed: bool, info: Any) -> Any:
     """``lru_cache`` without its counts of hits, which would make the states endless."""
     results: dict[Any, Any] = {}
@@ -192,7 +210,7 @@ def _cached(function: Any, limit: int | None, is_typed: bool, info: Any) -> Any:
     def wrapper(*arguments: Any, **keywords: Any) -> Any:
         if is_pure:
             return function(*arguments, **keywords)
-        key = *arguments, *keywords.items(), *(map(type, (*arguments, *keywords.values())) if is_typed else ())
+        key = _cache_key(arguments, keywords, is_typed)
         # A hit moves to the end, so that the first entry is the least recently used.
         result = results[key] = results.pop(key) if key in results else function(*arguments, **keywords)
         if limit is not None and len(results) > limit:
@@ -208,6 +226,8 @@ def _cached(function: Any, limit: int | None, is_typed: bool, info: Any) -> Any:
 
 
 def _at_exit(function: Any, *arguments: Any, **keywords: Any) -> Any:
+    if not callable(function):
+        raise TypeError("the first argument must be callable")
     if current().process is not None:
         current().exit_handlers.append((function, arguments, keywords))
     return function
@@ -224,6 +244,8 @@ def _set_zone() -> None:
 
 def _change_variable(name: bytes, value: bytes | None = None) -> None:
     """``os.environ`` calls this just before it changes its own copy, which is the only one here."""
+    if b"=" in name or b"\0" in name + (value or b""):
+        raise ValueError("illegal environment variable name or value")
     if (process := current().process) is not None:
         process.modules.notes.update(process.modules.environment.notes_on_change(name, value))
 
@@ -254,10 +276,11 @@ VIRTUAL: dict[str, dict[str, Any]] = {
         "signal": signals.set_handler,
         "getsignal": signals.get_handler,
         "raise_signal": signals.raise_signal,
-        "set_wakeup_fd": lambda *_, **__: -1,
+        "set_wakeup_fd": signals.set_wakeup,
+        "default_int_handler": signal.default_int_handler,
         "siginterrupt": _nothing,
         "pause": lambda: current().suspend(bool),
-        "valid_signals": lambda: set(range(1, 65)),
+        "valid_signals": lambda: set(signals.NUMBERS),
     },
     "_socket": SOCKET,
     "_thread": THREAD,
@@ -407,11 +430,22 @@ def _adjust_random(random: Any) -> None:
     weighted = random.Random.choices
 
     def choices(self: Any, population: Any, weights: Any = None, *, cum_weights: Any = None, k: int = 1) -> Any:
-        if self._generator is None and weights is None and cum_weights is None:
-            return [self.choice(population) for _ in range(k)]
-        return weighted(self, population, weights, cum_weights=cum_weights, k=k)
+        if self._generator is not None:
+            return weighted(self, population, weights, cum_weights=cum_weights, k=k)
 
-    random.uniform = lambda a, b: a if a == b else random._inst.uniform(a, b)
+        weights = None if weights is None else [*weights]
+        weighted(self, population, weights, cum_weights=cum_weights, k=0)  # raises if the weights are invalid
+        if cum_weights is not None:
+            weights = [after - before for before, after in pairwise([0, *cum_weights])]
+        if weights is not None:
+            population = [population[index] for index, weight in enumerate(weights) if weight > 0]
+        return [self.choice(population) for _ in range(k)]
+
+    def uniform(a: Any, b: Any) -> Any:
+        is_known = a == b and random._inst._generator is None
+        return a + 0.0 if is_known else random._inst.uniform(a, b)
+
+    random.uniform = uniform
     random.Random._randbelow = random.SystemRandom._randbelow = entropy.below
     random.SystemRandom.random = entropy.Random.random
     random.SystemRandom.getrandbits = entropy.Random.getrandbits
@@ -465,6 +499,7 @@ ADJUSTMENTS: dict[str, Callable[[Any], None]] = {
     "psycopg.waiting": drivers.adjust_waiting,
     "sqlalchemy.util.concurrency": drivers.adjust_concurrency,
     **PYDANTIC,
+    **TWINS,
     "random": _adjust_random,
     "redis.backoff": lambda module: setattr(module, "random", SimpleNamespace(random=lambda: 1, uniform=max)),
     **dict.fromkeys(("redis.retry", "redis.asyncio.retry"), _adjust_backoff),

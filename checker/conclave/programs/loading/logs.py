@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import sys
 from collections.abc import Iterator
 from typing import Any
 
@@ -17,16 +18,28 @@ _RESERVED = frozenset(_RECORD.split())
 def adjust_logging(logging: Any) -> None:
     def log(self: Any, level: int, message: object, arguments: Any, *rest: Any, **keywords: Any) -> None:
         current().world.assumptions.add(departures.LOGGING)
-        is_enabled = not self.disabled and level > self.manager.disable and level >= self.getEffectiveLevel()
-        if is_enabled and (_is_rejected(keywords) or any(map(_is_own, _hooks(self, level)))):
+        if _is_enabled(self, level) and (_is_rejected(keywords) or any(map(_is_own, _hooks(self, level)))):
             keywords["stacklevel"] = keywords.get("stacklevel", 1) + 1  # the record names the caller of this function
             exact(self, level, message, arguments, *rest, **keywords)
         else:
             _print(logging.getLevelName(level), message, arguments)
 
+    def is_enabled_for(self: Any, level: int) -> bool:
+        """The methods that log pass on records that are only printed, too. Other callers get the real answer."""
+        caller: Any = sys._getframe(1)
+        if caller.f_code.co_qualname == "LoggerAdapter.isEnabledFor":
+            caller = caller.f_back
+        if caller.f_globals is vars(logging):
+            return bool(level >= min(logging.INFO, self.getEffectiveLevel()))
+        return _is_enabled(self, level)
+
     exact = logging.Logger._log
     logging.Logger._log = log
-    logging.Logger.isEnabledFor = lambda self, level: level >= min(logging.INFO, self.getEffectiveLevel())
+    logging.Logger.isEnabledFor = is_enabled_for
+
+
+def _is_enabled(logger: Any, level: int) -> bool:
+    return bool(not logger.disabled and level > logger.manager.disable and level >= logger.getEffectiveLevel())
 
 
 def _is_rejected(keywords: dict[str, Any]) -> bool:

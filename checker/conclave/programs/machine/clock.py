@@ -21,8 +21,9 @@ from typing import Any, NoReturn, TypeVar
 
 from conclave.programs import departures
 from conclave.programs.machine import traits
-from conclave.programs.machine.scheduler import OVERSHOOT, Machine, caller, current, is_own_code, of_process
+from conclave.programs.machine.scheduler import OVERSHOOT, Machine, caller, current, is_own_code, of_process, refuse
 from conclave.programs.machine.spinning import note_reading, yield_processor
+from conclave.programs.machine.timeouts import require_seconds
 
 T = TypeVar("T")
 
@@ -39,6 +40,8 @@ _FAR = 3000
 """Seconds. A time that is further from what it is compared with belongs to another clock, or stands for "never"."""
 _ZONE = "time zone"
 """A trait of a process that has called ``tzset``."""
+_EPOCHS = dict.fromkeys((0, 5, 8, 11), WALL) | dict.fromkeys((1, 4, 6, 7, 9), UPTIME)
+"""By the numbers of Linux: REALTIME and MONOTONIC with their variants, TAI and BOOTTIME."""
 
 _COMPARISONS = ("lt", "le", "gt", "ge", "eq", "ne")
 _OTHER_USES = (
@@ -365,6 +368,8 @@ def _elapsed(machine: Machine, epoch: int, is_own: bool) -> int:
             world.use(traits.OWN_UPTIME)
         return elapsed + traits.uptime_offset(machine) * 1000 * NANOSECONDS
 
+    if not machine.is_quiet:
+        world.assumptions.add(departures.FIXED_DATE)
     if not machine.is_quiet and process.setting("skew"):
         world.use(traits.SKEWED)
     elif not machine.is_quiet and process.config.size > 1:
@@ -389,12 +394,16 @@ def _read_nanoseconds(epoch: int) -> int:
 
 
 def _epoch_of(clock: int) -> int:
-    return WALL if clock == time.CLOCK_REALTIME else UPTIME
+    if clock not in _EPOCHS:
+        refuse(f"the program reads the clock {clock!r}, which is not virtual", "use time.monotonic or time.time")
+    return _EPOCHS[clock]
 
 
 def _calendar(seconds: Any = None) -> time.struct_time:
     if seconds is None:
         seconds = _read(WALL)
+    if not hasattr(type(seconds), "__float__"):
+        raise TypeError(f"'{type(seconds).__name__}' object cannot be interpreted as an integer")
     return time.gmtime(float(seconds))
 
 
@@ -424,11 +433,16 @@ def _has_zone() -> bool:
 
 def _local_calendar(seconds: Any = None) -> time.struct_time:
     moment = _calendar(seconds)
-    return _in_zone(lambda: time.localtime(timegm(moment))) if _has_zone() else moment
+    if _has_zone():
+        return _in_zone(lambda: time.localtime(timegm(moment)))
+    return time.struct_time((*moment, "UTC", 0))
 
 
 def _timestamp(moment: Any) -> float:
-    return _in_zone(lambda: time.mktime(moment)) if _has_zone() else float(timegm(moment))
+    if _has_zone():
+        return _in_zone(lambda: time.mktime(moment))
+    years, month = divmod(moment[1] - 1, 12)  # ``timegm`` lets only the other fields overflow
+    return float(timegm((moment[0] + years, month + 1, *moment[2:])))
 
 
 def _format(layout: str, moment: Any = None) -> str:
@@ -437,6 +451,7 @@ def _format(layout: str, moment: Any = None) -> str:
 
 
 def _sleep(seconds: Any) -> None:
+    require_seconds(seconds)
     if seconds < -1e-5:
         raise ValueError("sleep length must be non-negative")
     machine = of_process()

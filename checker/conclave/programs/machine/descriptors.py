@@ -35,6 +35,8 @@ class OpenFile:
     log: Unread | None
     offset: Offset = 0
     has_locked: bool = False
+    waiters: int = 0
+    """The threads that wait for a lock on it. They keep it open."""
 
     @property
     def is_readable(self) -> bool:

@@ -21,7 +21,7 @@ class Endpoint:
     """A socket. ``link`` is the key of its connection, and ``twin`` the other end of a pair within the process.
 
     queue: the datagrams that have arrived, or the connections to accept.
-    is_unconfirmed: a connect has not waited, so the next one reports its success.
+    is_unconfirmed: a connect has not waited, so the next one reports its result.
     has_ended: nothing more arrives.
     is_orphan: the peer reads no more. It answers the next write with a reset.
     is_shut: this end writes no more.
@@ -58,6 +58,10 @@ class Endpoint:
     def is_unconnected(self) -> bool:
         """Return whether this is a stream that neither has a peer nor waits for one."""
         return self.protocol == "tcp" and not (self.is_listening or self.is_connecting or self.remote or self.twin)
+
+    def has_failed(self) -> bool:
+        """Return whether an attempt to connect has failed, and no call of ``connect`` has said so yet."""
+        return self.is_unconnected() and (self.is_unconfirmed or bool(self.error))
 
     def is_readable(self) -> bool:
         return bool(self.queue or self.data or self.has_ended or self.error or self.is_unconnected())

@@ -11,10 +11,9 @@ from typing import Any
 from conclave.actors.import_draws import is_stdlib
 from conclave.language.diagnostics.source_positions import is_checker_file
 from conclave.programs import departures
-from conclave.programs.machine.scheduler import Draw, frames_of, of_process
+from conclave.programs.machine.descriptors import integer
+from conclave.programs.machine.scheduler import Draw, frames_of, of_process, refuse
 
-FEW = 8
-"""Up to this many options, each is tried."""
 _WIDEST_RANGE = 5000
 """Up to this many, ``randint`` is taken for a timeout, of which both ends are tried; beyond, also for an id."""
 _MOST_TIES = 1 << 32
@@ -23,6 +22,11 @@ _OWN, _TIE, _GREATEST = range(3)
 _RANGES = ("randrange", "randint", "randbelow")
 
 Site = tuple[tuple[str, int], ...]
+
+
+def _few() -> int:
+    """Return the number of options up to which each is tried."""
+    return int(of_process().process.setting("random_options"))
 
 
 def _site() -> Site:
@@ -67,13 +71,13 @@ def _kind_of_draw(site: Site, limit: int, count: int, is_range: bool) -> int:
         options = [Draw("a random number of its own"), Draw("the same random number as others")]
         if is_range:  # it may be a timeout, whose least value is the tie
             options.append(Draw("the greatest random number"))
-        world.assumptions.add(departures.SAMPLED_DRAWS.format(count=FEW))
+        world.assumptions.add(departures.SAMPLED_DRAWS.format(count=_few()))
         machine.ties[site] = machine.process.choose(options, False)
     return machine.ties.get(site, _OWN)
 
 
 def urandom(size: int) -> bytes:
-    if size < 0:
+    if integer(size) < 0:
         raise ValueError("negative argument not allowed")
     return _draw(1 << 8 * size).to_bytes(size) if size else b""
 
@@ -95,6 +99,15 @@ class Random:
     def seed(self, seed: Any = None) -> None:
         self._generator = None if seed is None else _random.Random(seed)
 
+    def getstate(self) -> Any:
+        if self._generator is None:
+            refuse("the program reads the state of a random generator that has no seed", "seed the generator")
+        return self._generator.getstate()
+
+    def setstate(self, state: Any) -> None:
+        self._generator = _random.Random(0)
+        self._generator.setstate(state)
+
     def random(self) -> float:
         if self._generator is not None:
             return float(self._generator.random())
@@ -104,7 +117,7 @@ class Random:
     def getrandbits(self, bits: int) -> int:
         if self._generator is not None:
             return int(self._generator.getrandbits(bits))
-        if 1 << bits <= FEW:
+        if 1 << integer(bits) <= _few():
             return below(self, 1 << bits)
         return _draw(1 << bits)
 
@@ -113,7 +126,7 @@ def below(self: Any, limit: int) -> int:
     """Replaces ``Random._randbelow``, on which ``choice``, ``randint`` and ``shuffle`` stand."""
     if self._generator is not None:
         return int(self._randbelow_with_getrandbits(limit))
-    if limit <= FEW:
+    if limit <= _few():
         return _choose(list(range(limit)))
     is_range = sys._getframe(1).f_code.co_name in _RANGES
     if is_range and limit <= _WIDEST_RANGE:

@@ -20,7 +20,7 @@ from conclave.programs.machine.descriptors import (
 )
 from conclave.programs.machine.files import is_inheritable, set_inheritable
 from conclave.programs.machine.locks import OF_PROCESS, WHOLE
-from conclave.programs.machine.scheduler import refuse
+from conclave.programs.machine.scheduler import current, is_alive, refuse
 from conclave.programs.machine.volume import O_PATH, os_error
 
 _CHANGEABLE = os.O_APPEND | os.O_NONBLOCK
@@ -29,7 +29,7 @@ _LARGE_FILE = 0o100000
 """A flag that Linux sets on every file."""
 
 
-def _apply(file: OpenFile, owner: int, span: tuple[int, float], operation: int) -> None:
+def _apply(descriptor: int, file: OpenFile, owner: int, span: tuple[int, float], operation: int) -> None:
     request = (owner, *span, bool(operation & fcntl.LOCK_EX))
     if operation & fcntl.LOCK_UN:
         system().call(file.place, "unlock", request)
@@ -37,8 +37,24 @@ def _apply(file: OpenFile, owner: int, span: tuple[int, float], operation: int) 
 
     claim((file.place[0], file.path))
     file.has_locked = True
-    if not system().lock(file.place, request, blocks=not operation & fcntl.LOCK_NB):
+    if not operation & fcntl.LOCK_NB:
+        _wait_for_lock(descriptor, file, request)
+    elif not system().lock(file.place, request, blocks=False):
         raise os_error(errno.EAGAIN)
+
+
+def _wait_for_lock(descriptor: int, file: OpenFile, request: tuple[Any, ...]) -> None:
+    """Another thread may close the descriptor meanwhile. That does not end the wait, but the lock does not last."""
+    file.waiters += 1
+    try:
+        system().lock(file.place, request, blocks=True)
+        if request[0] == OF_PROCESS and current().descriptors.get(descriptor) is not file:
+            system().call(file.place, "unlock", request)
+            raise os_error(errno.EBADF)
+    finally:
+        file.waiters -= 1
+        if is_alive() and not file.waiters and file not in current().descriptors.values():
+            system().call(file.place, "close", True, True)  # the locks of the process have gone with the descriptor
 
 
 def _flock(fd: Any, operation: int, /) -> None:
@@ -46,7 +62,7 @@ def _flock(fd: Any, operation: int, /) -> None:
     if integer(operation) & ~fcntl.LOCK_NB not in (fcntl.LOCK_SH, fcntl.LOCK_EX, fcntl.LOCK_UN):
         raise os_error(errno.EINVAL)
     file = usable(descriptor)
-    _apply(file, file.place[1], WHOLE, operation)
+    _apply(descriptor, file, file.place[1], WHOLE, operation)
 
 
 def _span(file: OpenFile, length: int, start: int, whence: int) -> tuple[int, float]:
@@ -76,7 +92,7 @@ def _lockf(fd: Any, cmd: int, length: int = 0, start: int = 0, whence: int = 0, 
     span = _span(file, integer(length), integer(start), whence)
     if (cmd & fcntl.LOCK_SH and not file.is_readable) or (cmd & fcntl.LOCK_EX and not file.is_writable):
         raise os_error(errno.EBADF)
-    _apply(file, OF_PROCESS, span, cmd)
+    _apply(descriptor, file, OF_PROCESS, span, cmd)
 
 
 def lock_section(fd: int, command: int, length: int, /) -> None:

@@ -90,7 +90,7 @@ def _close(fd: int) -> None:
     if isinstance(resource, OpenFile):
         # Only through a lock can others tell when a file is closed.
         has_locks = any(file.has_locked for file in (resource, *remaining))
-        is_last = resource not in remaining
+        is_last = resource not in remaining and not resource.waiters
         del machine, remaining
         system().call(resource.place, "close", is_last, bool(resource.flags & O_PATH), waits=has_locks)
     elif resource is not None:
@@ -257,6 +257,12 @@ def adjust_streams(streams: Any) -> None:
             self._write_buf.clear()
         return count
 
+    def check_readable(self: Any, message: Any = None) -> None:
+        self._checkClosed()  # as ``io`` does, and its twin does not
+        readable(self, message)
+
+    readable = streams.IOBase._checkReadable
+    streams.IOBase._checkReadable = check_readable
     streams.BufferedWriter.write = write
 
 

@@ -9,6 +9,7 @@ from collections.abc import Hashable
 from functools import partial
 from typing import Any
 
+from conclave.programs import departures
 from conclave.programs.machine.endpoints import (
     ANY_HOST,
     LOOPBACK,
@@ -31,12 +32,14 @@ from conclave.programs.machine.peers import (
 from conclave.programs.machine.polling import Epoll
 from conclave.programs.machine.ports import Ports, port_of
 from conclave.programs.machine.scheduler import Machine, Mishap, Phrase, Unlisted, Unshown, lowest_free
-from conclave.programs.machine.socket_options import resets_on_close
+from conclave.programs.machine.socket_options import BUFFER, resets_on_close
 from conclave.programs.machine.spinning import note_polling
 from conclave.programs.machine.volume import os_error
 from conclave.programs.servers.server import Server
 
 _MAX_DATAGRAM = 65_507
+_DATAGRAM_OVERHEAD = 1536
+"""More than the bytes that Linux counts for an empty datagram on loopback."""
 _SYN_INTERVAL = 1000
 RETRANSMISSION_INTERVAL = 200
 """In milliseconds, the least that Linux waits before it repeats a request to connect, or a segment."""
@@ -179,6 +182,8 @@ class Network:
             receivers = [] if best is None else [best]
 
         for endpoint in receivers:
+            if _is_buffer_full(endpoint):
+                self.machine.world.assumptions.add(departures.UNLIMITED_DATAGRAMS)
             endpoint.queue.append((datagram.data, datagram.origin))
             self.notify(endpoint)
         if datagram.is_connected and not receivers:
@@ -337,6 +342,12 @@ class Network:
             self._accept(link, segment)
 
         endpoint = self.connections.get(link)
+        if endpoint is not None and segment.data and endpoint.is_shut and endpoint.has_ended:
+            # It is shut down in both directions, so Linux answers data with a reset.
+            self._kill(endpoint, errno.ECONNRESET)
+            if not segment.closes:
+                self._hang_up(link, resets=True)
+            endpoint = None
         if endpoint is not None:
             endpoint.data += segment.data
             is_half_closed = segment.ends or (endpoint.has_ended and not endpoint.is_shut)
@@ -361,7 +372,10 @@ class Network:
             errors["a timeout"] = errno.ETIMEDOUT
 
         error = 0
-        if any(self.connections[link] for link in links):
+        count = sum(self.connections[link] is not None for link in links)
+        if count > 1 and len(errors) > 1:
+            self.machine.world.assumptions.add(departures.ONE_ENDING)
+        if count:
             error = list(errors.values())[process.choose([*map(Phrase, errors)], False)]
         for link in links:
             self._detach(link, error)
@@ -476,6 +490,12 @@ class Network:
 def require_permission(endpoint: Endpoint, host: str) -> None:
     if is_broadcast(host) and not endpoint.option(_socket.SO_BROADCAST):
         raise os_error(errno.EACCES)
+
+
+def _is_buffer_full(endpoint: Endpoint) -> bool:
+    """Return whether Linux may drop the next datagram. It rounds the memory of each up to a power of two."""
+    used = sum(2 * len(data) + _DATAGRAM_OVERHEAD for data, _ in endpoint.queue)
+    return bool(used >= endpoint.option(_socket.SO_RCVBUF, default=BUFFER))
 
 
 def _accepts(endpoint: Endpoint, datagram: Datagram) -> bool:

@@ -9,6 +9,7 @@ from typing import Any
 
 from conclave.programs.machine.endpoints import Endpoint
 from conclave.programs.machine.scheduler import current, of_process
+from conclave.programs.machine.timeouts import require_seconds
 from conclave.programs.machine.volume import os_error
 
 IN, PRI, OUT, ERR, HUP, NVAL = (1 << bit for bit in range(6))
@@ -33,10 +34,11 @@ def events_of(resource: Any) -> int:
     if not isinstance(resource, Endpoint):
         return events
 
-    if not (resource.queue or resource.data or resource.has_ended or (resource.error and resource.protocol == "tcp")):
+    has_ended = resource.has_ended or resource.has_failed()
+    if not (resource.queue or resource.data or has_ended or (resource.error and resource.protocol == "tcp")):
         events &= ~(IN | RDNORM)  # a read would not wait, but only to raise an error
     events |= ERR if resource.error else 0
-    events |= RDHUP if resource.has_ended or (resource.error and resource.is_unconnected()) else 0
+    events |= RDHUP if has_ended else 0
     return events | (HUP if resource.has_hung_up() else 0)
 
 
@@ -60,8 +62,8 @@ def _resource(source: Any) -> Any:
 
 
 def _require_number(timeout: Any) -> None:
-    if timeout is not None and not hasattr(timeout, "__float__") and not hasattr(timeout, "__index__"):
-        raise TypeError("timeout must be a float or None")
+    if timeout is not None:
+        require_seconds(timeout)
 
 
 def _select(readers: Iterable[Any], writers: Iterable[Any], failed: Iterable[Any], timeout: Any = None, /) -> Any:
@@ -234,6 +236,7 @@ class Epoll:
 
 def _select_keys(selector: Any, timeout: Any = None) -> list[tuple[Any, int]]:
     """Stands for ``select`` of the selectors, whose rounding of the timeout would need the exact time."""
+    _require_number(timeout)
     ready = []
     for descriptor, events in selector._selector.wait(timeout):
         # An error or a hang-up counts as both, as it does in ``selectors``.

@@ -1,25 +1,68 @@
 """The signals that a process sends to itself, as a leader does that has lost its lease. No others ever arrive."""
 
+import errno
 import signal
 import sys
 from typing import Any
 
 from conclave.base.errors import ModelMistake, Position
-from conclave.programs.machine.scheduler import MAIN_THREAD, caller, current, of_process
+from conclave.programs.machine.scheduler import MAIN_THREAD, caller, current, frames_of, of_process
+from conclave.programs.machine.threads import get_ident
+from conclave.programs.machine.volume import os_error
 
 _FATAL = {signal.Signals[f"SIG{name}"] for name in ("ABRT", "ALRM", "HUP", "KILL", "QUIT", "TERM", "USR1", "USR2")}
 """Without a handler, these end a process of Python."""
 _OF_EVENT_LOOP = "_sighandler_noop"
+_AT_START: dict[int, Any] = {
+    signal.SIGINT: signal.default_int_handler,
+    **dict.fromkeys((signal.SIGPIPE, signal.SIGXFSZ), int(signal.SIG_IGN)),
+}
+"""The handlers that Python installs."""
+NUMBERS = range(1, 65)
 
 
 def get_handler(number: int, /) -> Any:
-    return current().signal_handlers.get(number, int(signal.SIG_DFL))
+    # ``asyncio.run`` would install a handler for Ctrl-C, which never comes, and would format its task for that.
+    if number == signal.SIGINT and "Runner.run" in _callers():
+        return int(signal.SIG_DFL)
+    return _handler(number)
+
+
+def _callers() -> list[str]:
+    """Return the names of ``signal.getsignal`` and of its caller."""
+    return [frame.f_code.co_qualname for frame in frames_of(sys._getframe(2))[:2]]
+
+
+def _handler(number: int) -> Any:
+    if number not in NUMBERS:
+        raise ValueError("signal number out of range")
+    return current().signal_handlers.get(number, _first_handler(number))
+
+
+def _first_handler(number: int) -> Any:
+    return _AT_START.get(number, int(signal.SIG_DFL))
+
+
+def _require_main_thread(call: str) -> None:
+    if get_ident() != MAIN_THREAD:
+        raise ValueError(f"{call} only works in main thread of the main interpreter")
+
+
+def set_wakeup(descriptor: int, /, *, warn_on_full_buffer: bool = True) -> int:
+    _require_main_thread("set_wakeup_fd")
+    return -1
 
 
 def set_handler(number: int, handler: Any, /) -> Any:
-    before = get_handler(number)
+    _require_main_thread("signal")
+    before = _handler(number)
+    if not callable(handler) and handler not in (signal.SIG_DFL, signal.SIG_IGN):
+        raise TypeError("signal handler must be signal.SIG_IGN, signal.SIG_DFL, or a callable object")
+    if number in (signal.SIGKILL, signal.SIGSTOP):
+        raise os_error(errno.EINVAL)
+
     current().signal_handlers[number] = handler
-    if handler == signal.SIG_DFL:
+    if handler == _first_handler(number):
         del current().signal_handlers[number]
     return before
 
@@ -30,14 +73,15 @@ def _position_of(handler: Any) -> Position | None:
 
 
 def raise_signal(number: int, /) -> None:
-    handler = get_handler(number)
+    handler = _handler(number)
     if number == signal.SIGKILL or (handler == signal.SIG_DFL and number in _FATAL):
         of_process().process.exit(128 + number)
     if handler == signal.SIG_IGN:
         return
 
     is_in_main = getattr(of_process().running, "ident", None) == MAIN_THREAD
-    if not callable(handler) or not is_in_main or getattr(handler, "__name__", "") == _OF_EVENT_LOOP:
+    is_pythons = handler is signal.default_int_handler or getattr(handler, "__name__", "") == _OF_EVENT_LOOP
+    if not callable(handler) or not is_in_main or is_pythons:
         problem = f"the program interrupts its main thread with signal {int(number)}, which is not virtual"
         remedy = "call the handler directly, set a threading.Event, or use os._exit"
         # A thread such as ``Timer(1, os.kill, ...)`` runs no line of the program.

@@ -17,7 +17,7 @@ SO_REUSEPORT = getattr(_socket, "SO_REUSEPORT", -1)
 _INT = struct.Struct("i")
 _LINGER = struct.Struct("ii")
 _TIMEVAL = struct.Struct("ll")
-_BUFFER = 212_992
+BUFFER = 212_992
 
 
 def _keys(level: int, **defaults: Any) -> dict[tuple[int, int], Any]:
@@ -31,20 +31,25 @@ _FLAGS = {
     **_keys(IPPROTO_IPV6, IPV6_V6ONLY=0),
 }
 _NUMBERS = {
-    **_keys(SOL_SOCKET, SO_RCVBUF=_BUFFER, SO_SNDBUF=_BUFFER, SO_PRIORITY=0),
+    **_keys(SOL_SOCKET, SO_RCVBUF=BUFFER, SO_SNDBUF=BUFFER, SO_PRIORITY=0),
     **_keys(IPPROTO_TCP, TCP_KEEPIDLE=7200, TCP_KEEPALIVE=7200, TCP_KEEPINTVL=75, TCP_KEEPCNT=9, TCP_SYNCNT=6),
     **_keys(IPPROTO_TCP, TCP_USER_TIMEOUT=0, TCP_NOTSENT_LOWAT=0, TCP_MAXSEG=536, TCP_FASTOPEN=0),
     **_keys(IPPROTO_IP, IP_TTL=64, IP_TOS=0, IP_MULTICAST_TTL=1, IP_MULTICAST_IF=0),
 }
 """These change nothing here: buffers are unlimited, and a connection that hangs may time out at any moment."""
+_RANGES = {
+    **_keys(IPPROTO_TCP, TCP_KEEPIDLE=range(1, 1 << 15), TCP_KEEPINTVL=range(1, 1 << 15), TCP_KEEPCNT=range(1, 128)),
+    **_keys(IPPROTO_TCP, TCP_SYNCNT=range(1, 128), TCP_USER_TIMEOUT=range(1 << 31)),
+}
 _STRUCTS = _keys(SOL_SOCKET, SO_LINGER=_LINGER, SO_RCVTIMEO=_TIMEVAL, SO_SNDTIMEO=_TIMEVAL)
 _DOUBLED = _keys(SOL_SOCKET, SO_RCVBUF=None, SO_SNDBUF=None)
 _MEMBERSHIPS = _keys(IPPROTO_IP, IP_ADD_MEMBERSHIP=True, IP_DROP_MEMBERSHIP=False)
 
 
-def set_option(endpoint: Endpoint, level: int, name: int, value: Any) -> None:
+def set_option(endpoint: Endpoint, level: int, name: int, value: int | bytes) -> None:
     key = operator.index(level), operator.index(name)
-    data = _INT.pack(value) if isinstance(value, int) else bytes(memoryview(value))
+    data = _INT.pack(value) if isinstance(value, int) else value
+    _require_level(endpoint, level)
     if level == IPPROTO_TCP and endpoint.protocol != "tcp":
         raise os_error(errno.ENOPROTOOPT)
     if key in _MEMBERSHIPS:
@@ -60,11 +65,18 @@ def set_option(endpoint: Endpoint, level: int, name: int, value: Any) -> None:
         raise os_error(errno.EINVAL)
 
     stored: Any = layout.unpack_from(data)
+    if key in _RANGES and stored[0] not in _RANGES[key]:
+        raise os_error(errno.EINVAL)
     if key in _FLAGS:
         stored = int(stored[0] != 0)
     elif key in _NUMBERS:
         stored = stored[0] * (2 if key in _DOUBLED else 1)
     endpoint.options = tuple(sorted({**dict(endpoint.options), key: stored}.items()))
+
+
+def _require_level(endpoint: Endpoint, level: int) -> None:
+    if level != SOL_SOCKET and endpoint.twin is not None:
+        raise os_error(errno.EOPNOTSUPP)
 
 
 def _set_membership(endpoint: Endpoint, request: bytes, joins: bool) -> None:
@@ -83,6 +95,7 @@ def _set_membership(endpoint: Endpoint, request: bytes, joins: bool) -> None:
 
 def get_option(endpoint: Endpoint, level: int, name: int) -> bytes:
     key = operator.index(level), operator.index(name)
+    _require_level(endpoint, level)
     is_tcp = endpoint.protocol == "tcp"
     protocol = IPPROTO_TCP if is_tcp else _socket.IPPROTO_UDP
     facts = _keys(

@@ -26,6 +26,7 @@ from conclave.programs.machine.scheduler import (
 )
 from conclave.programs.machine.socket_options import get_option, kernel_timeout, set_option
 from conclave.programs.machine.spinning import note_failure, note_polling
+from conclave.programs.machine.timeouts import require_seconds
 from conclave.programs.machine.volume import os_error
 
 _PROTOCOLS = {_socket.SOCK_STREAM: "tcp", _socket.SOCK_DGRAM: "udp"}
@@ -64,8 +65,7 @@ def _race_with_woken_calls(descriptor: int) -> None:
 def _checked_timeout(timeout: Any) -> float | None:
     if timeout is None:
         return None
-    if not hasattr(timeout, "__float__"):
-        raise TypeError(f"'{type(timeout).__name__}' object cannot be interpreted as an integer")
+    require_seconds(timeout)
     if timeout < -1e-5:
         raise ValueError("Timeout value out of range")
     return max(round(float(timeout), 4), 1e-6) if timeout > 0 else 0.0
@@ -164,7 +164,9 @@ class Socket:
         return bool(self._timeout != 0)
 
     def setsockopt(self, level: int, name: int, value: Any, length: int = 0, /) -> None:
-        set_option(self._endpoint, level, name, b"" if value is None else value)
+        if not isinstance(value, int):
+            value = as_bytes(b"" if value is None else value)
+        set_option(self._endpoint, level, name, value)
 
     def getsockopt(self, level: int, name: int, length: int = 0, /) -> int | bytes:
         data = get_option(self._endpoint, level, name)
@@ -197,11 +199,11 @@ class Socket:
         endpoint = self._endpoint
         if endpoint.protocol == "udp":
             raise os_error(errno.EOPNOTSUPP)
-        if not endpoint.is_unconnected() and not endpoint.is_listening:
+        if endpoint.has_failed() or not (endpoint.is_unconnected() or endpoint.is_listening):
             raise os_error(errno.EINVAL)
         if endpoint.address is None:
             _network().ports.bind(endpoint, ANY_HOST, 0)
-        else:
+        elif not endpoint.is_listening:
             _network().ports.require_free(endpoint, *endpoint.address)
         endpoint.is_listening = True
 
@@ -233,8 +235,9 @@ class Socket:
             endpoint.remote = LOOPBACK if host == ANY_HOST else host, port
         elif endpoint.is_connecting:
             raise os_error(errno.EALREADY)
-        elif endpoint.is_unconnected() and endpoint.error:  # the end of an attempt that did not wait
-            raise os_error(endpoint.take_error())
+        elif endpoint.has_failed():
+            endpoint.is_unconfirmed = False
+            raise os_error(endpoint.take_error() or errno.ECONNABORTED)
         elif endpoint.is_unconnected():
             note_polling()
             _network().connect(endpoint, host, port)
@@ -245,8 +248,8 @@ class Socket:
             raise os_error(errno.EISCONN)
 
     def _finish_connecting(self, endpoint: Endpoint) -> None:
+        endpoint.is_unconfirmed = self._timeout is not None  # with a timeout, Python waits in poll, not in connect
         if self._timeout == 0:  # even on loopback, the result comes with the next call
-            endpoint.is_unconfirmed = True
             raise os_error(errno.EINPROGRESS)
 
         timeout = self._timeout or kernel_timeout(endpoint, _socket.SO_SNDTIMEO)
@@ -320,35 +323,49 @@ class Socket:
         if endpoint.is_listening:
             raise os_error(errno.ENOTCONN)
 
+        timeout = self._timeout  # another thread may change it during the wait
         endpoint.calls += 1
         try:
             self._wait(endpoint, flags)
-            if endpoint.protocol == "tcp":
-                return self._read_stream(endpoint, size, flags), None, False
-            return self._read_datagram(endpoint, size, flags)
+            if endpoint.protocol == "udp":
+                return self._read_datagram(endpoint, size, flags, timeout)
+            if flags & _socket.MSG_WAITALL and timeout is None and not flags & _socket.MSG_DONTWAIT:
+                return self._read_all(endpoint, size, flags), None, False
+            return self._read_stream(endpoint, size, flags), None, False
         finally:
             if is_alive():
                 _network().end_call(endpoint)
 
-    def _read_datagram(self, endpoint: Endpoint, size: int, flags: int) -> tuple[bytes, Any, bool]:
+    def _read_datagram(self, endpoint: Endpoint, size: int, flags: int, timeout: Any) -> tuple[bytes, Any, bool]:
+        # After a shutdown, only a call that may wait in the kernel returns at once. Python keeps trying the others.
+        if timeout and not current().wait(lambda: endpoint.queue or endpoint.error, timeout):
+            raise TimeoutError("timed out")
         if endpoint.error:
             raise os_error(endpoint.take_error())
-        if not endpoint.queue:  # it is shut down
-            if self._timeout is not None:
-                raise TimeoutError("timed out") if self._timeout else os_error(errno.EAGAIN)
+        if not endpoint.queue:
+            if timeout == 0 or flags & _socket.MSG_DONTWAIT:
+                raise os_error(errno.EAGAIN)
             return b"", None, False
         data, origin = endpoint.queue[0] if flags & _socket.MSG_PEEK else endpoint.queue.pop(0)
         return data[:size], shown_address(origin, self._family), len(data) > size
 
-    def _read_stream(self, endpoint: Endpoint, size: int, flags: int) -> bytes:
-        if flags & _socket.MSG_WAITALL and self._timeout is None and endpoint.data and not flags & _socket.MSG_DONTWAIT:
-            timeout = kernel_timeout(endpoint, _socket.SO_RCVTIMEO)
-            current().wait(lambda: len(endpoint.data) >= size or endpoint.has_ended, timeout)
+    def _read_all(self, endpoint: Endpoint, size: int, flags: int) -> bytes:
+        """Unless it peeks, the call takes each part as that arrives, so another thread does not get it."""
+        timeout = kernel_timeout(endpoint, _socket.SO_RCVTIMEO)
+        if flags & _socket.MSG_PEEK:
+            current().wait(lambda: len(endpoint.data) >= size or endpoint.has_ended or not endpoint.data, timeout)
+            return self._read_stream(endpoint, size, flags)
 
+        data = self._read_stream(endpoint, size, flags)
+        while 0 < len(data) < size and current().wait(endpoint.is_readable, timeout) and endpoint.data:
+            data += self._read_stream(endpoint, size - len(data), flags)
+        return data
+
+    def _read_stream(self, endpoint: Endpoint, size: int, flags: int) -> bytes:
         # EPIPE follows the end of the data, which a reader goes on seeing.
         if not endpoint.data and endpoint.error not in (0, errno.EPIPE):
             raise os_error(endpoint.take_error())
-        if endpoint.is_unconnected():
+        if endpoint.is_unconnected() and not endpoint.has_failed():
             raise os_error(errno.ENOTCONN)
         data = endpoint.data[:size]
         if not flags & _socket.MSG_PEEK:

@@ -10,6 +10,7 @@ from contextlib import suppress
 from typing import Any
 
 from conclave.programs.machine.scheduler import MAIN_THREAD, NOISE, Machine, current, is_alive, of_process, refuse
+from conclave.programs.machine.timeouts import require_seconds
 
 _ADDRESS = "0x7f0000000000"
 """What the text of a lock shows. The real address would make equal states differ."""
@@ -21,8 +22,7 @@ _PROBES = "tests whether a lock is held"
 
 def _limit(blocking: bool, timeout: Any) -> Any:
     """Return the seconds for which ``acquire`` waits; None if forever."""
-    if not isinstance(timeout, int | float):
-        raise TypeError(f"'{type(timeout).__name__}' object cannot be interpreted as an integer or float")
+    require_seconds(timeout)
     if timeout == -1:
         return None if blocking else 0
 
@@ -194,6 +194,8 @@ class Local:
     __slots__ = ("_Local__arguments", "_Local__by_thread", "__dict__", "__weakref__")
 
     def __new__(cls, *arguments: Any, **keywords: Any) -> Any:
+        if (arguments or keywords) and cls.__init__ is object.__init__:
+            raise TypeError("Initialization arguments are not supported")
         self = object.__new__(cls)
         object.__setattr__(self, "_Local__arguments", (arguments, keywords))
         object.__setattr__(self, "_Local__by_thread", {_thread_key(): {}})
@@ -208,6 +210,8 @@ class Local:
         return object.__getattribute__(self, name)
 
     def __setattr__(self, name: str, value: Any) -> None:
+        if name == "__dict__":
+            raise AttributeError(f"'{type(self).__name__}' object attribute '__dict__' is read-only")
         if hasattr(getattr(type(self), name, None), "__set__"):
             object.__setattr__(self, name, value)
         else:

@@ -17,7 +17,9 @@ _USERS = [
 _GROUPS = [grp.struct_group((name, "x", number, [])) for number, name in _NAMES.items()]
 
 
-def _find(key: object, entries: Sequence[Any]) -> Any:
+def _find(key: object, kind: type, entries: Sequence[Any]) -> Any:
+    if not isinstance(key, kind):
+        raise TypeError(f"argument must be {kind.__name__}, not {type(key).__name__}")
     for entry in entries:
         if key in (entry[0], entry[2]):
             return entry
@@ -25,12 +27,14 @@ def _find(key: object, entries: Sequence[Any]) -> Any:
 
 
 PWD: dict[str, Any] = {
-    **dict.fromkeys(("getpwuid", "getpwnam"), lambda key: _find(key, _USERS)),
+    "getpwuid": lambda number: _find(number, int, _USERS),
+    "getpwnam": lambda name: _find(name, str, _USERS),
     "getpwall": lambda: [*_USERS],
     "struct_passwd": pwd.struct_passwd,
 }
 GRP: dict[str, Any] = {
-    **dict.fromkeys(("getgrgid", "getgrnam"), lambda key: _find(key, _GROUPS)),
+    "getgrgid": lambda number: _find(number, int, _GROUPS),
+    "getgrnam": lambda name: _find(name, str, _GROUPS),
     "getgrall": lambda: [*_GROUPS],
     "struct_group": grp.struct_group,
 }

@@ -40,6 +40,13 @@ end
 redis.sha1hex = function(text) return sha1hex(tostring(text)) end
 local encode = cjson.encode
 cjson.encode = function(value) return as_cjson(encode(value)) end
+local decode = cjson.decode
+cjson.decode = function(text)
+    if type(text) ~= "string" and type(text) ~= "number" then
+        error("bad argument #1 to 'decode' (string expected, got " .. type(text) .. ")")
+    end
+    return decode(tostring(text))
+end
 redis.replicate_commands = function() return true end
 math.random, math.randomseed = nil, nil
 for _, name in ipairs({"cjson", "math", "redis"}) do setmetatable(_G[name], refusing(name .. ".")) end

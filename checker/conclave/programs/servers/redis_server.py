@@ -36,6 +36,7 @@ class RedisServer(Server):
 
     def on_start(self) -> None:
         _unwatched(_commands)
+        self.assume(departures.REDIS_ALONE)
         self.keys: dict[Any, Any] = {}
         self.ttl: dict[Any, int] = {}
         self._scripts: dict[bytes, bytes] = {}
@@ -46,6 +47,7 @@ class RedisServer(Server):
 
     def on_restart(self) -> None:
         self.on_start()
+        self.assume(departures.REDIS_VOLATILE)
         self._is_starting = True
 
     def on_data(self, connection: Connection, data: bytes) -> None:

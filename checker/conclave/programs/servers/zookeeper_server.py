@@ -43,6 +43,7 @@ class ZooKeeperServer(Server):
         return self._tree
 
     def on_start(self) -> None:
+        self.assume(departures.ZOOKEEPER_ALONE)
         first = {"/": Znode(), "/zookeeper": Znode()}
         self._tree: dict[str, Znode] = self.disk.setdefault("_tree", first)
         self._timeouts: dict[int, int] = self.disk.setdefault("_timeouts", {})

@@ -164,8 +164,11 @@ class Backend:
         if connection in self.database.sessions:
             self.receive(self._detach(connection), wire.message(b"X"))
 
-    def lose_client(self, connection: Connection) -> None:
-        """A session that has nothing to send may not learn that its client is gone, until it sends a keepalive."""
+    def lose_client(self, connection: Connection, is_down: bool) -> None:
+        """A session that has nothing to send may not learn that its client is gone, until it sends a keepalive.
+
+        is_down: whether the client has crashed, so that its machine may answer none.
+        """
         session = self.database.sessions.get(connection)
         if session is None or session.job or not self._blocks_others(connection):
             return
@@ -176,7 +179,8 @@ class Backend:
             return
 
         self._detach(connection)
-        if milliseconds := settings.keepalive(session):
+        if milliseconds := settings.keepalive(session, is_answered=not is_down):
+            self._choices.assumptions.add(departures.POSTGRES_KEEPALIVES)
             probe = Moment(self._clock.shift(self._clock.read(), milliseconds * 1000))
             session.idle_until = min(session.idle_until or probe, probe, key=lambda end: self._clock.left(end.value))
 

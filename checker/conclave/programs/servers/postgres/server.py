@@ -44,9 +44,9 @@ class PostgresServer(Server):
     def on_close(self, connection: Connection) -> None:
         self._step("disconnect", connection)
 
-    def __before_reset__(self, connection: Connection) -> None:
+    def __before_reset__(self, connection: Connection, is_down: bool) -> None:
         """Called before ``on_close`` if links may fail, and so may have lost the reset of a connection."""
-        self._step("lose_client", connection)
+        self._step("lose_client", connection, is_down)
 
     def deadlines(self) -> Iterable[int]:
         return self._deadlines

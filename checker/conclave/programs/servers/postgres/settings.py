@@ -1,5 +1,6 @@
 """The settings of a session: which values each one takes, and how ``SHOW`` writes them."""
 
+import math
 import re
 
 from conclave.programs.servers.postgres.database import Session
@@ -64,7 +65,8 @@ _TCP = {
 }
 """With their units. They only end orphaned sessions: the parameter ``tcp_timeout`` says when a connection may end."""
 _PROBE_INTERVAL = 75
-"""The seconds between the keepalives of Linux."""
+_PROBES = 9
+"""The seconds between the keepalives of Linux, and how many may stay unanswered."""
 _MILLISECONDS = {"d": 86_400_000, "h": 3_600_000, "min": 60_000, "s": 1000, "ms": 1, "us": 0.001}
 
 
@@ -93,12 +95,23 @@ def timeout(session: Session, name: str) -> int:
     return _number(name, shown(session, name), "ms")
 
 
-def keepalive(session: Session) -> int:
-    """Return the most milliseconds until the next keepalive; 0 for the two hours of Linux, which count as never."""
+def keepalive(session: Session, is_answered: bool) -> int:
+    """Return the most milliseconds until keepalives end an orphan; 0 for the two hours of Linux, which count as never.
+
+    is_answered: whether the client's machine is up, and so answers the next keepalive with a reset.
+    """
     values = dict(session.settings[0])
     idle = int(values.get("tcp_keepalives_idle", 0))
     interval = int(values.get("tcp_keepalives_interval", _PROBE_INTERVAL))
-    return 1000 * max(idle, interval) if idle else 0
+    if not idle:
+        return 0
+    if is_answered:
+        return 1000 * max(idle, interval)
+
+    probes = int(values.get("tcp_keepalives_count", _PROBES))
+    if user_timeout := int(values.get("tcp_user_timeout", 0)):  # it replaces the count
+        probes = max(math.ceil((user_timeout / 1000 - idle) / interval), 1)
+    return 1000 * (idle + probes * interval)
 
 
 def label(name: str) -> str:

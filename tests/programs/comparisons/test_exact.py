@@ -1,0 +1,98 @@
+"""Each template has the real result at least once, and the templates reach what the table of departures calls exact."""
+
+import sys
+from functools import reduce
+from pathlib import Path
+from types import CodeType
+
+from conclave.actors.rewriting import HIDDEN
+from conclave.programs.departures import DEPARTURES, Treatment
+from conclave.programs.loading.library import ACCELERATORS
+from tests.programs.comparisons import test_asyncio, test_files, test_library, test_sockets, test_threads
+from tests.programs.comparisons.scripts import Step
+
+NOT_COMPARED = {
+    "they end the process: see test_recovery.py": "posix: _exit abort",
+    "they wait forever, need a terminal, or are refused": "_signal: pause; posix: getlogin; _thread: interrupt_main",
+    "they do nothing": "faulthandler: disable enable is_enabled register unregister; "
+    "readline: parse_and_bind set_completer",
+    "only later versions of Python call them": "_thread: _get_main_thread_ident _is_main_interpreter _shutdown "
+    "daemon_threads_allowed; posix: readinto; _interpqueues: _register_heap_types; "
+    "annotationlib: get_annotations get_type_hints",
+    "the real processes have no installed packages: see test_sweep.py, test_imports.py, test_stores.py and "
+    "test_psycopg.py": "importlib.metadata: FastPath.__new__ FastPath.search PathDistribution.entry_points version; "
+    "http.cookiejar: CookieJar.add_cookie_header CookieJar.make_cookies; "
+    "requests.sessions: sys.modules.Response.elapsed timedelta; pydantic._internal._type_refs: _namesakes id; "
+    "pydantic._internal._generate_schema: GenerateSchema._handlers; psycopg.pq.pq_ctypes: libpq.py; "
+    "psycopg.waiting: waiting.py",
+    "they are only read from the code": "typing_extensions: get_annotations get_type_hints; "
+    "importlib_metadata: FastPath.__new__ FastPath.search PathDistribution.entry_points version; "
+    "kazoo.protocol.connection: ConnectionHandler._xid; opentelemetry.context: create_key; runpy: compile",
+}
+"""What no generated script reaches, in the form of ``Departure.patches``, by the reason."""
+
+
+def scripts():
+    """Yield each state machine with some lines of setting up, and lines from its templates."""
+    opening = [*test_files.OPENING]
+    for templates in (test_files.NAMES, test_files.DESCRIPTORS, test_files.STREAMS, test_files.LOCKS):
+        yield test_files.PrivateFiles, [*opening, *templates.simplest()]
+
+    for kind in test_sockets.SELECTORS:
+        lines = [line.replace("$", "a") for line in (*test_sockets.ANY_SOCKET.simplest(), "$ = $.dup()")]
+        yield test_sockets.Pair, [f"selector = selectors.{kind}()", "a, b = socket.socketpair()", *lines]
+
+    for templates in test_threads.AT_ONCE.values():
+        yield test_threads.Threads, templates.simplest()
+    yield test_asyncio.Asyncio, ["open_loop()", *map(test_asyncio.in_loop, test_asyncio.TASKS.simplest())]
+    for templates in test_library.KINDS:
+        yield test_library.Library, [*test_library.OPENING, *templates.simplest()]
+
+
+def names_in(patches):
+    groups = (group.partition(": ") for group in patches.split("; "))
+    return {(module, name) for module, _, names in groups for name in names.split()}
+
+
+def codes_of(member):
+    """Return the code of a function or of the methods of a class. A constant or a function in C has none."""
+    members = [one for cls in member.__mro__ for one in vars(cls).values()] if isinstance(member, type) else [member]
+    codes = (getattr(getattr(one, "__func__", one), "__code__", None) for one in members)
+    return {code for code in codes if isinstance(code, CodeType)}
+
+
+def is_reached(modules, module, name, called):
+    if module == "twins":
+        twin = "_pyio" if name == "_io" else ACCELERATORS[name].rpartition(".")[2]
+        return any(twin in code.co_filename for code in called)
+    if module in ("fakeredis", "lua"):
+        return (name.upper() if module == "fakeredis" else name) in Path(__file__).with_name(
+            "test_redis.py"
+        ).read_text()
+    if module not in modules:
+        return False
+    if module == "builtins" and not hasattr(modules[module], name):
+        name = HIDDEN + name
+    codes = codes_of(reduce(lambda owner, part: getattr(owner, part, None), name.split("."), modules[module]))
+    return not codes or not codes.isdisjoint(called)
+
+
+def test_what_is_called_exact_is_compared(bench):
+    called = set()
+    for machine, lines in scripts():
+        steps = [Step(0, 0, line) for line in lines]
+        tracer = sys.gettrace()
+        sys.settrace(lambda frame, event, argument: called.add(frame.f_code))
+        try:
+            difference = bench.difference(machine.sample, 1, False, steps)
+        finally:
+            sys.settrace(tracer)
+        assert difference is None, f"\n{difference}"
+        assert "NameError" not in bench.last_results, "a template is misspelled"
+
+    exact = names_in("; ".join(one.patches for one in DEPARTURES if one.treatment is Treatment.EXACT))
+    missed = {
+        (module, name) for module, name in exact if not is_reached(bench.virtual.modules.loaded, module, name, called)
+    }
+    if sys.version_info[:2] == (3, 11):  # other versions call other functions
+        assert missed == names_in("; ".join(NOT_COMPARED.values()))

@@ -1,0 +1,9 @@
+import pytest
+
+from tests.programs.real_postgres import real_postgres
+
+
+@pytest.fixture(scope="session")
+def postgres():
+    with real_postgres() as server:
+        yield server
