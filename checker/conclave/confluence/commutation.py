@@ -97,7 +97,7 @@ class AbstractSystem:
         self.steps: dict[int, AbstractStep] = {}
         """By the index of its instance, each step that is ever enabled or a model error, except as in ``timing.py``."""
         self.local_cells: dict[int, set[int]] = {}
-        """For each process, the scalars that it owns, the shared ones, and the flags that it reads."""
+        """For each process, the scalars that it owns, the shared ones, the fault cells, and the flags that it reads."""
         self.none_is_due = variables.conjunction(~bit for cell in due_cells(system) for bit in variables.of(cell))
 
         self._keep_possible(steps)
@@ -123,6 +123,7 @@ class AbstractSystem:
                 self.steps[k] = step
             process = self.system.process_of(self.instances[k])
             cells = self.local_cells.setdefault(process, {*variables.scalars[process], *variables.scalars[SHARED]})
+            cells |= variables.fault_cells
             cells |= {cell for cell in self.scalars_read(step) if len(variables.bits[cell]) <= 1}
 
     def scalars_read(self, step: AbstractStep) -> set[int]:

@@ -42,6 +42,8 @@ _MAX_SUBSTITUTED = 64
 """Nodes of a value that is substituted directly."""
 _FLAGS_PER_LINK = 8
 """Variables that are set aside beside each link, for what steps ask about its messages."""
+_MAX_FAULT_BITS = 24
+"""The invariant has a case for each value of the fault cells, so it tells them apart only if they have so few bits."""
 _MAX_GLOBAL_FLAGS = 8
 """Flags that several processes read, such as who is alive, come first in the order if there are at most so many."""
 
@@ -70,6 +72,7 @@ class Variables:
 
     bits: the variables of each scalar cell and of the head of each link, least significant first.
     owner: the process to which each of these cells belongs. A link belongs to its receiver.
+    fault_cells: the scalars that only faults change, such as who is down and how many may still crash.
     """
 
     def __init__(self, system: TransitionSystem, instances: Sequence[Instance], memory: int) -> None:
@@ -90,6 +93,7 @@ class Variables:
                 readers[cell].add(system.process_of(instance))
 
         self.owner = _owners(system, instances, [*scalars, *links], readers) | dict.fromkeys(due_cells(system), _TIMING)
+        self.fault_cells = _fault_cells(system, instances, scalars)
         self.bits = {cell: [0] * system.cells[cell].leaf.bits for cell in self.owner}
         self._spare: dict[int | None, list[Bdd]] = {}
         self._add_variables(_bit_order(system, instances, self.owner), scalars, links, readers)
@@ -111,12 +115,14 @@ class Variables:
         links: Sequence[int],
         readers: Mapping[int, set[int]],
     ) -> None:
-        """Fill in ``bits``: first the flags that several processes read, then each process in turn, in ``order``."""
+        """Fill in ``bits``: fault cells, flags that several processes read, then each process in ``order``."""
         flags = [(cell, 0) for cell in scalars if len(self.bits[cell]) == 1 and len(readers[cell]) > 1]
+        first = [place for place in order if place[0] in self.fault_cells]
         if len(flags) <= _MAX_GLOBAL_FLAGS:
-            for cell, bit in flags:
-                self.bits[cell][bit] = self.manager.add_vars(_COPIES)[0]
-                order.remove((cell, bit))
+            first += [flag for flag in flags if flag not in first]
+        for cell, bit in first:
+            self.bits[cell][bit] = self.manager.add_vars(_COPIES)[0]
+            order.remove((cell, bit))
 
         for process in sorted(set(self.owner.values())):
             self._spare |= {link: self.fresh(_FLAGS_PER_LINK) for link in links if self.owner[link] == process}
@@ -272,6 +278,17 @@ def _owners(
     evidence = receivers, writers, victims, readers
     users = {cell: next((by_cell[cell] for by_cell in evidence if by_cell[cell]), set[int]()) for cell in cells}
     return {cell: min(processes) if len(processes) == 1 else SHARED for cell, processes in users.items()}
+
+
+def _fault_cells(system: TransitionSystem, instances: Sequence[Instance], cells: Sequence[int]) -> frozenset[int]:
+    """Return the cells that only faults change, unless there are too many. Normalization changes all counters."""
+    by_faults = set[int]()
+    by_others = {cell for variable in system.model.counting for cell in system.places[variable.name][1]}
+    for instance in instances:
+        is_fault = system.rules[instance.rule].kind is RuleKind.FAULT
+        (by_faults if is_fault else by_others).update(written_cells(instance))
+    found = frozenset(cells) & (by_faults - by_others)
+    return found if sum(system.cells[cell].leaf.bits for cell in found) <= _MAX_FAULT_BITS else frozenset()
 
 
 def _bit_order(
