@@ -39,17 +39,17 @@ def compare(election: Retries) -> None:
 
 @pytest.mark.soundness
 def test_generated_elections(monkeypatch: pytest.MonkeyPatch) -> None:
-    answers = Counter()
-    may_exist = EndlessRuns.may_exist
+    has_lasting = Counter()
+    lasting_transitions = EndlessRuns.lasting_transitions
 
-    def spy(*arguments) -> bool:
-        answer = may_exist(*arguments)
-        answers[answer] += 1
-        return answer
+    def spy(*arguments):
+        lasting = lasting_transitions(*arguments)
+        has_lasting[bool(lasting.any())] += 1
+        return lasting
 
-    monkeypatch.setattr(EndlessRuns, "may_exist", spy)
+    monkeypatch.setattr(EndlessRuns, "lasting_transitions", spy)
     settings(max_examples=cases(80), derandomize=True)(given(retries())(compare))()
-    assert answers[True] and answers[False], answers
+    assert has_lasting[True] and has_lasting[False], has_lasting
 
 
 def cycling(cycle: str, way_out: Action, is_almost_sure: bool = False, **parameters: int) -> Retries:
@@ -80,6 +80,17 @@ def test_what_ends_a_cycle(way_out: str) -> None:
     truth, reduced = both_engines(election)
     assert reduced.figures.states < truth.figures.states
     assert [run.verdict("termination").outcome is Outcome.HOLDS for run in (truth, reduced)] == [ends, ends]
+
+
+@pytest.mark.parametrize("wavers", [False, True])
+def test_a_leader_that_goes_on_with_heartbeats(wavers: bool) -> None:
+    """If it wavers, it leads at each halt, but not while it waits for the answer. Only eager steps end these states."""
+    heartbeat = Action(generated.TIMEOUT, LEADS, "True", 2 if wavers else LEADS, LEADS, asks=True)
+    actions = Action(generated.TIMEOUT, 0, "i == 0", LEADS, LEADS, asks=True), heartbeat
+    election = Retries({"n": 2, "early_timeouts": 0}, False, "1", actions, KEEPS_PHASE, (0, 1, LEADS, LEADS))
+    truth, reduced = both_engines(election)
+    assert reduced.figures.states < truth.figures.states
+    assert [run.verdict("stays").outcome is Outcome.HOLDS for run in (truth, reduced)] == [not wavers, not wavers]
 
 
 def test_timeouts_expire_together() -> None:

@@ -109,7 +109,7 @@ def _handlers() -> st.SearchStrategy[tuple[int, ...]]:
 
 @st.composite
 def retries(draw: st.DrawFn) -> Retries:
-    """Nodes go round the first two phases, until a step takes them to the last one, in which they stay."""
+    """Nodes go round the first two phases, until a step takes them to the last one, in which they lead."""
     has_timeouts = draw(st.booleans())
     kinds = [RULE, RANDOM_RULE, STRONG_RULE]
     if has_timeouts:
@@ -125,6 +125,8 @@ def retries(draw: st.DrawFn) -> Retries:
     actions.append(action([*kinds, UNFAIR_RULE], 2, draw(st.integers(0, LEADS)), _CONDITIONS[:3]))
     if draw(st.booleans()):
         actions.append(action([*kinds, UNFAIR_RULE], draw(_early_phases), draw(_early_phases), _CONDITIONS))
+    if has_timeouts and draw(st.booleans()):  # heartbeats
+        actions.append(action([TIMEOUT], LEADS, draw(st.sampled_from([LEADS, LEADS, 2])), ["True"]))
 
     parameters = {"n": draw(st.sampled_from([2, 2, 3])), "crashes": draw(st.sampled_from([0, 0, 1]))}
     if any(action.decorator.startswith("@timeout") for action in actions):

@@ -27,7 +27,7 @@ from conclave.runs.subject import subject_of
 from conclave.runs.trace import Trace
 from conclave.search.eager_runs import reduction_pays_off, with_eager_steps
 from conclave.search.search import PersistentSearch, Search, SearchDriver, SearchStatus
-from conclave.transitions.system import TransitionSystem
+from conclave.transitions.system import CellState, TransitionSystem
 
 if TYPE_CHECKING:
     from collections.abc import Callable
@@ -173,6 +173,7 @@ def explore(
     system: TransitionSystem | None = None,
     meter: Meter | None = None,
     tabled: NativeSystem | None = None,
+    initial: Sequence[CellState] | None = None,
 ) -> Exploration:
     """Explore all states of a model, or as many as memory, the deadline and Ctrl-C allow.
 
@@ -184,6 +185,7 @@ def explore(
     system: the result of ``compile_for_search``, if the caller has it already.
     meter: counts the work of the compiler.
     tabled: the interpreter's table, which is searched in place of the compiled model; see ``tabled.py``.
+    initial: the states to start from, in place of those of the model.
 
     Raises ``ModelMistake`` for an invalid model, ``UsageError`` if it is too large to start, ``GaveUp`` if compilation
     does not finish, and ``MemoryError`` if the initial states do not fit.
@@ -203,6 +205,10 @@ def explore(
     # Sleep sets need single steps, which a reduced system does not have.
     footprints = None if system.reduction or tabled else cache(partial(footprints_of, system, persistence is None))
     problem = _search_problem(request, system, native, properties, footprints)
+    if initial is not None:
+        import numpy as np
+
+        problem = replace(problem, initial=np.stack([native.layout.pack(state) for state in initial]))
 
     decided_after = threshold(_MIN_TRANSITIONS, low=1) if stop_when_decided else None
     driver: SearchDriver

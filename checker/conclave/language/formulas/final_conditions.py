@@ -39,6 +39,18 @@ def final_condition(formula: Nnf) -> Nnf:
     return NNF_FALSE
 
 
+def survives_prefixes(formula: Nnf) -> bool:
+    """Return True only if ``formula`` holds on every run that has a suffix on which it holds."""
+    match formula:
+        case NnfAnd(parts) | NnfOr(parts):
+            return all(map(survives_prefixes, parts))
+        case NnfUntil(left, _):
+            return left == NNF_TRUE
+        case NnfRelease(_, inner):
+            return survives_prefixes(inner)
+    return isinstance(formula, NnfConstant)
+
+
 def stutter_condition(formula: Nnf) -> Nnf:
     """Return the condition on a state under which ``formula`` holds on the run that stutters there forever."""
     match formula:

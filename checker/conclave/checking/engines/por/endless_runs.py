@@ -1,8 +1,8 @@
-"""Shows on the graph of a reduced search that no run goes on forever, although the graph has cycles.
+"""Finds the cycles of a reduced graph that a run may follow forever. Often there are none, though it has cycles.
 
 An infinite run is mirrored by an infinite path of stored states (``confluence/conditions.py``), whose transitions are
 steps of that run. In the end, the path takes only *lasting* transitions, each infinitely often, and these are strongly
-connected. Transitions that cannot be lasting are removed, until no cycle is left. These cannot:
+connected. Transitions that cannot be lasting are removed, as long as there are any:
 
 * a step that excuses the run if it is taken infinitely often, such as a fault;
 * a step out of a state that enables a strongly fair step, if the component never takes that. The run lags behind the
@@ -24,7 +24,7 @@ import numpy as np
 from conclave.base.deadline import check_deadlines
 from conclave.language.classes.bound_rules import Expiry, Rule
 from conclave.language.rules import Fairness, FairnessGroup
-from conclave.liveness.graph.csr import BoolArray, Int32Array
+from conclave.liveness.graph.csr import BoolArray, Int32Array, Int64Array
 from conclave.liveness.graph.labels import choice_of
 from conclave.liveness.graph.scc import find_sccs
 from conclave.liveness.run_graph import RunGraph
@@ -73,13 +73,21 @@ class EndlessRuns:
         is_strong = of_labels([_is_strongly_fair(rule) for rule in rules])
         self._is_demanded = is_strong & (self._is_guarded | self._is_on_time)
 
-    def may_exist(self, excusing_steps: Collection[str], is_almost_sure: bool = False) -> bool:
-        """Return False if each fair run ends, reaches the horizon, or takes one of these steps infinitely often."""
+    def lasting_transitions(self, excusing_steps: Collection[str], is_almost_sure: bool = False) -> BoolArray:
+        """Return those that a fair run may take forever, within the horizon and with finitely many of these steps."""
         runs = self._runs
         is_excused = np.logical_or.reduce([runs.labels.horizon(), *map(runs.step_mask, excusing_steps)])
-        lasting: BoolArray = ~is_excused[runs.graph.labels]
-        has_chance = is_almost_sure and self._are_choices_fixed()
+        return self._pruned(~is_excused[runs.graph.labels], is_almost_sure and self._are_choices_fixed())
 
+    def recurring_halts(self, lasting: BoolArray) -> Int64Array | None:
+        """Return states of which each run with these lasting transitions visits one; None if it need not halt."""
+        is_on_time = self._is_on_time[self._runs.graph.labels]
+        if self._pruned(lasting & ~is_on_time, has_chance=False).any():
+            return None
+        return np.unique(self._sources[lasting & is_on_time]).astype(np.int64)
+
+    def _pruned(self, lasting: BoolArray, has_chance: bool) -> BoolArray:
+        runs = self._runs
         while True:
             check_deadlines()
             component = self._components(lasting)
@@ -89,10 +97,8 @@ class EndlessRuns:
                 lasting &= ~unfair
             if has_chance:
                 lasting &= ~self._of_leaving_choices(lasting)
-            if not lasting.any():
-                return False
-            if np.count_nonzero(lasting) == count:
-                return True
+            if np.count_nonzero(lasting) in (0, count):
+                return lasting
 
     def _components(self, kept: BoolArray) -> Int32Array:
         graph = self._runs.graph.restricted(kept)

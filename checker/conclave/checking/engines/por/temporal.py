@@ -1,11 +1,11 @@
 """Temporal properties on the graph of a search with partial-order reduction.
 
 If that graph has no cycle, or none that a fair run could follow (``endless_runs.py``), each run ends in a stored state.
-These states decide an LTL formula such as "eventually always p". For ``AG (p -> EF q)``, every state reaches a stored
-one, in which p is still true.
+These states decide an LTL formula such as "eventually always p". So do the states of ``steady_states.py``, if a run
+goes on with timeouts. For ``AG (p -> EF q)``, every state reaches a stored one, in which p is still true.
 """
 
-from collections.abc import Callable, Collection, Iterator
+from collections.abc import Collection, Iterator
 from contextlib import suppress
 from functools import cached_property, reduce
 
@@ -13,10 +13,11 @@ import numpy as np
 
 from conclave.audit.by_coverage import audit_atoms
 from conclave.checking.engines.por.endless_runs import EndlessRuns
+from conclave.checking.engines.por.steady_states import runs_from
 from conclave.checking.verdicts.horizon import downgrade_without_progress
 from conclave.checking.verdicts.temporal import confirm_violation, decide, evaluate_all, valuation_of, witness_of
 from conclave.counterexamples.confirm import premise_of, reachability_goal
-from conclave.language.formulas.final_conditions import excusing_steps, final_condition
+from conclave.language.formulas.final_conditions import excusing_steps, final_condition, survives_prefixes
 from conclave.language.formulas.formula import TRUE, Atom, Formula, Implies, atoms_of, is_ctl
 from conclave.language.formulas.negation_normal_form import Literal, Nnf, NnfAnd, NnfConstant, NnfOr, to_nnf
 from conclave.language.properties import TemporalProperty
@@ -26,7 +27,7 @@ from conclave.liveness.decide import find_vacuity
 from conclave.liveness.graph.csr import BoolArray, Int64Array
 from conclave.liveness.graph.shortest_paths import paths_from
 from conclave.liveness.graph.stuttering import idle_states
-from conclave.liveness.graph.valuation import initially_met_goal
+from conclave.liveness.graph.valuation import Valuation, initially_met_goal
 from conclave.liveness.resolve import resolve_atoms
 from conclave.liveness.run_graph import RunGraph
 from conclave.liveness.symmetry.quotient_graph import QuotientGraph
@@ -51,6 +52,7 @@ class TemporalAnalysis:
         self._exploration = exploration
         self._guarded = guarded
         self._has_partial_states = has_partial_states
+        self._steady: dict[tuple[bytes, frozenset[int]], RunGraph] = {}
         self.needs_all_steps = False
         """Whether a search without stubborn sets might decide more."""
 
@@ -63,7 +65,7 @@ class TemporalAnalysis:
             audit_atoms(exploration)
             for prop, formula in temporal:
                 with suppress(NeedsFullGraph):
-                    yield _verdict(runs, prop, resolve_atoms(exploration.model, formula), builder, self._do_runs_end)
+                    yield self._verdict(prop, resolve_atoms(exploration.model, formula), builder)
 
     @cached_property
     def _runs(self) -> RunGraph:
@@ -74,64 +76,97 @@ class TemporalAnalysis:
     def _endless_runs(self) -> EndlessRuns:
         return EndlessRuns(self._runs, self._guarded)
 
-    def _do_runs_end(self, formula: Formula, is_almost_sure: bool) -> bool:
-        """Return whether the fair runs end, except for those that satisfy the formula by their steps alone."""
+    def _verdict(self, prop: TemporalProperty, formula: Formula, builder: VerdictBuilder) -> Verdict:
+        """Raise ``NeedsFullGraph`` unless there is a counterexample, or the property holds and not just vacuously."""
+        runs = self._runs
+        model = runs.exploration.model
+        valuation = valuation_of(runs, formula)
+        if any(runs.values(atom).error_state >= 0 for atom in atoms_of(formula).values()):
+            raise NeedsFullGraph
+
+        holds = builder.build(prop, Outcome.HOLDS)
+        met = initially_met_goal(runs.graph, formula, valuation)
+        if met is not None and _is_symmetric(runs, formula):
+            return met_initially(holds, met)  # initial states are stored as they are
+
+        ends, suspects = _final_states(runs, formula, valuation)
+        for state in suspects[:_MAX_SUSPECTS].tolist():
+            initial, steps = runs.exploration.path(state)
+            loop_start = None if is_ctl(formula) else len(steps)  # for LTL, the run stutters in its last state
+            trace = replay(model, initial, steps, loop_start)
+            with suppress(ReplayError):  # an earlier state of the run satisfies the formula
+                return confirm_violation(holds, trace, prop, formula)
+        if suspects.size:
+            raise NeedsFullGraph
+
+        steady = None
+        if not is_ctl(formula):
+            steady = self._prove_of_all_runs(formula, prop.is_almost_sure, ends)
+        elif not decide(runs, formula).holds:
+            raise NeedsFullGraph
+
+        if is_timed(model) and self._lasting_transitions(none_starves(model)) is not None:
+            raise NeedsFullGraph
+        if _may_be_vacuous(runs, prop, formula, ends, steady):
+            raise NeedsFullGraph
+        if downgrade_without_progress(runs, formula, valuation, holds) is not holds:
+            raise NeedsFullGraph
+        return holds
+
+    def _prove_of_all_runs(self, formula: Formula, is_almost_sure: bool, ends: Int64Array) -> RunGraph | None:
+        """Prove an LTL formula that holds on the runs that end. Return the ends of the others, if there are any."""
+        runs = self._runs
+        if not _is_symmetric(runs, formula):
+            raise NeedsFullGraph
+
+        steady = None
+        lasting = self._lasting_transitions(formula, is_almost_sure)
+        if lasting is not None:
+            halts = self._endless_runs.recurring_halts(lasting)
+            if halts is None or not survives_prefixes(to_nnf(formula)):
+                raise NeedsFullGraph
+            rules = np.unique(runs.labels.rules()[runs.graph.labels[lasting]])
+            steady = self._steady_runs(halts, frozenset(rules.tolist()))
+            steady.evaluate([*atoms_of(formula).values()])
+            if not decide(steady, formula).holds:
+                raise NeedsFullGraph
+            if steady.sink is None:
+                ends = np.union1d(ends, halts)
+
+        if not _is_reached_without_faults(runs, ends):
+            raise NeedsFullGraph
+        return steady
+
+    def _lasting_transitions(self, formula: Formula, is_almost_sure: bool = False) -> BoolArray | None:
+        """Return those of the infinite fair runs that do not satisfy a formula by their steps; None if none exists."""
         if self._runs.is_acyclic:
-            return True
+            return None
         if self._has_partial_states:
             self.needs_all_steps = True
-            return False
-        return not self._endless_runs.may_exist([*excusing_steps(to_nnf(formula))], is_almost_sure)
-
-
-def _verdict(
-    runs: RunGraph,
-    prop: TemporalProperty,
-    formula: Formula,
-    builder: VerdictBuilder,
-    do_runs_end: Callable[[Formula, bool], bool],
-) -> Verdict:
-    """Raise ``NeedsFullGraph`` unless there is a counterexample, or the property holds and not just vacuously."""
-    graph = runs.graph
-    valuation = valuation_of(runs, formula)
-    if any(runs.values(atom).error_state >= 0 for atom in atoms_of(formula).values()):
-        raise NeedsFullGraph
-
-    holds = builder.build(prop, Outcome.HOLDS)
-    ends = np.flatnonzero(graph.terminal)
-    met = initially_met_goal(graph, formula, valuation)
-    if met is not None and _is_symmetric(runs, formula):
-        return met_initially(holds, met)  # initial states are stored as they are
-
-    if is_ctl(formula):
-        goal = reachability_goal(formula)
-        premise = premise_of(formula)
-        if goal is None or (premise is None and isinstance(formula.parts[0], Implies)):
             raise NeedsFullGraph
-        suspects = ends[~valuation.states(Implies(TRUE if premise is None else premise, goal), graph.states)[ends]]
-        is_proved = not suspects.size and decide(runs, formula).holds
-    else:
+        lasting = self._endless_runs.lasting_transitions([*excusing_steps(to_nnf(formula))], is_almost_sure)
+        return lasting if lasting.any() else None
+
+    def _steady_runs(self, halts: Int64Array, rules: frozenset[int]) -> RunGraph:
+        key = (halts.tobytes(), rules)  # termination and recovery have the same
+        if key not in self._steady:
+            self._steady[key] = runs_from(self._exploration, halts, rules)
+        return self._steady[key]
+
+
+def _final_states(runs: RunGraph, formula: Formula, valuation: Valuation) -> tuple[Int64Array, Int64Array]:
+    """Return the states in which a run may end, and the suspects: those of them that do not settle the formula."""
+    graph = runs.graph
+    ends = np.flatnonzero(graph.terminal)
+    if not is_ctl(formula):
         ends = np.union1d(ends, idle_states(graph.offsets, graph.labels, runs.fairness.group_of_label))
-        suspects = ends[~_values(runs, final_condition(to_nnf(formula)))[ends]]
-        is_proved = not suspects.size and _is_reached_without_faults(runs, ends)
-        is_proved = is_proved and _is_symmetric(runs, formula) and do_runs_end(formula, prop.is_almost_sure)
+        return ends, ends[~_values(runs, final_condition(to_nnf(formula)))[ends]]
 
-    # A suspect is a final state that does not satisfy the formula. The interpreter decides if its run refutes it.
-    for state in suspects[:_MAX_SUSPECTS].tolist():
-        initial, steps = runs.exploration.path(state)
-        loop_start = None if is_ctl(formula) else len(steps)  # for LTL, the run stutters in its last state
-        trace = replay(runs.exploration.model, initial, steps, loop_start)
-        with suppress(ReplayError):  # an earlier state of the run satisfies the formula
-            return confirm_violation(holds, trace, prop, formula)
-
-    model = runs.exploration.model
-    if is_proved and is_timed(model):
-        is_proved = do_runs_end(none_starves(model), False)
-    if not is_proved or _may_be_vacuous(runs, prop, formula, ends):
+    goal = reachability_goal(formula)
+    premise = premise_of(formula)
+    if goal is None or (premise is None and isinstance(formula.parts[0], Implies)):
         raise NeedsFullGraph
-    if downgrade_without_progress(runs, formula, valuation, holds) is not holds:
-        raise NeedsFullGraph
-    return holds
+    return ends, ends[~valuation.states(Implies(TRUE if premise is None else premise, goal), graph.states)[ends]]
 
 
 def _is_reached_without_faults(runs: RunGraph, ends: Int64Array) -> bool:
@@ -162,13 +197,17 @@ def _is_symmetric(runs: RunGraph, formula: Formula) -> bool:
     return True
 
 
-def _may_be_vacuous(runs: RunGraph, prop: TemporalProperty, formula: Formula, ends: Int64Array) -> bool:
+def _may_be_vacuous(
+    runs: RunGraph, prop: TemporalProperty, formula: Formula, ends: Int64Array, steady: RunGraph | None
+) -> bool:
     witness = witness_of(runs, prop)
     if witness is not None and not runs.holds_somewhere(witness, valuation_of(runs, witness)):
         return True
 
     def holds(never: Formula) -> bool:
         is_refuted = not is_ctl(never) and _values(runs, final_condition(to_nnf(~never)))[ends].any()
+        if steady is not None and survives_prefixes(to_nnf(~never)):
+            is_refuted = is_refuted or not decide(steady, never).holds
         return not is_refuted and decide(runs, never).holds
 
     return find_vacuity(formula, holds) is not None

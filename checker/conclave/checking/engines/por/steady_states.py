@@ -1,0 +1,39 @@
+"""Searches all states, without a reduction, from the halts to which a run may return forever.
+
+A leader that sends heartbeats never lets a run end, and a reduced graph lacks the states in between. But such a run
+halts again and again, in stored states (``endless_runs.py``), and in the end has no more faults. From there on, few
+states are reachable. A formula that no prefix can spoil is decided by these alone.
+"""
+
+from collections.abc import Collection
+from dataclasses import replace
+
+from conclave.language.rules import RuleKind
+from conclave.liveness.graph.csr import Int64Array
+from conclave.liveness.run_graph import RunGraph
+from conclave.liveness.symmetry.quotient_lasso import NeedsFullGraph
+from conclave.search.exploration import Exploration, explore
+
+_MAX_HALTS = 100_000
+_MAX_STATES = 5_000_000
+"""With more, the runs have not come to rest, and the explorer is as likely to decide."""
+
+
+def runs_from(exploration: Exploration, halts: Int64Array, rules: Collection[int]) -> RunGraph:
+    """Return the runs from some stored states, with no faults but those among ``rules``. Raises ``NeedsFullGraph``."""
+    if halts.size > _MAX_HALTS:
+        raise NeedsFullGraph
+
+    system = exploration.system
+    ended = {k for k, rule in enumerate(system.rules) if rule.kind is RuleKind.FAULT and k not in rules}
+    instances = tuple(instance for instance in system.instances if instance.rule not in ended)
+    steady = explore(
+        replace(exploration.request, on_progress=None, max_states=_MAX_STATES),
+        exploration.properties,
+        for_graph=True,
+        system=replace(system, instances=instances, reduction=None),
+        initial=[exploration.native.layout.unpack(exploration.search.state(halt)) for halt in halts.tolist()],
+    )
+    if not steady.is_complete:
+        raise NeedsFullGraph
+    return RunGraph(steady)
