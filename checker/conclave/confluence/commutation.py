@@ -11,7 +11,7 @@ from conclave.bdd.diagrams import AND
 from conclave.confluence.abstract_steps import Abstraction, AbstractStep, LinkEffect, Slot, appended, side_by_side
 from conclave.confluence.dead_variables import dead_cells, reset_step
 from conclave.confluence.invariant import LocalInvariant
-from conclave.confluence.timing import always_delays_timeouts, due_cells, waits_for_others, without_timing
+from conclave.confluence.timing import due_cells, waits_for_others, without_timing
 from conclave.confluence.variables import Preimage, Variables
 from conclave.runs.subject import subject_of
 from conclave.transitions.expr import Expr, cells_in
@@ -78,7 +78,8 @@ class AbstractSystem:
         asked = [] if calls_python else [*observed, *bounds]
         questions = [(abstraction.truth(expr), cells_in([expr])) for expr in asked if not expr.is_const]
         for instance, step in zip(instances, steps, strict=True):
-            if system.rules[instance.rule].delays_timeouts and not always_delays_timeouts(system, instance):
+            rule = system.rules[instance.rule]
+            if rule.delays_timeouts and rule.network is None:  # receiving always has an effect
                 questions.append((self._has_effect(step), step.reads | step.writes))
 
         # The effects come last, because they must cover every variable that a translation has added.

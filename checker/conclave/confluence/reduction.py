@@ -10,7 +10,8 @@ from oxidd.bcdd import BCDDFunction as Bdd
 from conclave.confluence.commutation import AbstractSystem
 from conclave.confluence.conditions import eager_condition
 from conclave.confluence.stubborn_sets import StubbornSet
-from conclave.confluence.timing import delays_timeouts_unless_idle
+from conclave.confluence.timing import delays_timeouts
+from conclave.language.timeouts.expansion import is_timed
 from conclave.runs.horizon import HORIZONS
 from conclave.runs.subject import subject_of
 from conclave.transitions.expr import Expr
@@ -57,7 +58,7 @@ def find_reduction(
         is_unordered = instance.message_code is not None  # the slots of such a link keep changing places
         if is_unordered or system.rules[instance.rule].name in never_eager:
             return False
-        return abstract.is_driving(k) and delays_timeouts_unless_idle(system, instance)
+        return abstract.is_driving(k) and delays_timeouts(system, instance)
 
     candidates = filter(may_be_eager, abstract.steps)
     eager: dict[int, Bdd] = {}
@@ -70,8 +71,9 @@ def find_reduction(
             eager |= {k: condition for k, condition in conditions.items() if condition.satisfiable()}
 
     stubborn: dict[int, Bdd] = {}
+    processes = [] if is_timed(system.model) else sorted(abstract.local_cells.keys() - {SHARED})
     with suppress(MemoryError):
-        for process in sorted(abstract.local_cells.keys() - {SHARED}):
+        for process in processes:
             yield from pause_once_if_costly()
             stubborn[process] = StubbornSet(abstract, process).condition()
 

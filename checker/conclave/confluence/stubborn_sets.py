@@ -19,7 +19,8 @@ runs of any length start in a state, they do in a successor, so an acyclic graph
 (A. Valmari, *Stubborn Sets for Reduced State Space Generation*, LNCS 483, 1991; these are his weak stubborn sets.)
 
 Normalizing counters counts as a step of another process: it may give a step the room that it lacks. The rest is as in
-``conditions.py``.
+``conditions.py``. A model with timeouts gets no stubborn sets: they save little there, and its graph usually has
+cycles, which only a search of all steps can judge.
 """
 
 from oxidd.bcdd import BCDDFunction as Bdd
@@ -27,7 +28,6 @@ from oxidd.bcdd import BCDDFunction as Bdd
 from conclave.bdd.diagrams import AND
 from conclave.confluence.abstract_steps import AbstractStep
 from conclave.confluence.commutation import AbstractSystem
-from conclave.confluence.timing import always_delays_timeouts
 from conclave.confluence.variables import Preimage
 
 
@@ -57,7 +57,7 @@ class StubbornSet:
         # Some step is a key step, (2) above.
         condition = variables.false
         for k, step in self._own.items():
-            if abstract.is_driving(k) and always_delays_timeouts(abstract.system, abstract.instances[k]):
+            if abstract.is_driving(k):
                 condition |= possible & ~self._where_no_key(step)
 
         # Normalization enables no step of the process, and preserves the condition.
@@ -80,8 +80,7 @@ class StubbornSet:
                 condition &= ~other.succeeds.exists(hidden)
             if other.writes & self._key and condition.satisfiable():
                 must_stay.append((self._known(other) & other.succeeds & condition, abstract.preimage(other)))
-        stable = variables.greatest_stable(condition, must_stay, hidden)
-        return variables.simplified(stable, possible) & abstract.none_is_due
+        return variables.simplified(variables.greatest_stable(condition, must_stay, hidden), possible)
 
     def _known(self, *steps: AbstractStep) -> Bdd:
         cells = self._key.union(*(step.reads for step in steps))

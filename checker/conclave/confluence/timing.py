@@ -1,10 +1,10 @@
 """Keeps the timing of ``@timeout`` out of the proof, in which it would make every step depend on every other.
 
 Two kinds of timeouts depend on the whole state (``runs/timed_steps.py``). Neither is ever enabled beside an eager step,
-or beside the key step of a stubborn set, so no step has to commute with them:
+so no step has to commute with them:
 
-* A timeout expires *on time* only at a halt. Eager steps and key steps are such that the model has not halted while
-  they are enabled, unless they change nothing.
+* A timeout expires *on time* only at a halt. Only a step that keeps the model from halting is eager, unless it changes
+  nothing.
 * It expires *together* with another only at a node that is due. All conditions demand that no node is due. Other steps
   make no node due, so the proof leaves these flags out.
 
@@ -42,19 +42,15 @@ def waits_for_others(system: TransitionSystem, instance: Instance) -> bool:
     return system.rules[instance.rule].expiry in (Expiry.ON_TIME, Expiry.TOGETHER)
 
 
-def always_delays_timeouts(system: TransitionSystem, instance: Instance) -> bool:
-    """Return whether no timeout expires on time while a step is enabled."""
-    rule = system.rules[instance.rule]
-    return not is_timed(system.model) or (rule.delays_timeouts and rule.kind is RuleKind.RECEIVE)
-
-
-def delays_timeouts_unless_idle(system: TransitionSystem, instance: Instance) -> bool:
-    """Return the same of the states that the step changes.
+def delays_timeouts(system: TransitionSystem, instance: Instance) -> bool:
+    """Return whether no timeout expires on time in a state that a step changes.
 
     Timeouts do not wait for a step that changes only the messages in transit, by sending on a monotonic network or by
-    shifting their counters.
+    shifting their counters, unless it receives one.
     """
-    if always_delays_timeouts(system, instance):
+    rule = system.rules[instance.rule]
+    if not is_timed(system.model):
         return True
     has_monotonic = any(links.is_monotonic for links in system.model.networks.values())
-    return system.rules[instance.rule].delays_timeouts and instance.raw_updates is None and not has_monotonic
+    may_change_messages_alone = has_monotonic or instance.raw_updates is not None
+    return rule.delays_timeouts and (rule.kind is RuleKind.RECEIVE or not may_change_messages_alone)

@@ -6,6 +6,7 @@ import pytest
 
 from conclave import Map, Model, Optional, Param, Range, Var, check, rule, when
 from conclave.base.deadline import GaveUp
+from conclave.base.thresholds import LOW_THRESHOLDS
 from conclave.models.chang_roberts import ChangRoberts
 from conclave.runs.property_selection import select_properties
 from conclave.runs.request import Request
@@ -16,6 +17,7 @@ from conclave.search.search import Search, SearchStatus
 from conclave.search.symmetry import quotient_search, symmetry_reduction
 from conclave.search.symmetry.proof import SymmetryProver
 from conclave.search.symmetry.quotient_search import QuotientSearch
+from tests.language.snippets import load_class
 from tests.random_cases import large
 from tests.search.symmetry.raft_election import RaftElection
 
@@ -136,3 +138,20 @@ def test_paused_rounds_give_the_same_result(threads, monkeypatch):
     whole = found()
     monkeypatch.setattr(memory_search, "_MAX_SLICE", 1e-4)
     assert found() == whole
+
+
+def test_the_nodes_that_are_due_are_renamed_too(monkeypatch: pytest.MonkeyPatch) -> None:
+    source = """
+from conclave import *
+class Ties(Election):
+    stands = Map(Election.Node, bool)
+    @timeout(i=Election.Node)
+    def stand(self, i):
+        when(not self.stands[i])
+        self.stands[i] = True
+    def is_leader(self, i):
+        return self.stands[i]
+"""
+    monkeypatch.setenv(LOW_THRESHOLDS, "1")
+    figures = check(load_class(source), engine="explorer", properties="no model error", early_timeouts=0).figures
+    assert (figures.states, figures.representatives) == (8, 4)  # sets of candidates, and their sizes

@@ -205,9 +205,10 @@ def _may_be_vacuous(
         return True
 
     def holds(never: Formula) -> bool:
-        is_refuted = not is_ctl(never) and _values(runs, final_condition(to_nnf(~never)))[ends].any()
-        if steady is not None and survives_prefixes(to_nnf(~never)):
-            is_refuted = is_refuted or not decide(steady, never).holds
-        return not is_refuted and decide(runs, never).holds
+        if not is_ctl(never) and _values(runs, final_condition(to_nnf(~never)))[ends].any():
+            return False
+        if steady is not None and survives_prefixes(to_nnf(~never)) and not decide(steady, never).holds:
+            return False
+        return decide(runs, never).holds
 
     return find_vacuity(formula, holds) is not None
