@@ -1,4 +1,4 @@
-"""Compare Conclave with SPIN, Rumur and TLC: ``python -m benchmarks`` prints the first tables of ``README.md``.
+"""Compare Conclave with SPIN, Rumur and TLC: ``python -m benchmarks`` prints all columns, and ``--brief`` a few.
 
 Each checker is timed from model source to verdict. The checkers alternate, and the tables show medians. All must report
 the same numbers of states and transitions, except under partial-order reduction.
@@ -7,30 +7,24 @@ the same numbers of states and transitions, except under partial-order reduction
 from __future__ import annotations
 
 import argparse
-import os
 import sys
-import tempfile
-from collections.abc import Sequence
-from pathlib import Path
-from statistics import median, median_low
 
-from benchmarks import page
-from benchmarks.cases import BENCHMARKS, RECORDED_RATIOS, Benchmark
-from benchmarks.peers import PEERS, Checker, Conclave, Measurement
-
-TIME_BUDGET_SECONDS = 10
-"""Total time on one benchmark after which a checker is not repeated: noise matters less in long measurements."""
-
-Results = dict[str, Measurement]
-"""The measurements of one benchmark, by checker name. Conclave comes first."""
+from benchmarks import brief, page
+from benchmarks.cases import BENCHMARKS, RECORDED_LEADS
+from benchmarks.peers import PEERS, Checker, Conclave
+from benchmarks.rounds import TIME_BUDGET_SECONDS, Results, measure
 
 
 def main() -> int:
     """Run the selected benchmarks. Return 1 if any counts differ."""
     args = _parse_arguments()
+    cases = [case for case in BENCHMARKS if args.only in case.name and (not args.guard or case.name in RECORDED_LEADS)]
+    if args.brief or args.guard:
+        table = brief.compare(cases, args.repeat, args.threads, args.beside)
+        return brief.guard(cases, table) if args.guard else 0
+
     conclaves = [Conclave(threads=args.threads)]
-    if not args.guard:
-        conclaves += [Conclave(f"Conclave {mode}", threads=args.threads, mode=mode) for mode in ("reduced", "default")]
+    conclaves += [Conclave(f"Conclave {mode}", threads=args.threads, mode=mode) for mode in ("reduced", "default")]
     if args.beside:
         conclaves.append(Conclave("other Conclave", args.beside, args.threads))
     checkers: list[Checker] = []
@@ -39,14 +33,13 @@ def main() -> int:
             print(f"{checker.name} is left out: {checker.missing()} is not installed", file=sys.stderr)
         else:
             checkers.append(checker)
-    cases = [case for case in BENCHMARKS if args.only in case.name and (not args.guard or case.name in RECORDED_RATIOS)]
     for conclave in (conclave for conclave in conclaves if conclave in checkers and not conclave.reduces):
         conclave.warm_up()
     print(f"{page.machine()}. {'; '.join(dict.fromkeys(checker.version() for checker in checkers))}.\n")
     print(page.head("model", *(checker.name for checker in checkers)), flush=True)
     results = []
     for case in cases:
-        results.append(_measure(case, checkers, args.repeat))
+        results.append(measure(case, checkers, args.repeat))
         print(page.row(case.name, *(_format_times(checker.name, results[-1]) for checker in checkers)), flush=True)
     reducers = ("Conclave reduced", "SPIN reduced")
     columns = "states", "transitions", *(f"states, {name}" for name in reducers), "memory, Conclave", "SPIN"
@@ -56,7 +49,7 @@ def main() -> int:
         counts += [page.count(result[name].states) if name in result else "–" for name in reducers]
         memory = [page.megabytes(result[name].memory) if name in result else "–" for name in ("Conclave", "SPIN")]
         print(page.row(case.name, *counts, *memory))
-    return 1 if args.guard and any(map(_is_slow, cases, results)) else 0
+    return 0
 
 
 def _parse_arguments() -> argparse.Namespace:
@@ -70,31 +63,15 @@ def _parse_arguments() -> argparse.Namespace:
     parser.add_argument("--peer", choices=names, action="append", help="only this peer (may be repeated)")
     parser.add_argument("--beside", metavar="PYTHON", help="also the Conclave that this interpreter has installed")
     parser.add_argument(
-        "--guard", action="store_true", help="two models; fail if Conclave is half as fast beside SPIN as recorded"
+        "--guard", action="store_true", help="--brief on four models; fail if a third of a recorded lead is lost"
     )
+    parser.add_argument("--brief", action="store_true", help="only the default, its best engine, and SPIN reduced")
     args = parser.parse_args()
     if args.repeat < 1:
         parser.error("--repeat must be at least 1")
     if not any(args.only in case.name for case in BENCHMARKS):
         parser.error(f"--only {args.only}: the models are {'; '.join(case.name for case in BENCHMARKS)}")
     return args
-
-
-def _measure(case: Benchmark, checkers: Sequence[Checker], rounds: int) -> Results:
-    samples: dict[str, list[Measurement]] = {}
-    for _ in range(rounds):
-        for checker in (checker for checker in checkers if checker.reduces or not case.needs_reduction):
-            if sum(sample.seconds for sample in samples.get(checker.name, ())) < TIME_BUDGET_SECONDS:
-                with tempfile.TemporaryDirectory() as directory:
-                    if (measured := checker.check(case, Path(directory))) is not None:
-                        samples.setdefault(checker.name, []).append(measured)
-    return {name: _median(values) for name, values in samples.items()}
-
-
-def _median(samples: Sequence[Measurement]) -> Measurement:
-    seconds = median(sample.seconds for sample in samples)
-    cpu_time = median(sample.cpu_time for sample in samples)
-    return Measurement(samples[0].states, seconds, cpu_time, median_low(sample.memory for sample in samples))
 
 
 def _format_times(name: str, results: Results) -> str:
@@ -115,19 +92,6 @@ def _format_times(name: str, results: Results) -> str:
         return f"{page.seconds(measured.seconds)} ({page.seconds(measured.cpu_time)})"
     ratios = page.rounded(measured.seconds / baseline.seconds), page.rounded(measured.cpu_time / baseline.cpu_time)
     return f"{page.seconds(measured.seconds)}, {ratios[0]}x ({ratios[1]}x)"
-
-
-def _is_slow(case: Benchmark, results: Results) -> bool:
-    if "SPIN" not in results:
-        return False
-    if os.getloadavg()[0] > 1.5 * (os.cpu_count() or 1):
-        print("the machine is too busy to tell how fast this is", file=sys.stderr)
-        return False
-    ratio = results["SPIN"].cpu_time / results["Conclave"].cpu_time
-    recorded = RECORDED_RATIOS[case.name]
-    if ratio < recorded / 2:
-        print(f"{case.name}: SPIN takes {ratio:.1f} times as long, not {recorded} as recorded", file=sys.stderr)
-    return ratio < recorded / 2
 
 
 if __name__ == "__main__":

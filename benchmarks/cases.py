@@ -65,8 +65,13 @@ def benchmark_of(
     return replace(benchmark, is_violated=isinstance(model, Ring) and model.restarts > 0)
 
 
-RECORDED_RATIOS = {"Chang-Roberts n=10": 1.0, "Ring n=3, one crash": 1.0}
-"""The recorded ratio of SPIN's processor time to Conclave's, for the two small benchmarks of ``--guard``."""
+RECORDED_LEADS = {
+    "Chang-Roberts n=10": 0.7,  # start-up
+    "Chang-Roberts n=14, termination": 0.6,  # the early turn of ``por``
+    "Ring n=3, one crash": 1.4,
+    "KRaft draft n=3, one crash": 2.2,  # the look beyond a ``within``
+}
+"""The benchmarks of ``--guard``, each with the time of the reduced SPIN as a multiple of the default engine's."""
 
 BENCHMARKS = [
     chang_roberts("Chang-Roberts n=10", cr.one_order(10), 32_935, 215_015, 5_000),

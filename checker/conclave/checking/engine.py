@@ -4,9 +4,10 @@ Each folder in ``engines/`` has an ``engine.py`` with subclasses of ``Engine``. 
 cross-checks discover them through ``engines()``.
 """
 
+import re
 from abc import ABC, abstractmethod
 from collections.abc import Iterable, Mapping
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from functools import cache
 from importlib import import_module
 from pkgutil import iter_modules
@@ -72,6 +73,12 @@ def timed_run(request: Request, model: Model, verdicts: Iterable[Verdict], notes
     """Return the result of an engine that has no statistics, so that a note gives its time."""
     notes = (*notes, f"{request.deadline.elapsed:.2f} s in all")
     return Run(model, request.name, shown_parameters(request.model), tuple(verdicts), notes=notes, **more)
+
+
+def with_total_time(result: Run, seconds: float) -> Run:
+    """Return a result that states this time, in its statistics or in the note that stands in for them."""
+    notes = tuple(re.sub(r"\d+\.\d\d(?= s in all$)", f"{seconds:.2f}", note) for note in result.notes)
+    return replace(result, notes=notes, figures=result.figures and replace(result.figures, total=seconds))
 
 
 @cache

@@ -6,6 +6,8 @@ from conclave.base.deadline import Cause, GaveUp, time_limit
 from conclave.base.errors import UsageError
 from conclave.base.stack import call_on_large_stack
 from conclave.checking.beyond.revision import revise_beyond_horizon
+from conclave.checking.beyond.scout import Scouts
+from conclave.checking.beyond.sending import send_ahead
 from conclave.checking.engine import engines
 from conclave.checking.hints.recovery import recovery_notes
 from conclave.checking.hints.timing import with_timing_notes
@@ -20,7 +22,7 @@ from conclave.language.properties import NO_MODEL_ERROR
 from conclave.language.timeouts.expansion import is_timed
 from conclave.runs.covering import withdraw_uncovered
 from conclave.runs.election_properties import listed_claims
-from conclave.runs.engine_names import AUTO, EXPLORER
+from conclave.runs.engine_names import AUTO, EVERY_N, EXPLORER, SIMULATE
 from conclave.runs.limits import ROOM_FOR_DUPLICATES
 from conclave.runs.request import Request
 from conclave.runs.subject import subject_of
@@ -34,23 +36,10 @@ def run_engine(request: Request, name: str = EXPLORER) -> Run:
     Raise ``UsageError`` for an unknown engine or option. Exceptions of ``Engine.check`` propagate.
     """
     _validate_options(request, name)
+    with Scouts(request) as scouts:
+        result = _check_up_to_horizon(request, name, scouts)
+        result = revise_beyond_horizon(request, result, scouts)
 
-    # If the deadline passes, the last partial result saves the verdicts that were known by then.
-    partial_results: list[Run] = []
-    if request.deadline.seconds is not None:
-        request = replace(request, on_partial_result=partial_results.append)
-    try:
-        with time_limit(request.deadline):
-            result = _add_missing_verdicts(request, name, call_on_large_stack(lambda: dispatch(request, name)))
-    except GaveUp as problem:  # the deadline passed at a point where the engine does not handle it
-        result = all_unknown(request, name, stop_with_remedy(problem.cause, problem), partial_results)
-    except MemoryError:
-        result = all_unknown(request, name, stop_with_remedy(Cause.MEMORY, "out of memory"), partial_results)
-
-    result = replace(result, verdicts=withdraw_uncovered(result.verdicts))
-    result = subject_of(result.model).explain_growth(result)
-    result = _add_hints(request, result)
-    result = revise_beyond_horizon(request, result)
     if is_timed(request.model):
         result = _account_for_timing(request, result)
     result = with_credits(share_counterexamples(request, result))
@@ -60,13 +49,38 @@ def run_engine(request: Request, name: str = EXPLORER) -> Run:
     return replace(result, warnings=sorted_warnings([*result.warnings, *warnings_of(request.model, result.model)]))
 
 
+def _check_up_to_horizon(request: Request, name: str, scouts: Scouts) -> Run:
+    # If the deadline passes, the last partial result saves the verdicts that were known by then.
+    partial_results: list[Run] = []
+    if request.deadline.seconds is not None:
+        request = replace(request, on_partial_result=partial_results.append)
+    try:
+        with time_limit(request.deadline):
+            result = _add_missing_verdicts(request, name, _dispatch_beside(scouts, request, name))
+    except GaveUp as problem:  # the deadline passed at a point where the engine does not handle it
+        result = all_unknown(request, name, stop_with_remedy(problem.cause, problem), partial_results)
+    except MemoryError:
+        result = all_unknown(request, name, stop_with_remedy(Cause.MEMORY, "out of memory"), partial_results)
+
+    result = replace(result, verdicts=withdraw_uncovered(result.verdicts))
+    result = subject_of(result.model).explain_growth(result)
+    return _add_hints(request, result)
+
+
+def _dispatch_beside(scouts: Scouts, request: Request, name: str) -> Run:
+    if name not in (SIMULATE, EVERY_N):  # nothing of theirs holds up to a horizon
+        request = send_ahead(scouts, request)
+    return call_on_large_stack(lambda: dispatch(request, name))
+
+
 def _account_for_timing(request: Request, result: Run) -> Run:
     from conclave.checking.timing.assumptions import name_timing, notes_on_first_budget
     from conclave.checking.timing.more_early_timeouts import check_more_early_timeouts
     from conclave.checking.timing.starvation import without_starving_loops
 
     def check(other: Request, engine: str) -> Run:
-        return revise_beyond_horizon(other, call_on_large_stack(lambda: dispatch(other, engine)))
+        with Scouts(other) as scouts:
+            return revise_beyond_horizon(other, _dispatch_beside(scouts, other, engine), scouts)
 
     result = replace(result, notes=(*result.notes, *notes_on_first_budget(result)))
     result, covered = check_more_early_timeouts(request, result, check)

@@ -1,16 +1,20 @@
 """Converts results to the plain dictionaries that ``--json`` prints."""
 
-from typing import Any
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, Any
 
 from conclave.base.errors import Position
 from conclave.base.version import VERSION
 from conclave.language.diagnostics.warnings import ModelWarning
-from conclave.runs.condition import Condition
 from conclave.runs.election_properties import unclaimed_among
-from conclave.runs.failed_proof import FailedProof
-from conclave.runs.probabilistic_results import Chances, Value, format_exact
 from conclave.runs.trace import Trace
 from conclave.runs.verdict import Bound, Cost, Run, Statistics, Verdict
+
+if TYPE_CHECKING:
+    from conclave.runs.condition import Condition
+    from conclave.runs.failed_proof import FailedProof
+    from conclave.runs.probabilistic_results import Chances, Value
 
 
 def run_as_dict(result: Run) -> dict[str, Any]:
@@ -159,6 +163,8 @@ def bound_as_dict(bound: Bound) -> dict[str, Any]:
 
 def chances_as_dict(chances: Chances) -> dict[str, Any]:
     """Convert probabilities and expected costs. Exact values become fractions, and others become intervals."""
+    from conclave.runs.probabilistic_results import format_exact
+
     data: dict[str, Any] = {
         "event": chances.event,
         "probability": [_value(chances.least), _value(chances.most)],

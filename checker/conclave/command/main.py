@@ -9,6 +9,7 @@ import os
 import re
 import signal
 import sys
+import time
 from collections.abc import Callable, Sequence
 from importlib import import_module
 from typing import Any
@@ -104,7 +105,7 @@ def main(arguments: Sequence[str] | None = None) -> int:
     If ``arguments`` is None, use ``sys.argv``, take over the streams and signals, and exit the process at the end.
     """
     if arguments is not None:
-        return _run(arguments, lambda: None)
+        return _run(arguments, time.perf_counter(), lambda: None)
     if "_ARGCOMPLETE" in os.environ:
         from conclave.command.completion import complete
 
@@ -113,12 +114,13 @@ def main(arguments: Sequence[str] | None = None) -> int:
     prepare_streams()
     handle_sigterm()
 
-    status = _run(sys.argv[1:], _ignore_interrupts)
+    started = time.perf_counter() - time.process_time()  # Python's own start has kept a core busy
+    status = _run(sys.argv[1:], started, _ignore_interrupts)
     _end_process(status)
     return status
 
 
-def _run(arguments: Sequence[str], on_finished: Callable[[], None]) -> int:
+def _run(arguments: Sequence[str], started: float, on_finished: Callable[[], None]) -> int:
     try:
         os.environ.setdefault("OPENBLAS_NUM_THREADS", "1")  # NumPy would start needless threads
         gc.set_threshold(250_000, 20, 20)  # a model's many expressions are long-lived, so collections free little
@@ -126,6 +128,7 @@ def _run(arguments: Sequence[str], on_finished: Callable[[], None]) -> int:
         if args is None:
             return EXIT_USAGE
 
+        args.started = started
         status = _dispatch(args, arguments)
         on_finished()
         sys.stdout.flush()

@@ -4,6 +4,7 @@ import argparse
 import json
 import shlex
 import sys
+import time
 from collections.abc import Callable, Collection
 from dataclasses import replace
 from pathlib import Path
@@ -11,7 +12,7 @@ from typing import Any
 
 from conclave.base.deadline import Deadline, GaveUp, time_limit
 from conclave.base.errors import UsageError
-from conclave.checking.engine import engines
+from conclave.checking.engine import engines, with_total_time
 from conclave.checking.run_engine import run_engine
 from conclave.command.choose_variables import add_variable_options, check_attributes, parse_choice, with_choice
 from conclave.command.common import EXIT_FAILED, EXIT_OK, Subcommands, add_configuration, add_verbose
@@ -146,6 +147,7 @@ def run(args: argparse.Namespace) -> int:
             is_bounded=args.bounded,
             on_progress=display.watch,
             on_verdict=display.on_verdict,
+            may_scout=True,
         )
         result = with_idle_parameters(run_engine(request, args.engine or AUTO))
 
@@ -157,7 +159,7 @@ def run(args: argparse.Namespace) -> int:
         result = _suggest_every_n(request, result)
     if any(verdict.trace is not None for verdict in result.verdicts):
         result = _simplified(args, result, display.printed, deadline)
-    result = with_choice(result, choice)
+    result = with_total_time(with_choice(result, choice), time.perf_counter() - args.started)
 
     PreviousCheck(args.last).report_changes({result.title: summarize(result)})
     try:

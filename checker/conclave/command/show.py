@@ -1,7 +1,10 @@
 """Formats a result for the terminal: the verdicts and the first counterexample, or all details."""
 
+from __future__ import annotations
+
 from collections.abc import Collection, Hashable, Sequence
 from dataclasses import replace
+from typing import TYPE_CHECKING
 
 from conclave.base.numerals import format_count, plural
 from conclave.command.terminal import colorize, fits_terminal, reworded, terminal_width, wrap_text
@@ -14,10 +17,12 @@ from conclave.runs.engine_names import EVERY_N
 from conclave.runs.limits import LimitKind
 from conclave.runs.property_selection import state_properties, temporal_properties
 from conclave.runs.subject import subject_of
-from conclave.runs.timeline import Timeline
 from conclave.runs.trace import Trace
 from conclave.runs.trace_text import format_length, printable
 from conclave.runs.verdict import Cost, Outcome, Run, Statistics, Verdict
+
+if TYPE_CHECKING:
+    from conclave.runs.timeline import Timeline
 
 PARAGRAPH = "\n\n"
 

@@ -31,7 +31,6 @@ from conclave.language.diagnostics.source_positions import mistake_here
 from conclave.language.formulas.formula import Formula, MethodAtom, as_formula, is_ctl
 from conclave.language.model import Model, Rule, position_of
 from conclave.language.rules import RuleKind
-from conclave.language.timeouts.settling import once_timing_settles
 
 F = TypeVar("F", bound=Callable[..., bool])
 G = TypeVar("G", bound=Callable[..., Any])
@@ -243,6 +242,8 @@ class TemporalProperty:
         if isinstance(result, Formula) and is_ctl(result) and forgets_nothing(model):
             return left_out("what is reachable depends on which messages are permanently lost, which is unknown")
         if isinstance(result, Formula) and not self.function.__module__.startswith("conclave.specs."):
+            from conclave.language.timeouts.settling import once_timing_settles
+
             return once_timing_settles(model.rules, result)  # the standard properties assume that of all faults
         return result
 

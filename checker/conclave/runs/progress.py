@@ -1,10 +1,14 @@
 """Progress reports of a running search."""
 
+from __future__ import annotations
+
 from collections import deque
 from collections.abc import Callable
 from dataclasses import dataclass
+from typing import TYPE_CHECKING
 
-from conclave.runs.outage import Outage
+if TYPE_CHECKING:
+    from conclave.runs.outage import Outage
 
 RATE_WINDOW_SECONDS = 3.0
 """Minimum length of the sliding window over which the rate is averaged."""

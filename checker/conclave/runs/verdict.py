@@ -25,7 +25,6 @@ from conclave.runs.display_hooks import render_picture
 from conclave.runs.election_properties import normalize_property_name
 from conclave.runs.engine_names import REPLAY
 from conclave.runs.limits import Limit
-from conclave.runs.outage import Outage
 from conclave.runs.scope_text import Extent, Method, describe_scope
 from conclave.runs.subject import subject_of
 from conclave.runs.trace import Trace
@@ -33,6 +32,7 @@ from conclave.runs.trace import Trace
 if TYPE_CHECKING:
     from conclave.runs.condition import Condition
     from conclave.runs.failed_proof import FailedProof
+    from conclave.runs.outage import Outage
     from conclave.runs.probabilistic_results import Chances
 
 

@@ -7,6 +7,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Sequence
 from functools import cache
+from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 from conclave.base.deadline import check_deadlines
@@ -139,11 +140,23 @@ def planned_successor(walk: RandomWalk, count: int) -> int:
 
 @cache
 def _kernels() -> Kernels:
+    from conclave.base.cache import read_cached, write_cached
+    from conclave.native.kernels.load_kernels import Kernels, kernel_cache_path
+
+    path = kernel_cache_path(Path(__file__))
+    code = read_cached(path)
+    if code is None:
+        code = _compile_kernels()
+        write_cached(path, code)
+    return Kernels(code)
+
+
+def _compile_kernels() -> bytes:
     from conclave.native.kernels.kernel_compiler import compile_kernels
-    from conclave.native.kernels.load_kernels import Kernels, compile_object
+    from conclave.native.kernels.load_kernels import compile_object
 
     helpers = [Kernel(function) for function in (check_state, record_visit, choose_successor, planned_successor)]
-    return Kernels(compile_object(compile_kernels([*helpers, Kernel(continue_walk, is_exported=True)])))
+    return compile_object(compile_kernels([*helpers, Kernel(continue_walk, is_exported=True)]))
 
 
 class Walker:

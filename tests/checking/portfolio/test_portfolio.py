@@ -69,7 +69,7 @@ def test_the_search_ends_when_bdds_have_decided_all(monkeypatch) -> None:
 
 
 def test_a_verdict_that_is_withdrawn_earns_no_credit(monkeypatch) -> None:
-    def withdraw(_, run: Run) -> Run:
+    def withdraw(_, run: Run, scout) -> Run:
         return withheld(run, Stop(Cause.HORIZON, "doubtful"), lambda verdict: verdict.property == "ends")
 
     only(monkeypatch, "bdd")

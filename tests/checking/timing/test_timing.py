@@ -23,9 +23,13 @@ from conclave import (
     timeout,
     when,
 )
+from conclave.base.deadline import Cause
+from conclave.checking import run_engine
+from conclave.checking.verdicts.unknown import all_unknown
 from conclave.errors import ModelMistake, UsageError
+from conclave.language.timeouts.budget import budget_of
 from conclave.runs.limits import LimitKind
-from conclave.runs.verdict import Outcome
+from conclave.runs.verdict import Outcome, Stop
 
 pytestmark = pytest.mark.filterwarnings("error:early_timeouts=")
 
@@ -96,6 +100,19 @@ def test_the_bound_is_named_if_any_timing_is_out_of_reach():
 def test_runs_beyond_the_covered_bound_are_sampled(monkeypatch):
     monkeypatch.setattr("conclave.checking.timing.more_early_timeouts._MAX_STATES", 4)
     assert "uniqueness" in check(Impatient, patience=5, floods=True).violated
+
+
+def test_two_early_timeouts_are_covered_if_three_have_too_many_states(monkeypatch):
+    dispatch = run_engine.dispatch
+
+    def give_up_beyond_two(request, engine):
+        if engine == "explorer" and budget_of(request.model) not in (1, 2):
+            return all_unknown(request, engine, Stop(Cause.MEMORY, "too many states"))
+        return dispatch(request, engine)
+
+    monkeypatch.setattr(run_engine, "dispatch", give_up_beyond_two)
+    verdict = check(Impatient, patience=100_000).verdict("uniqueness")
+    assert verdict.outcome is Outcome.HOLDS and timing_of(verdict) == ["runs with at most 2 early timeouts"]
 
 
 def test_a_search_that_runs_out_of_time_leaves_the_smaller_bound(monkeypatch):

@@ -11,6 +11,7 @@ from conclave.base.errors import ModelMistake
 from conclave.checking.beyond.stepper import OutOfWork
 from conclave.compiler.compile import compile_model
 from conclave.compiler.meter import WORK_PER_SECOND, Meter
+from conclave.language.data.initial_values import InitialKind
 from conclave.language.model import Model
 from conclave.native.compiled import FEW_LABELS, compile_native
 from conclave.runs.property_selection import select_properties
@@ -43,10 +44,11 @@ def violating_runs(model: Model, lifted: Model, names: Collection[str]) -> Itera
     embed = cache(lambda state: embed_state(model, lifted, state))
     pack = cache(lambda state: native.layout.pack(system.encode(state)))
     random = Random(0)
+    only_start = embed(random_initial_state(model, random)) if _has_one_start(model) else None
     steps = 0
     undecided = set(properties)
     while undecided and steps < _STEPS:
-        start = embed(random_initial_state(model, random))
+        start = only_start or embed(random_initial_state(model, random))
         walker.walk_randomly(pack(start), random.getrandbits(64))
         steps += _START_STEPS + walker.length
         for prop, end in zip(properties, walker.violations.first.tolist(), strict=False):
@@ -54,6 +56,11 @@ def violating_runs(model: Model, lifted: Model, names: Collection[str]) -> Itera
                 undecided.remove(prop)
                 path = shrink(native, properties, prop, pack(start), walker.path(end))
                 yield prop.name, replay_labels(system, start, path, fails=False)
+
+
+def _has_one_start(model: Model) -> bool:
+    """Drawing an initial state takes longer than a run."""
+    return all(v.kind is InitialKind.LISTED and len(v.listed) == 1 for v in model.initial_values.values())
 
 
 def _give_up() -> None:

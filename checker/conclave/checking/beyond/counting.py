@@ -7,12 +7,12 @@ long as the terms stay close to each other. The bounds of the model say how clos
 from collections.abc import Collection, Iterator, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, field, replace
-from math import inf
 
 from conclave.base.deadline import Cause, GaveUp
 from conclave.base.errors import ModelMistake
+from conclave.checking.beyond.errands import Census
 from conclave.checking.beyond.lifting import extensible_ranges, lift
-from conclave.checking.beyond.number_flow import countable_flows
+from conclave.checking.beyond.number_flow import Flow, countable_flows
 from conclave.checking.engine import engines
 from conclave.checking.sizes.sizing import check_with_sizing
 from conclave.language.data.domains import Integer
@@ -28,14 +28,6 @@ from conclave.runs.scope_text import early_timeouts_suffix
 from conclave.runs.trace import Trace
 from conclave.runs.trace_text import join_with_and
 from conclave.runs.verdict import Outcome, Run, Verdict
-
-_FEW_STATES = 50_000
-"""If the bounded model has more states, the search begins with a spread of 1."""
-_MIN_STATES = 400_000
-_SHARE = 0.2
-"""A search that tests "holds" may explore this share of the states of the bounded model, or ``_MIN_STATES``."""
-_FACTOR_IF_UNKNOWN = 10
-"""A search for a verdict that is still unknown may explore so many times more."""
 
 
 @dataclass(frozen=True)
@@ -64,53 +56,66 @@ class Counted:
         return [name for name, verdict in self.holding.items() if not verdict.horizon]
 
 
-def check_counted(request: Request, result: Run, names: Collection[str]) -> Counted:
-    """Check the named properties on the counted copy, if there is one and a temporal property may gain from it."""
-    model = result.model
-    unknown = {v.property for v in result.verdicts if v.property in names and v.outcome is Outcome.UNKNOWN}
-    temporal = [p.name for p, f in request.selection.temporal if p.name in unknown or not is_ctl(f)]
-    temporal = [name for name in temporal if name in names]
-    if not temporal or result.interrupted or request.deadline.remaining == 0:
-        return Counted()
+class CountedCopy:
+    """The counted copy of a model, before its search.
+
+    blank: what is known of it without a search.
+    may_cover: whether the search can show that the properties hold.
+    """
+
+    def __init__(
+        self, model: Model, census: Census, temporal: list[str], flows: Sequence[Flow], ranges: Collection[str]
+    ) -> None:
+        self._model = model
+        self._census = census
+        self._temporal = temporal
+        self._slots = {slot: kind for kind, flow in enumerate(flows, 1) for slot in flow.slots}
+
+        variables = [slot for slot in self._slots if slot not in ranges and slot not in model.networks]
+        replaced = {name: UNBOUNDED for name in ranges if name in self._slots}
+        is_exact = not any(flow.is_omitted for flow in flows)
+        self.blank = Counted(join_with_and(variables or ["the bounded Range"]), temporal, replaced, is_exact=is_exact)
+
+        self._widest = INITIAL_SIZE - 1 if census.is_infinite else _largest_number(model, replaced)
+        self._spreads = list(_spreads(self._widest, census.is_large, bool(census.unknown)))
+        self.may_cover = is_exact and self._widest in self._spreads
+
+    def check(self, request: Request) -> Counted:
+        own = _own_request(request, self._census.max_states)
+        found = self.blank
+        for spread in self._spreads:
+            sizes = {COUNTED: spread, **{COUNTED_SLOT + slot: kind for slot, kind in self._slots.items()}}
+            run = _explore(own, self._model, sizes, [sorted(self._census.names), self._temporal])
+            if run is None:
+                break
+            run = _without_needless_faults(own, run)
+            found = _with_results(found, run, is_widest=spread == self._widest)
+            if run.interrupted or any(v.cause not in (None, Cause.HORIZON) for v in run.verdicts):
+                break
+            if {*self._temporal} <= {*found.counterexamples, *found.proved}:
+                break
+        return found
+
+
+def counted_copy(request: Request, model: Model, census: Census) -> CountedCopy | None:
+    """Return the counted copy, if there is one and a temporal property may gain from it."""
+    temporal = [p.name for p, f in request.selection.temporal if p.name in census.unknown or not is_ctl(f)]
+    temporal = [name for name in temporal if name in census.names]
+    if not temporal:
+        return None
 
     lifted = lift(model, {})
     ranges = {} if lifted is None else extensible_ranges(lifted)
     flows = countable_flows(model, (name for name, size in ranges.items() if size == UNBOUNDED))
-    is_infinite = any(verdict.cause is Cause.UNBOUNDED for verdict in result.verdicts)
-    if not any(flow.is_bounded or is_infinite for flow in flows):
-        return Counted()
-
-    slots = {slot: kind for kind, flow in enumerate(flows, 1) for slot in flow.slots}
-    variables = [slot for slot in slots if slot not in ranges and slot not in model.networks]
-    replaced = {name: UNBOUNDED for name in ranges if name in slots}
-    is_exact = not any(flow.is_omitted for flow in flows)
-    found = Counted(join_with_and(variables or ["the bounded Range"]), temporal, replaced, is_exact=is_exact)
-    states = inf if result.figures is None else result.figures.states
-    own = _own_request(request, _state_limit(states) * (_FACTOR_IF_UNKNOWN if unknown else 1))
-    widest = INITIAL_SIZE - 1 if is_infinite else _largest_number(model, found.ranges)
-
-    for spread in _spreads(widest, states > _FEW_STATES and not is_infinite, bool(unknown)):
-        sizes = {COUNTED: spread, **{COUNTED_SLOT + slot: kind for slot, kind in slots.items()}}
-        run = _explore(own, model, sizes, [sorted(names), temporal])
-        if run is None:
-            break
-        run = _without_needless_faults(own, run)
-        found = _with_results(found, run, is_widest=spread == widest)
-        if run.interrupted or any(v.cause not in (None, Cause.HORIZON) for v in run.verdicts):
-            break
-        if {*temporal} <= {*found.counterexamples, *found.proved}:
-            break
-    return found
+    if not any(flow.is_bounded or census.is_infinite for flow in flows):
+        return None
+    return CountedCopy(model, census, temporal, flows, ranges)
 
 
 def _own_request(request: Request, max_states: int) -> Request:
     """The interpreter must not explore in place of the compiler, which alone checks how counters are used."""
     plain = Request(request.model, request.name, (), request.memory, request.deadline, request.threads)
     return replace(plain, max_states=max_states, budget=Budget(has_many_states=True))
-
-
-def _state_limit(states: float) -> int:
-    return _MIN_STATES if states == inf else max(_MIN_STATES, int(_SHARE * states))
 
 
 def _largest_number(model: Model, ranges: Collection[str]) -> int:

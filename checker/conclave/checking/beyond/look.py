@@ -13,10 +13,12 @@ from conclave.checking.beyond.bad_prefixes import BadPrefixSearch
 from conclave.checking.beyond.bad_states import BadStateSearch, ViolationSearch
 from conclave.checking.beyond.chance import without_unsupported_chances
 from conclave.checking.beyond.counting import Counted, with_counted_verdicts
+from conclave.checking.beyond.errands import Sample, WalkReport
 from conclave.checking.beyond.findings import ESCAPE_NOTE, Findings
 from conclave.checking.beyond.lifting import extensible_capacities, extensible_ranges, first_passed_bound, lift, lift_by
 from conclave.checking.beyond.loops import LoopSearch
 from conclave.checking.beyond.schedules import Scheduler
+from conclave.checking.beyond.scout import Scout, Scouts
 from conclave.checking.beyond.stepper import OutOfWork, Stepper, TypeTooSmall, Walk, Work
 from conclave.language.formulas.formula import is_ctl
 from conclave.language.model import Model
@@ -57,45 +59,107 @@ _DISTURBANCES = (1, 0, 2, 1, 3)
 _STEPS_BEFORE_DISTURBANCE = (0, 2, 6, 40, 40)
 
 
-def look_beyond(result: Run, names: Collection[str], counted: Counted | None = None) -> Run:
+class _Obstacle(Exception):
+    """No walk can be taken. The message says why."""
+
+
+def look_beyond(
+    result: Run, names: Collection[str], counted: Counted | None = None, scouts: Scouts | None = None
+) -> Run:
     """Return ``result`` with other verdicts for those of the named properties that are decided beyond the horizon."""
     counted = counted or Counted()
     names = [name for name in names if name not in counted.proved]
     if names:
-        result = _look_for_violations(result, names, counted)
+        is_covered = {*names} <= {*counted.holding, *counted.counterexamples}
+        sample = sample_for(result, names, counted.ranges, is_covered)
+        result = _look_for_violations(result, sample, counted, (scouts or Scouts()).walks)
     return with_counted_verdicts(without_unsupported_chances(result, counted), counted)
 
 
-def _look_for_violations(result: Run, names: Collection[str], counted: Counted) -> Run:
-    is_covered = {*names} <= {*counted.holding, *counted.counterexamples}
+def sample_for(result: Run, names: Collection[str], ranges: Mapping[str, int], is_covered: bool) -> Sample:
+    """is_covered: whether the counted copy has decided all these properties."""
     is_infinite = any(verdict.cause is Cause.UNBOUNDED for verdict in result.verdicts)
-    work = Work(_WORK if has_within(result.model) and not is_covered and not is_infinite else _WORK_FOR_COUNTERS)
-    ranges = dict(counted.ranges)
-    lifted = lift(result.model, ranges)
-    if lifted is None:
-        return _untested(result, "its types have no room for larger numbers")
+    return Sample(tuple(names), ranges, is_brief=is_covered or is_infinite or not has_within(result.model))
 
+
+def try_sample(model: Model, sample: Sample) -> WalkReport:
+    """Take the walks in the interpreter, and say only how they end."""
+    try:
+        search = _walked(model, sample, Counted())
+    except _Obstacle:
+        return WalkReport(is_clear=False, is_out_of_work=False, ranges={})
+    return WalkReport(not search.has_found, search.is_out_of_work, search.ranges)
+
+
+def _look_for_violations(result: Run, sample: Sample, counted: Counted, scout: Scout[Sample, WalkReport]) -> Run:
+    try:
+        search = None
+        if scout.is_on(sample) and not counted.counterexamples:
+            search = _after_scout(result.model, sample, scout)
+        scout.stop()
+        if search is None:
+            search = _walked(result.model, sample, counted)
+            if search.is_out_of_work:
+                search.run_compiled()
+    except _Obstacle as obstacle:
+        return _untested(result, str(obstacle))
+
+    verdicts = tuple(search.revise(verdict) for verdict in result.verdicts)
+    return replace(result, verdicts=verdicts, notes=(*result.notes, *search.notes))
+
+
+def _after_scout(model: Model, sample: Sample, scout: Scout[Sample, WalkReport]) -> "_Search | None":
+    """Return a search that has taken only the compiled runs, or None if it has to repeat the scout's walks."""
+    if not scout.is_back:  # use the time for what the usual report calls for
+        usual = WalkReport(is_clear=True, is_out_of_work=True, ranges=sample.ranges)
+        search = _after_report(model, sample, usual)
+        if scout.wait() == usual:
+            return search
+
+    report = scout.wait()
+    if report is None or not report.is_clear:
+        return None
+    return _after_report(model, sample, report)
+
+
+def _after_report(model: Model, sample: Sample, report: WalkReport) -> "_Search":
+    sample = sample._replace(ranges=report.ranges)
+    search = _Search(model, Stepper(_lifted(model, sample), Work(inf), ()), sample)
+    if report.is_out_of_work:
+        search.run_compiled()
+    return search
+
+
+def _walked(model: Model, sample: Sample, counted: Counted) -> "_Search":
+    """Return a search that has taken the walks in the interpreter. It begins again whenever a type is extended."""
+    work = Work(_WORK_FOR_COUNTERS if sample.is_brief else _WORK)
+    lifted = _lifted(model, sample)
     extensible = extensible_ranges(lifted) | extensible_capacities(lifted)
-    extensible = {name: size for name, size in extensible.items() if name not in ranges}
+    extensible = {name: size for name, size in extensible.items() if name not in sample.ranges}
     while True:
         try:
-            search = _Search(result.model, Stepper(lifted, work, extensible), names)
+            search = _Search(model, Stepper(lifted, work, extensible), sample)
             search.adopt(counted)
             search.run()
             search.run_until_settled()
         except OutOfWork:
-            return _untested(result, "it has too many steps in one state")
+            raise _Obstacle("it has too many steps in one state") from None
         except TypeTooSmall as error:
             name = error.args[0]
-            wider = {**ranges, name: extensible.pop(name)}
-            if extended := lift(result.model, wider):
+            wider = {**sample.ranges, name: extensible.pop(name)}
+            if extended := lift(model, wider):
                 lifted = extended
-                ranges = wider
+                sample = sample._replace(ranges=wider)
         else:
             extensible.clear()
-            search.run_compiled(ranges)
-            verdicts = tuple(search.revise(verdict) for verdict in result.verdicts)
-            return replace(result, verdicts=verdicts, notes=(*result.notes, *search.notes))
+            return search
+
+
+def _lifted(model: Model, sample: Sample) -> Model:
+    lifted = lift(model, sample.ranges)
+    if lifted is None:
+        raise _Obstacle("its types have no room for larger numbers")
+    return lifted
 
 
 def _untested(result: Run, obstacle: str) -> Run:
@@ -106,8 +170,9 @@ def _untested(result: Run, obstacle: str) -> Run:
 class _Search:
     """Shares the work among random walks and the searches for loops. State properties are checked on all walks."""
 
-    def __init__(self, model: Model, stepper: Stepper, names: Collection[str]) -> None:
+    def __init__(self, model: Model, stepper: Stepper, sample: Sample) -> None:
         self._model = model
+        self.ranges = sample.ranges
         self._stepper = stepper
         self._random = Random(0)
         self._approach: Walk | None = None
@@ -115,7 +180,7 @@ class _Search:
         self._has_arrived = bool(model.counting)  # A spread is always near.
         self.notes: tuple[str, ...] = ()
 
-        selection = select_properties(stepper.model, list(names))
+        selection = select_properties(stepper.model, list(sample.names))
         # The abstract model of a refinement keeps its own bounds.
         states = [p for p in selection.states if not p.is_witness and not isinstance(p.function, Refinement)]
         if selection.errors:
@@ -132,6 +197,16 @@ class _Search:
                 self._safety[prop.name] = BadPrefixSearch(stepper, resolved)
             if has_eventuality(resolved):
                 self._liveness[prop.name] = LoopSearch(stepper, resolved, self._random, prop.is_almost_sure)
+
+    @property
+    def has_found(self) -> bool:
+        searches: list[ViolationSearch | LoopSearch] = [*self._safety.values(), *self._liveness.values()]
+        return any(search.found is not None for search in searches)
+
+    @property
+    def is_out_of_work(self) -> bool:
+        """Whether the work has ended while the walks still met new states."""
+        return self._stepper.work.steps < 0
 
     def adopt(self, counted: Counted) -> None:
         """Repeat and judge runs of the counted copy. That is not paid from the work of the search."""
@@ -194,13 +269,13 @@ class _Search:
             for search in searches:
                 search.examine_fair(walk, start)
 
-    def run_compiled(self, ranges: Mapping[str, int]) -> None:
-        """Go on in machine code, if the work has ended while the walks still met new states."""
+    def run_compiled(self) -> None:
+        """Go on in machine code."""
         work = self._stepper.work
         names = {name for name in self._state_properties if self._safety[name].found is None}
-        if not names or work.steps >= 0 or not has_within(self._model):
+        if not names or not has_within(self._model):
             return
-        lifted = lift_by(self._model, ranges, room=_COMPILED_ROOM, extra_capacity=0)
+        lifted = lift_by(self._model, self.ranges, room=_COMPILED_ROOM, extra_capacity=0)
         if lifted is None:
             return
 

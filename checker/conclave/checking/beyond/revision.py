@@ -1,24 +1,34 @@
 """Decides which verdicts of an engine are tested beyond the horizon, and what follows if that fails or has no time."""
 
+from __future__ import annotations
+
 from dataclasses import replace
+from typing import TYPE_CHECKING
 
 from conclave.base.deadline import Cause, Deadline, GaveUp, interruptible
 from conclave.base.stack import call_on_large_stack
+from conclave.checking.beyond.errands import census_of
+from conclave.checking.beyond.scout import Scouts
+from conclave.checking.beyond.sending import report_on_copy, send_on_walks
 from conclave.checking.verdicts.unknown import remedy_for
 from conclave.runs.limits import LimitKind
 from conclave.runs.request import Request
 from conclave.runs.subject import subject_of
 from conclave.runs.verdict import Outcome, Run, Verdict
 
+if TYPE_CHECKING:
+    from conclave.checking.beyond.counting import Counted
+
 _GRACE_SECONDS = 2.0
 """Time for looking beyond the horizon if an engine has used up the time limit on other properties."""
 
 
-def revise_beyond_horizon(request: Request, result: Run) -> Run:
-    return _without_refuted_certificates(result, _look_beyond(request, result))
+def revise_beyond_horizon(request: Request, result: Run, scouts: Scouts | None = None) -> Run:
+    with scouts or Scouts(request) as own:
+        return _without_refuted_certificates(result, _look_beyond(request, result, own))
 
 
-def _look_beyond(request: Request, result: Run) -> Run:
+def _look_beyond(request: Request, result: Run, scouts: Scouts) -> Run:
     """Test what holds up to the horizon on runs beyond it. Only a model with rules of its own can be lifted."""
     if request.is_bounded or not subject_of(result.model).has_editable_rules:
         return result
@@ -30,16 +40,15 @@ def _look_beyond(request: Request, result: Run) -> Run:
         return result
     result = replace(result, looked_beyond=result.looked_beyond.union(names))
 
-    from conclave.checking.beyond.counting import check_counted
     from conclave.checking.beyond.look import look_beyond
 
-    counted = call_on_large_stack(lambda: check_counted(request, result, names))
+    counted = call_on_large_stack(lambda: _check_counted(request, result, names, scouts))
     result = replace(result, interrupted=result.interrupted or counted.is_interrupted)
     remaining = 0.0 if result.interrupted else request.deadline.remaining
     limit = Deadline(None if remaining is None else remaining + _GRACE_SECONDS)
     try:
         with interruptible(limit):
-            return call_on_large_stack(lambda: look_beyond(result, names, counted))
+            return call_on_large_stack(lambda: look_beyond(result, names, counted, scouts))
     except GaveUp as problem:
         reason = f"no violation up to the horizon, but the runs beyond it did not finish; {remedy_for(problem.cause)}"
         verdicts = tuple(
@@ -49,6 +58,31 @@ def _look_beyond(request: Request, result: Run) -> Run:
             for v in result.verdicts
         )
         return replace(result, verdicts=verdicts, interrupted=result.interrupted or limit.is_interrupted)
+
+
+def _check_counted(request: Request, result: Run, names: list[str], scouts: Scouts) -> Counted:
+    from conclave.checking.beyond.counting import Counted, counted_copy
+    from conclave.checking.beyond.look import sample_for
+
+    figures = result.figures
+    is_infinite = any(verdict.cause is Cause.UNBOUNDED for verdict in result.verdicts)
+    states = figures.states if figures is not None and (figures.complete or is_infinite) else None
+    unknown = [v.property for v in result.verdicts if v.property in names and v.outcome is Outcome.UNKNOWN]
+    census = census_of(result.model, names, states, unknown, is_infinite)
+    if not scouts.counted.is_on(census):
+        scouts.counted.stop()
+    if result.interrupted or request.deadline.remaining == 0:
+        return Counted()
+
+    copy = counted_copy(request, result.model, census)
+    if copy is None:
+        return Counted()
+
+    send_on_walks(scouts, result.model, sample_for(result, names, copy.blank.ranges, copy.may_cover))
+    try:
+        return report_on_copy(scouts, request) or copy.check(request)
+    except GaveUp as problem:
+        return replace(copy.blank, is_interrupted=problem.cause is Cause.INTERRUPT)
 
 
 def _without_refuted_certificates(bounded: Run, result: Run) -> Run:

@@ -25,7 +25,7 @@ FALLBACK_BUDGET = 3
 
 _MAX_STATES = 1_000_000
 _MIN_GROWTH = 4
-"""More early timeouts multiply the states at least by about this much, so a large search is not repeated with them."""
+"""Each further early timeout adds at least about this many times the states, so a large search is not repeated."""
 _FEW_STATES = 5_000
 """Temporal properties need the graph of each search, and so take part only if the first has at most so many states."""
 _RUNS = 2_000
@@ -99,9 +99,10 @@ def _undecided_properties(request: Request, result: Run) -> list[str]:
     return [v.property for v in unknown if v.property in names and v.engine != EVERY_N]
 
 
-def _is_small(result: Run) -> bool:
-    figures = result.figures
-    return figures is None or (figures.complete and _MIN_GROWTH * figures.states <= _MAX_STATES)
+def _may_fit(first: Run, budget: int) -> bool:
+    """Return whether a search with this many early timeouts may end, to judge by the one with 1."""
+    figures = first.figures
+    return figures is None or (figures.complete and _MIN_GROWTH * (budget - 1) * figures.states <= _MAX_STATES)
 
 
 class _Search:
@@ -125,16 +126,22 @@ class _Search:
             raise Interrupted("interrupted")
 
         remaining = self._request.deadline.remaining
-        if _is_small(first):
+        if _may_fit(first, 2):
             deadline = Deadline(None if remaining is None else _SEARCH_SHARE * remaining)
             with suppress(OutOfTime):  # the verdicts then name a smaller bound
                 self._ask(EXPLORER, UNLIMITED, deadline)
-                self._ask(EXPLORER, FALLBACK_BUDGET, deadline)
+                self._cover_a_bound(first, deadline)
 
         temporal = {prop.name for prop, _ in self._request.selection.temporal}
         self.open = [name for name in self.open if name not in temporal]
         remaining = self._request.deadline.remaining
         self._ask(SIMULATE, UNLIMITED, Deadline(None if remaining is None else remaining + _GRACE_SECONDS))
+
+    def _cover_a_bound(self, first: Run, deadline: Deadline) -> None:
+        """Cover the largest budget whose search ends."""
+        for budget in range(FALLBACK_BUDGET, 1, -1):
+            if _may_fit(first, budget) and any(self.covered[name] == 1 for name in self.open):
+                self._ask(EXPLORER, budget, deadline)
 
     def _ask(self, engine: str, budget: int, deadline: Deadline) -> None:
         names = [*self.open, *self._undecided] if engine == SIMULATE else self.open

@@ -6,7 +6,6 @@ from dataclasses import replace
 from conclave.base.deadline import Cause
 from conclave.base.numerals import plural
 from conclave.checking.hints.lints import lint_model, reading_notes
-from conclave.checking.sizes.growth_text import advice_on
 from conclave.checking.verdicts.unknown import SMALLER, WILL_NOT_FIT, remedy_for
 from conclave.language.parameter_text import shown_parameters
 from conclave.language.properties import NO_MODEL_ERROR, Property, Scope
@@ -136,6 +135,9 @@ def stop_reason(exploration: Exploration) -> Stop | None:
         f"after {plural(search.states, 'state')}, complete up to depth {max(search.depth - 1, 0)}, "
         f"with {plural(search.frontier, 'state')} in the frontier"
     )
+
+    from conclave.checking.sizes.growth_text import advice_on
+
     persistent = exploration.persistent
     cause = Cause.TIME if exploration.is_out_of_time else Cause.INTERRUPT
     again = remedy_for(cause)

@@ -162,14 +162,15 @@ def compile_object(assembly: str, processor: Processor | None = None, optimized:
     return bytes(machine.emit_object(module))
 
 
-def kernel_cache_path() -> Path:
+def kernel_cache_path(*more_sources: Path) -> Path:
     """Return the cache file for the current sources, LLVM binding and processor."""
     import llvmlite
 
     from conclave.native.kernels.processor import host_processor
 
     digest = hashlib.sha256()
-    for path in [*sorted(Path(__file__).parent.glob("*.py")), *_kernel_files()]:
+    for path in [*sorted(Path(__file__).parent.glob("*.py")), *_kernel_files(), *more_sources]:
         digest.update(path.read_bytes())
     digest.update(f"{llvmlite.__version__} {host_processor()}".encode())
-    return cache_directory() / f"kernels-{digest.hexdigest()[:32]}"
+    prefix = "".join(f"{path.stem}-" for path in more_sources)
+    return cache_directory() / f"{prefix}kernels-{digest.hexdigest()[:32]}"

@@ -12,6 +12,7 @@ from conclave.base.deadline import Deadline, GaveUp, Interrupted, interruptible
 from conclave.base.thresholds import threshold
 from conclave.language.data.domains import Domain
 from conclave.language.formulas.formula import is_ctl
+from conclave.runs.forecast import rough_growth
 from conclave.transitions.expr import subterms
 
 if TYPE_CHECKING:
@@ -25,6 +26,9 @@ if TYPE_CHECKING:
 
 DETECT_AFTER = 3_000_000
 """Transitions after which detecting symmetry pays off: one or two seconds of search."""
+
+_WORTHWHILE_FACTOR = 3
+"""Without a state graph, a search that seems to end within this many times as many is faster than the detection."""
 
 POSTPONE_FACTOR = 10
 """Detection is postponed by this factor if LTL properties will need all states anyway."""
@@ -77,7 +81,7 @@ class SymmetryReduction:
         self.current: Search = new_search()
 
     def advance(self, seconds: float) -> SearchStatus:
-        if self._should_detect and self.current.transitions >= threshold(self._detect_after, low=0):
+        if self._should_detect and self._is_long():
             self._detect_if_affordable()
         if self._reduced is not None and self._reduced.costs_more_than_it_saves:
             self.current = self._reduced.before or self._new_search()
@@ -88,6 +92,14 @@ class SymmetryReduction:
     def replace_code(self, step: int, check: int) -> None:
         self._problem = replace(self._problem, step=step, check=check)
         self.current.replace_code(step, check)
+
+    def _is_long(self) -> bool:
+        least = threshold(self._detect_after, low=0)
+        transitions = self.current.transitions
+        progress = self._request.budget.explorer
+        if transitions < least or self._for_graph or progress is None:
+            return transitions >= least
+        return transitions * rough_growth(progress) >= _WORTHWHILE_FACTOR * least
 
     @cached_property
     def _terms(self) -> int:

@@ -1,0 +1,84 @@
+"""Sends the scouts on their errands. Before a search, the guess is that all properties hold up to the horizon."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+from functools import partial
+from typing import TYPE_CHECKING, cast
+
+from conclave.base.deadline import Deadline, interruptible
+from conclave.checking.beyond.errands import FEW_STATES, Census, Sample, WalkReport, census_of
+from conclave.checking.beyond.scout import Scouts
+from conclave.language.data.sizes import resized
+from conclave.language.formulas.formula import is_ctl
+from conclave.language.model import Model
+from conclave.language.properties import NO_MODEL_ERROR
+from conclave.runs.progress import Progress
+from conclave.runs.request import Request
+from conclave.runs.subject import subject_of
+from conclave.runs.widened_model import has_within
+
+if TYPE_CHECKING:
+    from conclave.checking.beyond.counting import Counted
+
+
+def send_ahead(scouts: Scouts, request: Request) -> Request:
+    """Return the request for the search, whose progress may correct the guess."""
+    model = request.model
+    if request.is_bounded or not scouts.are_available or not subject_of(model).has_editable_rules:
+        return request
+
+    is_cut = has_within(model)
+    if not is_cut and not model.counting:
+        return request
+
+    chosen = request.selection
+    names = [NO_MODEL_ERROR.name, *(prop.name for prop in chosen.states if not prop.is_witness)]
+    names += [prop.name for prop, _ in chosen.temporal]
+    if not is_cut or all(is_ctl(formula) for _, formula in chosen.temporal):
+        send_on_walks(scouts, model, Sample(tuple(names), {}, is_brief=not is_cut))
+        return request
+
+    def send_to_copy(census: Census) -> None:
+        scouts.counted.send(census, partial(_search_copy, request, census))
+
+    if_large = census_of(model, names, None)
+
+    def on_progress(progress: Progress) -> None:
+        if progress.states > FEW_STATES:
+            send_to_copy(if_large)
+        if request.on_progress is not None:
+            request.on_progress(progress)
+
+    send_to_copy(census_of(model, names, FEW_STATES))
+    return replace(request, on_progress=on_progress)
+
+
+def send_on_walks(scouts: Scouts, model: Model, sample: Sample) -> None:
+    scouts.walks.send(sample, partial(_take_walks, model, sample))
+
+
+def report_on_copy(scouts: Scouts, request: Request) -> Counted | None:
+    """Wait for the scout that searches the counted copy, if there is one. Raises like ``check_deadlines``."""
+    if not scouts.are_available:
+        return None
+
+    from conclave.checking.serialization import from_bytes
+
+    with interruptible(request.deadline):
+        data = scouts.counted.wait()
+        return None if data is None else cast("Counted | None", from_bytes(data, lambda: resized(request.model, {})))
+
+
+def _take_walks(model: Model, sample: Sample) -> WalkReport:
+    from conclave.checking.beyond.look import try_sample
+
+    return try_sample(model, sample)
+
+
+def _search_copy(request: Request, census: Census) -> bytes:
+    from conclave.checking.beyond.counting import counted_copy
+    from conclave.checking.serialization import to_bytes
+
+    copy = counted_copy(request, request.model, census)
+    return to_bytes(copy and copy.check(replace(request, deadline=Deadline())))

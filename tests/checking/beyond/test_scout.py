@@ -1,0 +1,90 @@
+"""The scout saves the look its walks, and changes no verdict."""
+
+import os
+import signal
+from runpy import run_path
+
+import pytest
+from hypothesis import given, settings
+from hypothesis import strategies as st
+
+from conclave.checking.beyond import compiled_runs, counting, look
+from conclave.checking.run_engine import run_engine
+from conclave.runs.request import Request
+from conclave.runs.verdict import Outcome
+from tests.checking.beyond.elections import generated_election
+from tests.checking.beyond.test_look import CLIMB, DEFAULTS, DUEL, HEAD
+
+
+def draft(folder, body, **blanks):
+    path = folder / "draft.py"
+    path.write_text((HEAD + body).format(**DEFAULTS | blanks))
+    return run_path(str(path))["Draft"]()
+
+
+def summary(model, names, may_scout):
+    run = run_engine(Request(model, properties=names, threads=2, may_scout=may_scout))
+    return [(v.property, v.outcome, v.beyond, v.trace and v.trace.names) for v in run.verdicts], run.notes
+
+
+@pytest.fixture(autouse=True, scope="module")
+def few_walks():
+    with pytest.MonkeyPatch.context() as patch:
+        patch.setattr(look, "_WORK", 4_000)
+        patch.setattr(compiled_runs, "_STEPS", 20_000)
+        yield
+
+
+@settings(max_examples=6, deadline=None, derandomize=True, database=None)
+@given(
+    term=st.sampled_from(["int", "Range(4)"]),
+    gap=st.sampled_from([5, 12, 1000]),
+    statement=st.sampled_from(["", "assert self.term[i] < 7"]),
+)
+def test_the_scout_changes_no_verdict(tmp_path_factory, term, gap, statement):
+    claim = f"self.term[0] - self.term[1] < {gap}"
+    model = draft(tmp_path_factory.mktemp("scout"), CLIMB, term=term, claim=claim, statement=statement)
+    assert summary(model, ["claim"], may_scout=True) == summary(model, ["claim"], may_scout=False)
+
+
+@pytest.mark.parametrize(
+    ("body", "blanks", "name"),
+    [(CLIMB, {"claim": "self.term[0] >= 0"}, "claim"), (CLIMB, {"statement": "self.leads[0] = True"}, "termination")],
+    ids=["beside the search", "beside the counted copy"],
+)
+def test_walks_in_which_the_scout_has_found_nothing_are_not_repeated(tmp_path, monkeypatch, body, blanks, name):
+    walked = look._walked
+    here = []  # a forked process appends to a copy
+    monkeypatch.setattr(look, "_walked", lambda *arguments: here.append(1) or walked(*arguments))
+    model = draft(tmp_path, body, **blanks)
+
+    expected = summary(model, [name], may_scout=False)
+    assert len(here) == 1
+    assert summary(model, [name], may_scout=True) == expected
+    assert len(here) == 1
+
+
+@pytest.mark.sample(3)
+@pytest.mark.parametrize("seed", range(12))
+def test_a_scout_searches_the_counted_copy_with_the_same_result(seed):
+    model = generated_election(seed, "int", "within(self.term[i] < 2)")(n=2)
+    expected = summary(model, [], may_scout=False)
+    assert summary(model, [], may_scout=True) == expected
+
+
+def test_the_counted_copy_is_not_searched_again(tmp_path, monkeypatch):
+    check = counting.CountedCopy.check
+    here = []
+    monkeypatch.setattr(counting.CountedCopy, "check", lambda *arguments: here.append(1) or check(*arguments))
+    model = draft(tmp_path, DUEL, appoints="True")
+
+    _, notes = summary(model, ["termination"], may_scout=True)
+    assert notes[-1].startswith("termination: proved beyond the horizon")
+    assert here == []
+
+
+def test_the_look_takes_its_own_walks_if_the_scout_is_killed(tmp_path, monkeypatch):
+    monkeypatch.setattr(look, "try_sample", lambda *_: os.kill(os.getpid(), signal.SIGKILL))
+    model = draft(tmp_path, CLIMB, claim="self.term[0] - self.term[1] < 12")
+    run = run_engine(Request(model, properties=["claim"], threads=2, may_scout=True))
+    assert run.verdict("claim").outcome is Outcome.VIOLATED
