@@ -162,7 +162,7 @@ class InvariantProver:
         if not theory.samples:
             return None
         is_refuted = theory.refutes(goal)
-        return search_proof(theory.rules, [goal, *theory.stated_lemmas(function)], theory.samples, is_refuted)
+        return search_proof(theory.rules, [goal, *theory.stated_lemmas(function)], theory.simulation, theory.samples, is_refuted)
 
     def _prove_from_types(self, goal: Lemma) -> Proof | ProofGap:
         """Search among all short clauses over a few nodes, which suits rings and identifiers."""

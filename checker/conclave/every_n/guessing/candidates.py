@@ -19,7 +19,7 @@ from conclave.every_n.guessing.clauses import HittingSets, SampledRows
 from conclave.every_n.guessing.relations import relations_of
 from conclave.every_n.guessing.rows import Row, States
 from conclave.every_n.guessing.scopes import Scope, basic_scopes, evident_lemmas, scope_of, sources_of, wider_scopes
-from conclave.every_n.guessing.simulation import Sample
+from conclave.every_n.guessing.simulation import Sample, Simulation
 from conclave.every_n.invariants.lemmas import Lemma
 from conclave.every_n.translation.formulas import has_quantifier
 from conclave.every_n.translation.signature import Term
@@ -38,6 +38,9 @@ MAX_COST_OF_CAUSES = 11
 MAX_ROWS = 30
 MAX_CLAUSES = 40
 """In each scope, this many rows of a counterexample are examined, and this many clauses for each."""
+
+REFUTING_RUNS = 100
+"""Number of short runs that try to refute one candidate."""
 
 PER_SCOPE = 3
 """Number of clauses that a scope contributes for one counterexample."""
@@ -92,6 +95,15 @@ class Candidates:
         for scope, rows in self._rows.items():
             rows.add(states.truths(scope))
         return [lemma for one, lemma in self._lemmas.items() if self._rows[one.scope].uncovered(one.atoms, one.truths)]
+
+    def counterexamples(self, lemma: Lemma, simulation: Simulation) -> list[Sample]:
+        """Search for reachable states that refute a candidate, by runs from those that nearly do."""
+        clause = next((clause for clause, other in self._lemmas.items() if other is lemma), None)
+        if clause is None:
+            return []
+        _, *near = self._samples[0].nearly_with(*clause)
+        states = simulation.states_after([group for group in near if group], REFUTING_RUNS)
+        return States(self._rules, states).nearly_with(*clause)[0][:MAX_ROWS] if states else []
 
     def _cheapest(self, cti: States, cause: Cause | None, limit: int) -> list[Lemma]:
         searches = cache(partial(self._searches, cti, cause))

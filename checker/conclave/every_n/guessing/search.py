@@ -30,8 +30,11 @@ Majorities need one more node, since a single vote besides a node's own is a maj
 """
 
 MAX_COUNTEREXAMPLES = 120
-MAX_FAILURES = 15
+MAX_FAILURES = 30
 """The search gives up after this many counterexamples to induction, or after this many lemmas without a proof."""
+
+UNTESTED = 10
+"""After this many counterexamples to induction, a guess is tested before further ones are made for its sake."""
 
 MAX_EFFORT = 2 * 10**7
 """The limit of ``Candidates.effort``: three times what the hardest draft in ``benchmarks/elections`` needs."""
@@ -59,7 +62,7 @@ def sample_runs(simulation: Simulation, vocabulary: Vocabulary) -> list[Sample]:
 
 
 def search_proof(
-    rules: TranslatedRules, given: Sequence[Lemma], samples: Sequence[Sample], is_refuted: bool
+    rules: TranslatedRules, given: Sequence[Lemma], simulation: Simulation, samples: Sequence[Sample], is_refuted: bool
 ) -> Proof | ProofGap | None:
     """Search among the basic candidates if the model has votes, and then among all.
 
@@ -74,19 +77,22 @@ def search_proof(
     states = States(rules, samples)
     first = None
     if rules.vocabulary.has_majorities and rules.histories:
-        first = LemmaSearch(rules, given, Candidates(rules, given[0].formula, states, is_basic=True)).run()
+        first = LemmaSearch(rules, given, Candidates(rules, given[0].formula, states, is_basic=True), simulation).run()
     if is_refuted or isinstance(first, dict):
         return first
-    return LemmaSearch(rules, given, Candidates(rules, given[0].formula, states, is_basic=False)).run() or first
+    candidates = Candidates(rules, given[0].formula, states, is_basic=False)
+    return LemmaSearch(rules, given, candidates, simulation).run() or first
 
 
 class LemmaSearch:
     """The search for one proof. ``given`` has the goal, and then the stated lemmas."""
 
-    def __init__(self, rules: TranslatedRules, given: Sequence[Lemma], candidates: Candidates) -> None:
+    def __init__(self, rules: TranslatedRules, given: Sequence[Lemma], candidates: Candidates, simulation: Simulation) -> None:
         self._rules = rules
         self._given = given
         self._candidates = candidates
+        self._simulation = simulation
+        self._tested: set[Lemma] = set()
         self._selector = LemmaSelector(rules)
         self._instance = cache(partial(SamplingInstance, rules))
         self._nodes = max(NODES + rules.vocabulary.has_majorities, _fewest_nodes(rules.vocabulary))
@@ -155,6 +161,8 @@ class LemmaSearch:
             self._counterexamples += 1
             if self._counterexamples > MAX_COUNTEREXAMPLES or self._candidates.effort > MAX_EFFORT:
                 raise TooHard
+            if self._is_refuted(lemma):
+                return None
             if self._counterexamples > limit and lemma not in self._given:
                 return None
             lemmas = self._candidates.excluding(instance.state(), instance.cause(step, lemma))
@@ -167,6 +175,16 @@ class LemmaSearch:
         others = [other for other in self._assumed if other not in needed]
         others.sort(key=lambda other: self._candidates.rank.get(other, ()))
         return instance.preferred_core(step, lemma, needed, others)
+
+    def _is_refuted(self, lemma: Lemma) -> bool:
+        """Test a guess on further runs, once. If they refute it, drop all that they refute."""
+        if self._counterexamples <= UNTESTED or lemma in self._tested:
+            return False
+        self._tested.add(lemma)
+        states = self._candidates.counterexamples(lemma, self._simulation)
+        if states:
+            self._drop(self._candidates.admit(states))
+        return bool(states)
 
     def _for_every_n(self, lemma: Lemma, step: GuardedTransition) -> Sequence[Lemma] | None:
         if not step.is_first and not step.changes(lemma.formula):

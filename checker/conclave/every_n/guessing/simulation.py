@@ -10,7 +10,7 @@ from collections import Counter
 from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 from contextlib import suppress
 from functools import cache
-from itertools import chain, islice, product
+from itertools import accumulate, chain, cycle, islice, product
 from operator import ne
 from random import Random
 from typing import Any, NamedTuple
@@ -40,6 +40,7 @@ NUMBERS = 10
 """Unbounded numbers stay below this limit."""
 
 STEPS_PER_NODE = 16
+SHORT_STEPS_PER_NODE = 4
 """A run has up to this many steps for each node."""
 
 MIN_LENGTH = 5
@@ -51,13 +52,16 @@ TRIES = 100
 RATES = (0.05, 0.3, 1, 1)
 """Each run draws one of these rates for each rule and each link, so that some runs are calm and others are not."""
 
+MESSAGE_RATES = (0.03, 1, 1, 1, 1)
+"""Likewise for each message, so that some arrive very late."""
+
 CONTINUED = 0.6
 """This share of the runs continues from an earlier state. Rare effects lead there as often as common ones."""
 
 OVERDRAWN = 0.5
 """The probability that a fault leaves an ignored budget unchanged."""
 
-DELIVERY_RATE = 4
+DELIVERY_RATE = 2
 FAULT_RATE = 0.3
 
 Effect = tuple[object, ...]
@@ -185,6 +189,16 @@ class Simulation:
         runs = (self._run(instance) for _ in range(count // MIN_LENGTH + 1))
         return [Sample(instance.constants, tables) for tables in islice(chain.from_iterable(runs), count)]
 
+    def states_after(self, groups: Sequence[Sequence[Sample]], runs: int) -> list[Sample]:
+        """Return the states of short runs that begin in samples, equally often in those of each group."""
+        states = []
+        for group in islice(cycle(groups), runs):
+            constants, start = self._random.choice(group)
+            instance = self._instances[constants["n"]]
+            steps = islice(self._walk(instance, start), SHORT_STEPS_PER_NODE * instance.nodes)
+            states += [Sample(constants, tables) for _, tables in steps]
+        return states
+
     def satisfies(self, samples: Sequence[Sample], formula: Term) -> bool:
         """Return whether a closed formula holds in all ``samples``, for random havoc values."""
         function: Function = self._function(formula)
@@ -207,8 +221,6 @@ class Simulation:
 
     def _run(self, instance: ConcreteInstance) -> Iterator[Sequence[Table]]:
         random = self._random
-        rates = [step.rate * random.choice(RATES) for step in self._steps]
-        link_rate = cache(lambda link: random.choice(RATES))
         reached = self._reached.setdefault(instance.nodes, {})
         length = STEPS_PER_NODE * instance.nodes
         if reached and random.random() < CONTINUED:
@@ -217,36 +229,50 @@ class Simulation:
         elif (tables := self._initial_tables(instance)) is not None:
             yield tables
 
-        for _ in range(length):
+        if tables is not None:
+            for step, after in islice(self._walk(instance, tables), length):
+                reached.setdefault((step.name, *map(ne, tables, after), *map(_variety, after)), []).append(after)
+                tables = after
+                yield tables
+
+    def _walk(self, instance: ConcreteInstance, tables: Sequence[Table]) -> Iterator[tuple[_CodedStep, list[Table]]]:
+        """Yield random steps, each with the state after it."""
+        random = self._random
+        rates = [step.rate * random.choice(RATES) for step in self._steps]
+        link_rate = cache(lambda link: random.choice(RATES))
+        message_rate = cache(lambda key: link_rate(key[:2]) * random.choice(MESSAGE_RATES))
+        while taken := self._random_step(instance, tables, rates, message_rate):
             check_deadlines()
-            if tables is None or (taken := self._random_step(instance, tables, rates, link_rate)) is None:
-                return
-            step, after = taken
+            _, after = taken
             if random.random() < OVERDRAWN:
                 for k in self._unspent:
                     after[k] = tables[k]
-            reached.setdefault((step.name, *map(ne, tables, after), *map(_variety, after)), []).append(after)
             tables = after
-            yield tables
+            yield taken
 
     def _random_step(
         self,
         instance: ConcreteInstance,
         before: Sequence[Table],
         rates: Sequence[float],
-        link_rate: Callable[[Key], float],
+        message_rate: Callable[[Key], float],
     ) -> tuple[_CodedStep, list[Table]] | None:
         """Return a step that changes the state, and the next state. Return None if none is found."""
-        random = self._random
-        pairs = zip(self._steps, rates, strict=True)
-        weights = [rate * (step.network is None or bool(before[step.network])) for step, rate in pairs]
-        for _ in range(TRIES if any(weights) else 0):
-            (step,) = random.choices(self._steps, weights)
-            given: Key = ()
-            if step.network is not None:
-                messages = sorted(before[step.network])
-                ((source, target, *parts),) = random.choices(messages, [link_rate(key[:2]) for key in messages])
-                given = (target, source, *parts)
+        moves: list[tuple[_CodedStep, Key]] = []
+        weights = []
+        for step, rate in zip(self._steps, rates, strict=True):
+            if step.network is None:
+                moves.append((step, ()))
+                weights.append(rate)
+                continue
+            for key in sorted(before[step.network]):
+                source, target, *parts = key
+                moves.append((step, (target, source, *parts)))
+                weights.append(rate * message_rate(key))
+
+        totals = list(accumulate(weights))
+        for _ in range(TRIES if moves else 0):
+            ((step, given),) = self._random.choices(moves, cum_weights=totals)
             after = self._take(instance, step, given, before)
             if after is not None and after != before:
                 return step, after
