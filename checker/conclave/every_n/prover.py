@@ -92,8 +92,9 @@ class InvariantProver:
         obstacle = self._obstacle_to_guessing(function, goal)
         if obstacle and not stated:
             raise obstacle
-        has_set_values = any(kind.element for leaf in self._rules.leaves.values() for kind in (*leaf.keys, leaf.value))
-        if obstacle or has_set_values:
+        leaves = self._rules.leaves.values()
+        sets = [(leaf, kind.element) for leaf in leaves for kind in (*leaf.keys, leaf.value) if kind.element]
+        if obstacle or any(leaf.message is None or element.low is None for leaf, element in sets):
             return prove_first(self._rules, [goal, *stated])
 
         from_rules = partial(self._prove_from_rules, function)
@@ -106,6 +107,8 @@ class InvariantProver:
             attempts = [from_rules, as_stated]
         elif stated:
             attempts = [as_stated, from_rules]
+        elif sets:
+            attempts = [from_rules, as_stated]
         elif (vocabulary.unbounded or vocabulary.has_majorities or has_messages) and not self._is_preserved(goal):
             # The plain translation does not know whom a number has counted, and its search is slow to fail.
             counts_votes = self._detailed.rules.vocabulary.tallies and self._detailed.rules.histories
@@ -162,7 +165,9 @@ class InvariantProver:
         if not theory.samples:
             return None
         is_refuted = theory.refutes(goal)
-        return search_proof(theory.rules, [goal, *theory.stated_lemmas(function)], theory.simulation, theory.samples, is_refuted)
+        return search_proof(
+            theory.rules, [goal, *theory.stated_lemmas(function)], theory.simulation, theory.samples, is_refuted
+        )
 
     def _prove_from_types(self, goal: Lemma) -> Proof | ProofGap:
         """Search among all short clauses over a few nodes, which suits rings and identifiers."""

@@ -38,6 +38,11 @@ class M(Model):
             if self.on[(i + k) % self.n]:
                 return (i + k) % self.n
         return 0
+    def highest_below(self, i):
+        for j in range(self.n - 1, -1, -1):
+            if self.on[j] and j < i:
+                return j
+        return i
     @rule(i=Node, guess=Node)
     def go(self, i, guess):
         live = [j for j in self.Node if self.on[j]]
@@ -75,6 +80,18 @@ IDIOMS = [
     "guess == max((j for j in ring if self.on[j]), key=lambda j: self.rank[j])",
     "guess == self.successor(i)",
     "len([j for j in live if j >= guess]) == 1",
+    "guess == next(iter(live))",
+    "guess == next(j for j in reversed(live))",
+    "guess == [j for j in range(self.n - 1, i, -1) if self.on[j]][0] if any(j > i for j in live) else True",
+    "guess == max(reversed(live), key=lambda j: self.rank[j])",
+    "guess == sorted(reversed(live), key=lambda j: self.rank[j])[-1]",
+    "guess == list(reversed([j for j in ring if self.on[j]]))[0]",
+    "guess == ([j for j in live if j > i] + [j for j in live if j <= i])[0]",
+    "guess == [j for j in [*range(i, self.n), *range(i)] if self.on[j]][-1]",
+    "guess == ([j for j in live if j > i] + [i])[0]",
+    "guess == self.highest_below(i)",
+    "[j for j in live if j > guess] == []",
+    "guess in (i,) + (0, 1)",
 ]
 
 
@@ -117,7 +134,7 @@ def test_a_list_of_counts_has_the_steps_of_python(use: str, monkeypatch: pytest.
     ("condition", "function", "right", "wrong"),
     [
         (IDIOMS[0], least.element_at, "index == 0", "index != 0"),
-        (IDIOMS[1], least._by_position, "(value(element), element)", "(value(element), value(element))"),
+        (IDIOMS[1], least._by_position, "(value(element), position(element))", "(value(element), value(element))"),
         (IDIOMS[2], least.element_at, '"first" if is_first else "last"', '"first"'),
         (IDIOMS[2], least.element_at, "is_first != sorting.is_reversed", "is_first"),
         (IDIOMS[5], reductions._comprehension, "case), items.contains", "case), kind.bare.low.__eq__"),
@@ -142,6 +159,11 @@ def test_validation_finds_a_wrong_translation(
         ("sorted(self.some, key=lambda j: self.rank[j])[0] == guess", "may depend on the order"),
         ("[j for j in sorted(live, reverse=True) if j != i][0] == guess", "whose order a proof does not know"),
         ("next(j for j in sorted(live, reverse=True)) == guess", "may depend on the order"),
+        ("(live + live)[0] == guess", "may have a common element"),
+        ("(live + [self.n])[0] == guess", "may be no nodes"),
+        ("next(iter(self.some)) == guess", "may depend on the order"),
+        ("next(reversed(sorted(live, key=lambda j: self.rank[j]))) == guess", "whose order a proof does not know"),
+        ("tuple(live) == []", "a comparison of more than simple values"),
         ("sorted(live, reverse=self.on[i])[0] == guess", "no constant"),
     ],
 )
@@ -177,7 +199,7 @@ def test_a_set_whose_order_makes_no_difference_is_translated(use: str) -> None:
 
 
 @pytest.mark.parametrize("annotation", ["tuple[int, ...]", "list[int]"])
-@pytest.mark.parametrize("use", ["Network(Node, carries=Record(ids={}))", "Network(Node, carries={})", "Map(Node, {})"])
+@pytest.mark.parametrize("use", ["Map(Node, Record(ids={}))", "Map(Node, {})"])
 def test_a_refusal_names_no_type_that_the_model_lacks(use: str, annotation: str) -> None:
     with pytest.raises(ModelMistake, match="a sequence of varying length") as refusal:
         translate_rules(model_with("self.other is None", declaration=f"other = {use.format(annotation)}"))

@@ -111,6 +111,7 @@ class Atoms:
 
         atoms = [atom for entry in (*entries, *variables) for atom in self._states_of(*entry, reach)]
         atoms += [atom for a, b in pairs for atom in self._compared(a, b)]
+        atoms += [members[node] for members, kind in variables if kind.element for node, _ in nodes]
         if reach > Reach.FIELDS:
             for relation in self._relations:
                 if reach > Reach.SETS or not relation.is_message:
@@ -197,7 +198,7 @@ class Atoms:
         kinds = [kind for _, kind in relation.slots]
         numbers = [k for k, kind in enumerate(kinds) if not self.is_node(kind)]
         yield from (relation(*values) for values in self._tuples(kinds, terms))
-        if relation.is_history and relation.is_message and len(numbers) == 2:
+        if relation.is_history and relation.is_message and len(numbers) == 2 and not relation.has_sets:
             for k in numbers:
                 any_value = self._vocabulary.variable(f"v {kinds[k].name} {relation.leaf.name} {k}", kinds[k])
                 for values in self._tuples([*kinds[:k], *kinds[k + 1 :]], terms):

@@ -16,7 +16,7 @@ from conclave.every_n.invariants.structures import NONE, enum_index
 from conclave.every_n.translation.formulas import open_quantifier, range_of
 from conclave.every_n.translation.majorities import majority_body
 from conclave.every_n.translation.records import constants_of
-from conclave.every_n.translation.signature import COPIES, FALSE, NIL, Leaf, ScalarKind, Term
+from conclave.every_n.translation.signature import COPIES, FALSE, NIL, Leaf, ScalarKind, Term, as_bool
 from conclave.every_n.translation.transitions import GuardedTransition, TranslatedRules
 from conclave.every_n.validation.coded_steps import key_names
 from conclave.every_n.validation.instances import Key, Table
@@ -156,16 +156,20 @@ class SamplingInstance(SmallInstance):
                 tables.append({key: value for key, value in values.items() if value or leaf.value is not COPIES})
         return Sample(self._constants, tables)
 
-    def _evaluate(self, model: Any, term: Term) -> int:
+    def _evaluate(self, model: Any, term: Term) -> Any:
+        if isinstance(term, z3.ArrayRef):
+            return frozenset(node for node in range(self._nodes) if self._evaluate(model, term[node]))
         result = (z3.Ast * 1)()  # a state has thousands of entries, and Z3's Python objects are slow
         z3.Z3_model_eval(model.ctx.ref(), model.model, term.ast, True, result)
         return self._number(result[0])
 
-    def _number(self, value: Any) -> int:
+    def _number(self, value: Any) -> Any:
         if value.value not in self._decoded:
             term = z3.z3._to_expr_ref(value, NIL.ctx)
             if z3.is_bool(term):
-                number = int(z3.is_true(term))
+                number: Any = int(z3.is_true(term))
+            elif z3.is_array(term):
+                number = frozenset(node for node in range(self._nodes) if as_bool(term[node]))
             else:
                 number = z3.simplify(self._ground(term)).as_long() if z3.is_int(term) else enum_index(term)
             self._decoded[value.value] = term, number  # without the term, Z3 reuses its address

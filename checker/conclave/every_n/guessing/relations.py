@@ -6,9 +6,11 @@ from itertools import compress, count, product
 
 import z3
 
+from conclave.every_n.translation.evidence import ChoiceWitness
 from conclave.every_n.translation.history import LinkHistory
 from conclave.every_n.translation.records import constants_of, parts_of
 from conclave.every_n.translation.signature import COPIES, NIL, Leaf, ScalarKind, Term, as_bool, member_terms
+from conclave.every_n.translation.term_views import name_of, subviews
 from conclave.every_n.translation.transitions import TranslatedRules
 from conclave.every_n.translation.vocabulary import Vocabulary
 
@@ -32,6 +34,10 @@ class Relation:
     @property
     def is_message(self) -> bool:
         return self.leaf.message is not None
+
+    @property
+    def has_sets(self) -> bool:
+        return any(kind.element is not None for _, kind in self.slots)
 
     def keys_at(self, values: Sequence[Term]) -> list[Term]:
         given = {slot.ast.value: value for (slot, _), value in zip(self.slots, values, strict=True)}
@@ -79,7 +85,12 @@ def _with_int_nodes(rules: TranslatedRules, relation: Relation, network: Leaf) -
 
 
 def _may_be_node(vocabulary: Vocabulary, value: Term) -> bool:
+    """Return whether a value has the type of nodes, or is chosen among nodes or from a set in a message."""
     kind = vocabulary.kind_of(value)
+    choice = getattr(vocabulary.witnesses.get(name_of(value)), "meaning", None)
+    if isinstance(choice, ChoiceWitness):
+        is_member = any(view.operator == z3.Z3_OP_SELECT for view in subviews(choice.condition))
+        return is_member or _may_be_node(vocabulary, choice.variable)
     return kind is vocabulary.node_kind or (kind is not None and kind.is_party and kind.low.eq(z3.IntVal(0)))
 
 
@@ -104,11 +115,11 @@ def _patterns(kinds: Sequence[ScalarKind]) -> Iterator[tuple[Sequence[Term], Seq
     choices = []
     slots = []
     for k, kind in enumerate(kinds):
-        if kind.low is None:
+        if kind.low is None and kind.element is None:
             choices.append(member_terms(kind.sort))
         elif kind.optional and as_bool(kind.high == kind.low + 1):  # a message without content
             choices.append([NIL, kind.low])
         else:
-            slots.append((z3.Int(f"slot {k}"), kind))
+            slots.append((z3.Const(f"slot {k}", kind.sort), kind))
             choices.append([slots[-1][0]])
     return ((keys, slots) for keys in product(*choices))

@@ -24,6 +24,10 @@ MAX_ROWS = 25_000
 _ORDERS = (z3.Z3_OP_LT, z3.Z3_OP_LE, z3.Z3_OP_GT, z3.Z3_OP_GE)
 _KEY_BITS = 40
 _MULTIPLIER = 37
+_OPERATIONS: dict[int, Any] = OPERATIONS | {
+    z3.Z3_OP_CONST_ARRAY: lambda _: 0,
+    z3.Z3_OP_SELECT: lambda bits, element: bits >> np.where(element < 0, _KEY_BITS, element) & 1 != 0,
+}
 
 
 def _code(states: Values, keys: Sequence[Values]) -> Values:
@@ -34,12 +38,20 @@ def _code(states: Values, keys: Sequence[Values]) -> Values:
     return (states << _KEY_BITS) + code
 
 
+def _bits(key: Any) -> int:
+    """Return a number unchanged, and a set as a bit mask."""
+    if isinstance(key, frozenset):
+        return sum(1 << element for element in key if 0 <= element < _KEY_BITS)
+    return int(key)
+
+
 class _Entries:
     """The entries of one function in all states. All others are 0."""
 
     def __init__(self, leaf: Leaf, tables: Sequence[Table]) -> None:
         self.states = np.repeat(np.arange(len(tables)), [len(table) for table in tables])
-        keys = np.fromiter(chain.from_iterable(chain.from_iterable(tables)), np.int64)
+        parts = chain.from_iterable(chain.from_iterable(tables))
+        keys = np.fromiter(map(_bits, parts) if any(kind.element for kind in leaf.keys) else parts, np.int64)
         self.keys = keys.reshape(len(self.states), len(leaf.keys)).T
         codes = _code(self.states, list(self.keys))
         order = np.argsort(codes)
@@ -94,7 +106,7 @@ class States:
         return rows.matrix(scope, rows.value)
 
     def nearly_with(self, scope: Scope, atoms: Sequence[int], truths: Sequence[bool]) -> list[list[Sample]]:
-        """Return the states in which ``atoms`` have these ``truths``, and then for each atom those in which only it has not."""
+        """Return the states in which ``atoms`` have these ``truths``, then for each those in which only it differs."""
         rows = self._bind(scope)
         differs = np.zeros((len(atoms), len(rows.states)), np.bool_)
         for k, (atom, truth) in enumerate(zip(atoms, truths, strict=True) if len(rows.states) else ()):
@@ -219,7 +231,7 @@ class _Rows:
         if view.name in samples.entries:
             return samples.entries[view.name].at(self.states, parts)
         if parts:
-            return OPERATIONS[view.operator](*parts)
+            return _OPERATIONS[view.operator](*parts)
         if view.name in self._variables:
             return self._variables[view.name]
         if view.name in samples.constants:

@@ -100,10 +100,11 @@ class _Names:
         self._vocabulary = vocabulary
         self._atoms = atoms
         self._nodes = chain("xyzabc", (f"x{k}" for k in count(2)))
+        self._sets = chain("ST", (f"S{k}" for k in count(2)))
         self._numbers = chain("tusr", (f"t{k}" for k in count(2)))
 
     def variable(self, kind: ScalarKind) -> Typed:
-        letter = next(self._nodes if self._atoms.is_node(kind) else self._numbers)
+        letter = next(self._sets if kind.element else self._nodes if self._atoms.is_node(kind) else self._numbers)
         names = (f"{letter} {k}" for k in count())
         name = next(name for name in names if self._vocabulary.kinds.get(name, kind) is kind)
         return self._vocabulary.variable(name, kind), kind
@@ -191,7 +192,8 @@ def wider_scopes(vocabulary: Vocabulary, atoms: Atoms, sources: Sequence[Source]
         names = _Names(vocabulary, atoms)
         yield Scope([names.premise(*source)], [names.variable(node)], Reach.SETS, 1, atoms)
 
-    for first, second in combinations_with_replacement(sources, 2):
+    without_sets = [source for source in sources if not source[0].has_sets]  # their pairs are too many
+    for first, second in combinations_with_replacement(without_sets, 2):
         if first[0].is_history == second[0].is_history:
             names = _Names(vocabulary, atoms)
             yield Scope([names.premise(*first), names.premise(*second)], (), Reach.FIELDS, 1, atoms)

@@ -87,7 +87,9 @@ def search_proof(
 class LemmaSearch:
     """The search for one proof. ``given`` has the goal, and then the stated lemmas."""
 
-    def __init__(self, rules: TranslatedRules, given: Sequence[Lemma], candidates: Candidates, simulation: Simulation) -> None:
+    def __init__(
+        self, rules: TranslatedRules, given: Sequence[Lemma], candidates: Candidates, simulation: Simulation
+    ) -> None:
         self._rules = rules
         self._given = given
         self._candidates = candidates
@@ -96,6 +98,7 @@ class LemmaSearch:
         self._selector = LemmaSelector(rules)
         self._instance = cache(partial(SamplingInstance, rules))
         self._nodes = max(NODES + rules.vocabulary.has_majorities, _fewest_nodes(rules.vocabulary))
+        self._has_large_instances = any(one.has_sets or len(one.int_nodes) > 1 for one in relations_of(rules))
         self._assumed = [*given, *candidates.evident]
         self._premises: dict[tuple[Lemma, GuardedTransition], Sequence[Lemma]] = {}
         self._certain: set[tuple[Lemma, GuardedTransition]] = set()
@@ -119,6 +122,10 @@ class LemmaSearch:
         except TooHard:
             pass
         return gap
+
+    @property
+    def _evident(self) -> list[Lemma]:
+        return [lemma for lemma in self._candidates.evident if lemma in self._assumed]
 
     def _needed(self) -> list[Lemma]:
         """Return the goal, and the lemmas that its proof uses so far."""
@@ -189,12 +196,17 @@ class LemmaSearch:
     def _for_every_n(self, lemma: Lemma, step: GuardedTransition) -> Sequence[Lemma] | None:
         if not step.is_first and not step.changes(lemma.formula):
             return [lemma]
-        violation = [step.guard, *lemma.violation_after(step)]
+        violation = lemma.violation_after(step)
+        violation.insert(0, step.guard_for(violation))
         if step.is_first:
             return self._selector.refute_quickly(violation, ())
 
         premises = list(self._premises[lemma, step])
         core = self._selector.refute_quickly(violation, premises)
+        if core is None and self._has_large_instances:
+            # A small instance does not show that a number in a message has to be a node.
+            known = [*dict.fromkeys([*premises, *self._evident])]
+            core = self._selector.refute_quickly(violation, known, effort=10)
         sizes = [(nodes, WIDE) for nodes in range(self._rules.vocabulary.min_nodes, self._nodes + 1)]
         for size in (*sizes, (self._nodes + 1, NARROW)):
             if core is not None:

@@ -27,6 +27,7 @@ class LemmaSource(Wording):
     """Collects the ``imports`` that its methods need, as pairs of a module's name and a name in it."""
 
     prefix = "self."
+    is_in = ("not in", "in")
 
     def __init__(self, rules: TranslatedRules) -> None:
         super().__init__(rules)
@@ -41,7 +42,7 @@ class LemmaSource(Wording):
         unbound = {name_of(variable): kind for variable, kind in lemma.variables if mentions(lemma.formula, variable)}
         clauses = []
         for name, kind in list(unbound.items()):
-            if kind.bare not in self.vocabulary.unbounded and not kind.optional:
+            if kind.bare not in self.vocabulary.unbounded and not kind.optional and not kind.element:
                 clauses.append(f"for {self.term(z3.Int(name))} in {self._domain(unbound.pop(name))}")
 
         # An int cannot be looped over. It gets its values from the messages or elements that have it.
@@ -85,7 +86,7 @@ class LemmaSource(Wording):
             for name, declared in vars(cls).items():
                 if self.vocabulary.declared.get(id(declared)) is kind and name not in self.vocabulary.variables:
                     return f"[self.{name}]" if isinstance(declared, OneParty) else f"self.{name}"
-        if kind.bare in self.vocabulary.unbounded or kind.optional:
+        if kind.bare in self.vocabulary.unbounded or kind.optional or kind.element:
             raise NotPython(f"a lemma is about all values of {kind.name}, which Python cannot go through")
         return f"range({self.term(kind.low)}, {self.term(kind.high)})"
 
@@ -123,6 +124,12 @@ class LemmaSource(Wording):
             yield f"isinstance({path}, {self.class_name(cls)})"
         elif pattern.kind.is_optional:
             yield f"{path} is None" if cls is NoneType else f"{path} is not None"
+        if cls is None and pattern.kind.is_sequence:
+            yield from self._match(path, fields["is_filled"], unbound)
+            if z3.is_true(z3.simplify(fields["is_filled"])):
+                yield from self._match(f"{path}[0]", fields["first"], unbound)
+                yield from self._match(f"set({path})", fields["members"], unbound)
+            return
         for name, field in fields.items():
             yield from self._match(f"{path}[{name}]" if cls is tuple else f"{path}.{name}", field, unbound)
 
@@ -178,6 +185,9 @@ class LemmaSource(Wording):
         if may_vote:
             return f"2 * sum({vote} {nodes} if {may_vote}) > sum({may_vote} {nodes})"
         return f"2 * sum({vote} {nodes}) > self.n"
+
+    def sequence(self, is_filled: Term, first: Term, members: Term) -> str:
+        raise NotPython("a lemma does not know all elements of a sequence in their order")
 
     def class_name(self, cls: type) -> str:
         if "<locals>" in cls.__qualname__:

@@ -264,6 +264,9 @@ def numbers_of(typ: Any, value: Any) -> tuple[Any, ...]:
         return (typ.index(value),)
     if value is None:
         return (NONE,)
+    if isinstance(typ, types.FifoType):  # inside a message
+        first = value[0] if value else typ.element_type.first
+        return int(bool(value)), int(first), frozenset(map(int, value))
     if isinstance(typ, types.SetType):
         return (frozenset(number for item in value for number in numbers_of(typ.element_type, item)),)
     return (int(value),)

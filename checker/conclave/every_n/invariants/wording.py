@@ -45,6 +45,8 @@ class Wording:
     prefix = ""
     """What precedes the name of a variable of the model."""
 
+    is_in = ("is not in", "is in")
+
     def __init__(self, rules: TranslatedRules) -> None:
         self.rules = rules
         self.vocabulary = rules.vocabulary
@@ -72,6 +74,8 @@ class Wording:
             return self.literal(atom.arg(0), not is_true)
         if entry := self.entry_in(atom):
             return self.membership(*entry, is_true)
+        if z3.is_select(atom):
+            return f"{self.term(atom.arg(1))} {self.is_in[is_true]} {self.term(atom.arg(0))}"
         if name_of(atom).endswith(".is_some"):
             return f"{self._place(atom).removesuffix('.is_some')} is {'not ' * is_true}None"
         if z3.is_app(atom) and atom.decl().kind() in _COMPARISONS:
@@ -112,6 +116,8 @@ class Wording:
         operator = term.decl().kind()
         if name in self.rules.leaves:
             return self._place(term)
+        if operator == z3.Z3_OP_CONST_ARRAY:
+            return "set()"
         parts = [self.term(part) for part in term.children()]
         if operator in _ARITHMETIC:
             return f"({f' {_ARITHMETIC[operator]} '.join(parts)})"
@@ -190,6 +196,8 @@ class Wording:
         if is_term(value):
             return self.term(z3.simplify(value))
         cls, fields = class_and_fields(value)
+        if cls is None and value.kind.is_sequence:
+            return self.sequence(*map(z3.simplify, fields.values()))
         texts = {name: self.element(field) for name, field in fields.items()}
         if cls is NoneType:
             return "None"
@@ -197,6 +205,9 @@ class Wording:
             return f"({', '.join(texts.values())}{',' * (len(texts) == 1)})"
         name = self.record_name(value) if cls is None else self.class_name(cls)
         return f"{name}({', '.join(f'{field}={text}' for field, text in texts.items())})"
+
+    def sequence(self, is_filled: Term, first: Term, members: Term) -> str:
+        return "()" if z3.is_false(is_filled) else f"{self.term(members)} beginning with {self.term(first)}"
 
     def class_name(self, cls: type) -> str:
         return cls.__name__

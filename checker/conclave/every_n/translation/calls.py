@@ -17,6 +17,7 @@ from conclave.every_n.translation import objects, symbolic_values, variables
 from conclave.every_n.translation.evidence import TermWitness
 from conclave.every_n.translation.formulas import HAVOC_PREFIX
 from conclave.every_n.translation.history import history_of, link_history
+from conclave.every_n.translation.lists import reverse
 from conclave.every_n.translation.operators import as_element, equal, is_boolean, is_sequence, number, select, term
 from conclave.every_n.translation.records import RecordKind, SetLiteral, as_tuple, parts_of, substitute
 from conclave.every_n.translation.reductions import length
@@ -441,8 +442,10 @@ def _range(ctx: RuleTranslator, *bounds: core.Expression) -> Any:
     # The slice keeps ``len`` from overflowing on a huge range.
     if is_constant and len(range(start, stop, step)[: MAX_UNROLLED_RANGE + 1]) <= MAX_UNROLLED_RANGE:
         return symbolic_values.ListValue(range(start, stop, step))
+    if step == -1:
+        return reverse(symbolic_values.all_of(ScalarKind("number", z3.IntSort(), term(stop + 1), term(start + 1))))
     if step != 1:
-        raise Untranslatable("with a step other than 1")
+        raise Untranslatable("with a step other than 1 and -1")
     return symbolic_values.all_of(ScalarKind("number", z3.IntSort(), term(start), term(stop)))
 
 

@@ -9,7 +9,7 @@ import z3
 
 from conclave.base.errors import ModelMistake, UsageError
 from conclave.every_n.translation import signature
-from conclave.every_n.translation.kinds import bound, declared_value
+from conclave.every_n.translation.kinds import bound, declared_value, exact_kind_of
 from conclave.every_n.translation.objects import from_python
 from conclave.every_n.translation.records import AnyKind, RecordKind, parts_of
 from conclave.every_n.translation.signature import (
@@ -145,15 +145,15 @@ def variable_of(translator: RuleTranslator, name: str, declared: Domain[Any]) ->
     keys: list[ScalarKind] = []
     while isinstance(declared, domains.Map | domains.Variable):
         if isinstance(declared, domains.Map):
-            keys += translator.kind(declared.domain).parts
+            keys += exact_kind_of(translator, declared.domain).parts
         declared = declared.of
 
     if isinstance(declared, domains.Set):
-        kind = translator.kind(declared.of)
+        kind = exact_kind_of(translator, declared.of)
         return StateVariable((Leaf(name, (*keys, *kind.parts), BOOL, is_set=True),), kind, whole)
     if isinstance(declared, domains.Fifo):
         return _queue(translator, name, keys, declared, whole)
-    kind = translator.kind(declared)
+    kind = exact_kind_of(translator, declared)
     return StateVariable(_leaves(name, keys, kind), kind, whole)
 
 
@@ -184,7 +184,7 @@ def _queue(
     translator: RuleTranslator, name: str, keys: Sequence[ScalarKind], declared: Any, whole: Domain[Any]
 ) -> StateVariable:
     """Translate a queue to a length function and functions from positions to the parts of the elements."""
-    kind = translator.kind(declared.of)
+    kind = exact_kind_of(translator, declared.of)
     if declared.capacity is None:
         problem = "a sequence of varying length without a capacity cannot be translated for every n"
         raise ModelMistake(problem, "declare it as Fifo(..., capacity=4), or use a Set", declared.position)

@@ -2,7 +2,9 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
 from enum import Enum
+from functools import partial, reduce
 from types import FunctionType, ModuleType
 from typing import TYPE_CHECKING, Any
 
@@ -17,6 +19,7 @@ from conclave.every_n.translation.least import element_at
 from conclave.every_n.translation.objects import from_python
 from conclave.every_n.translation.operators import choose, is_boolean, is_concrete, is_sequence, number, term, truth
 from conclave.every_n.translation.records import RecordKind, RecordValue, SetLiteral, as_tuple, is_object
+from conclave.every_n.translation.sequences import WHAT_WORKS, is_open_sequence
 from conclave.every_n.translation.sets import record_element_kind
 from conclave.every_n.translation.signature import Term, as_bool, is_term, members_of
 from conclave.every_n.translation.symbolic_values import SELF, Closure, Image, Method, Place, Repeated, Untranslatable
@@ -78,6 +81,8 @@ def _super_attribute(ctx: RuleTranslator, base: core.Super, name: str) -> Any:
 
 def _value_attribute(ctx: RuleTranslator, base: Any, name: str) -> Any:
     """Return an attribute of a value, as opposed to one of the model or of a state variable."""
+    if is_open_sequence(base):
+        raise Untranslatable(remedy=WHAT_WORKS)
     if is_object(base):
         return objects.attribute(ctx, base, name)
     if isinstance(base, RecordValue) and name in base.kind.fields:
@@ -158,6 +163,10 @@ def index(ctx: RuleTranslator, node: core.Index) -> Any:
         # A negative index counts from the end.
         return operators.select(ctx, [(z3.Or(key == k, key == k - len(base)), item) for k, item in enumerate(base)])
 
+    if is_open_sequence(base):
+        if type(key) is not int or key != 0:
+            raise Untranslatable("which is not the first element", WHAT_WORKS)
+        return base.field("first")
     if isinstance(base, symbolic_values.SymbolicCollection | Image):
         return element_at(ctx, base, key)
     if type(base) is dict and base and all(map(is_concrete, base)):
@@ -169,7 +178,26 @@ def index(ctx: RuleTranslator, node: core.Index) -> Any:
 def display(ctx: RuleTranslator, node: core.CollectionLiteral) -> Any:
     if node.kind == "dict":
         raise Untranslatable("a dict", "use a Map variable, or a dict that is a constant of the module")
+    if node.kind != "set" and any(isinstance(item, core.Spread) for item in node.items):
+        return _with_spreads(ctx, node)
     return {"tuple": tuple, "list": symbolic_values.ListValue, "set": SetLiteral}[node.kind](ctx.operands(node.items))
+
+
+def _with_spreads(ctx: RuleTranslator, node: core.CollectionLiteral) -> Any:
+    """Translate a display such as ``(*ids, i)`` as a concatenation."""
+    values = ctx.operands([item.value if isinstance(item, core.Spread) else item for item in node.items])
+    pieces = []
+    for item, value in zip(node.items, values, strict=True):
+        pieces.append(as_tuple(value) if isinstance(item, core.Spread) else symbolic_values.ListValue([value]))
+
+    result = reduce(partial(operators.concatenate, ctx), pieces)
+    if is_sequence(result):
+        return tuple(result) if node.kind == "tuple" else symbolic_values.ListValue(result)
+    if isinstance(result, symbolic_values.SymbolicCollection) and not result.is_set:
+        return replace(result, is_list=node.kind == "list")
+    if not is_open_sequence(result):
+        raise Untranslatable
+    return result
 
 
 def unary(ctx: RuleTranslator, node: core.Unary) -> Any:

@@ -15,6 +15,7 @@ from conclave.every_n.translation import signature
 from conclave.every_n.translation.formulas import is_havoc, subterms
 from conclave.every_n.translation.operators import special_method
 from conclave.every_n.translation.records import RecordKind
+from conclave.every_n.translation.sequences import has_sequence, sequence_kind
 from conclave.every_n.translation.signature import BOOL, INT_LIMIT, N, ScalarKind, Term, finite_kind, is_term
 from conclave.every_n.translation.symbolic_values import REMEDY, SELF, ForEach
 from conclave.language.data import domains
@@ -34,7 +35,7 @@ _OWN_VARIABLE = "give the collection a variable of its own: Map(Node, Set(...))"
 _REFUSALS = {
     "Bag": ("a Bag", "use a Set, or a Map from elements to counts"),
     "Optional": ("an optional collection", "let the empty one stand for None"),
-    "Fifo": (f"a sequence of varying length {_INSIDE}", "use Set(Node), and a field of its own for the first element"),
+    "Fifo": (f"a sequence of varying length of other things than numbers {_INSIDE}", "send nodes or other numbers"),
     "Map": (f"a map {_INSIDE}", _OWN_VARIABLE),
     "Set": ("a set of records or tuples inside another value", _OWN_VARIABLE),
 }
@@ -64,10 +65,23 @@ def kind_of(ctx: RuleTranslator, declared: Domain[Any]) -> Any:
 
     if type(declared) is domains.Set and isinstance(element := kind_of(ctx, declared.of), ScalarKind):
         return ScalarKind(f"Set({element.name})", z3.ArraySort(element.sort, z3.BoolSort()), element=element)
+    if type(declared) is domains.Fifo:
+        element = kind_of(ctx, declared.of)
+        if isinstance(element, ScalarKind) and element.low is not None and element.optional is None:
+            return sequence_kind(element)
     if isinstance(declared, domains.Record):
         return _record_kind(ctx, declared)
 
     return _declare_number_kind(ctx, declared)
+
+
+def exact_kind_of(ctx: RuleTranslator, declared: Domain[Any]) -> Any:
+    """Translate a type whose values the formulas have to tell apart: any but that of a message."""
+    kind = kind_of(ctx, declared)
+    if has_sequence(kind):
+        problem = "a sequence of varying length inside another value than a message cannot be translated for every n"
+        raise ModelMistake(problem, "use Set(Node), and a field of its own for the first element", declared.position)
+    return kind
 
 
 def _declare_number_kind(ctx: RuleTranslator, declared: Domain[Any]) -> ScalarKind:

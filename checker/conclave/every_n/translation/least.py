@@ -67,20 +67,27 @@ def _may_tie(cases: Sequence[Case]) -> bool:
         if any(is_term(part) and part.eq(cases[0].variables[0]) for part in parts):
             return False
 
-    if any(not source.items.is_in_order for case in cases for source in case.sources):
+    if any(source.items.position is None for case in cases for source in case.sources):
         raise Untranslatable(_UNORDERED, "end the key with the element itself: key=lambda j: (..., j)")
     return True
 
 
 def first_yielded(ctx: RuleTranslator, node: core.Reduce) -> Any:
     """Translate ``next`` as the element with the least position."""
-    if not isinstance(node.over, core.Generator):
+    is_iterator = isinstance(node.over, core.Builtin) and node.over.name in ("iter", "reversed")
+    if not isinstance(node.over, core.Generator) and not is_iterator:
         raise Untranslatable("of something that is no generator")
     cases = cases_of_reduction(ctx, node)
-    if any(not source.items.is_in_order for case in cases for source in case.sources):
+    if any(source.items.position is None for case in cases for source in case.sources):
         raise Untranslatable(_UNORDERED, "use min(...) or max(...)")
-    keyed = [replace(case, value=(case.value, case.variables[0] if case.sources else 0)) for case in cases]
+    keyed = [replace(case, value=(case.value, _position(case) if case.sources else 0)) for case in cases]
     return _best(ctx, node, keyed, "<", tie=None)
+
+
+def _position(case: Case) -> Term:
+    """Return where the element of the first source stands in it, or the element itself if that is unknown."""
+    position = case.sources[0].items.position
+    return case.variables[0] if position is None else position(case.variables[0])
 
 
 def sorted_list(ctx: RuleTranslator, node: core.Reduce) -> Image:
@@ -106,7 +113,7 @@ def sorted_by_value(collection: Any) -> Image:
 
 def _sorted(sorting: Sorting) -> Image:
     """Return a list whose order only ``element_at`` knows. Whatever else depends on the order refuses it."""
-    unordered = replace(sorting.items, is_set=False, is_in_order=False)
+    unordered = replace(sorting.items, is_set=False, is_in_order=False, order=None)
     return Image([(unordered, lambda element: sorting.entry(element)[0])], is_set=False, sorting=sorting)
 
 
@@ -144,10 +151,10 @@ def element_at(ctx: RuleTranslator, collection: SymbolicCollection | Image, inde
 
 def _by_position(collection: SymbolicCollection | Image) -> Sorting:
     piece = _only_piece(collection)
-    if piece is None or not piece[0].is_in_order:
+    if piece is None or (position := piece[0].position) is None:
         raise Untranslatable("of a collection whose order a proof does not know", _USE_EXTREME)
     items, value = piece
-    return Sorting(items, lambda element: (value(element), element), is_reversed=False, may_tie=False)
+    return Sorting(items, lambda element: (value(element), position(element)), is_reversed=False, may_tie=False)
 
 
 def _best(ctx: RuleTranslator, node: core.Reduce, cases: Sequence[Case], order: str, tie: Tie) -> Any:
@@ -190,15 +197,14 @@ def _best_unrolled(ctx: TranslatorState, cases: Sequence[Case], order: str) -> t
 def _best_quantified(ctx: TranslatorState, case: Case, order: str, tie: Tie) -> tuple[Term, Any]:
     """Return the condition that there is no value, and the best value, for a collection of unknown size."""
     (variable,) = case.variables
-    position = variable
+    position = _position(case)
     value, key = case.value
     guard = case.guard
     in_range = case.sources[0].in_range
     if lap := lap_in(ctx, variable, guard):
-        by_node = substitute((value, key, guard, in_range), (lap.reached, lap.node))
-        value, key, guard, in_range = substitute(by_node, (variable, lap.hops))
+        by_node = substitute((value, key, guard, in_range, position), (lap.reached, lap.node))
+        value, key, guard, in_range, position = substitute(by_node, (variable, lap.hops))
         variable = lap.node
-        position = lap.hops
         is_node = ctx.vocabulary.node_kind.contains(variable)
         guard = z3.And(is_node, guard)
         in_range = z3.And(is_node, in_range)

@@ -2,8 +2,9 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
+from functools import partial
 from itertools import groupby
 from typing import TYPE_CHECKING, Any
 
@@ -11,12 +12,22 @@ import z3
 
 from conclave.base.errors import ModelMistake
 from conclave.every_n.translation.evidence import TermWitness
-from conclave.every_n.translation.formulas import is_unsat, subterms
+from conclave.every_n.translation.formulas import is_unsat, subterms, symbols_in
 from conclave.every_n.translation.frames import Exit, Iteration, merge_exits, path_without, poisoned
 from conclave.every_n.translation.operators import is_concrete, is_sequence, term
 from conclave.every_n.translation.records import RecordValue, parts_of, substitute
 from conclave.every_n.translation.rings import ring_distance
-from conclave.every_n.translation.signature import TRUE, KindMismatch, Leaf, N, ScalarKind, Term, as_bool, is_term
+from conclave.every_n.translation.signature import (
+    COPIES,
+    TRUE,
+    KindMismatch,
+    Leaf,
+    N,
+    ScalarKind,
+    Term,
+    as_bool,
+    is_term,
+)
 from conclave.every_n.translation.statements import store
 from conclave.every_n.translation.symbolic_state import TranslatorState
 from conclave.every_n.translation.symbolic_values import SymbolicCollection, Untranslatable
@@ -88,17 +99,19 @@ def _parallel_loop(ctx: RuleTranslator, node: core.For, kind: ScalarKind, items:
 
     variable, value, in_range = _loop_variable(ctx, node, kind, items)
     var = LoopVariable(variable, in_range)
+    position = value if items.position is None else items.position(value)
     last = None
     # A loop that may exit early runs only up to the havoc iteration ``last``.
     if _may_exit(node.body, counts_break=True):
-        if not items.is_in_order:
+        if items.position is None:
             raise Untranslatable(remedy="use any(...), min(...) or max(...)", subject="leaving a loop over a set")
         last = ctx.havoc(variable.sort(), is_determined=True)
-        var = LoopVariable(variable, z3.And(in_range, value <= _at(value, variable, last)))
+        var = LoopVariable(variable, z3.And(in_range, position <= _at(position, variable, last)))
 
-    loop = _ParallelLoop(var, value, items.is_in_order, start)
+    loop = _ParallelLoop(var, position, items.position is not None, start)
     changed = sorted(core.assigned(replace(node, otherwise=())))
     old_writes = dict(ctx.writes)
+    old_conditions = len(ctx.requirements), len(ctx.bounds)
     accesses = ctx.accesses
     ctx.accesses = []
     ctx.loop_vars = (*ctx.loop_vars, var)
@@ -120,7 +133,8 @@ def _parallel_loop(ctx: RuleTranslator, node: core.For, kind: ScalarKind, items:
 
     by_leaf = sorted(ctx.accesses, key=lambda access: access.leaf.name)
     for leaf, group in groupby(by_leaf, key=lambda access: access.leaf):
-        _merge_writes(ctx, leaf, list(group), loop, old_writes.get(leaf.name, ()))
+        is_unseen = partial(_is_unseen, ctx, leaf, old_writes, *old_conditions) if last is None else lambda: False
+        _merge_writes(ctx, leaf, list(group), loop, old_writes.get(leaf.name, ()), is_unseen)
     ctx.accesses = accesses + ctx.accesses
 
     if last is None:
@@ -236,12 +250,20 @@ def _parts(carried: Any, value: Any) -> tuple[Term, ...]:
 
 
 def _merge_writes(
-    ctx: TranslatorState, leaf: Leaf, accesses: list[Access], loop: _ParallelLoop, before: Sequence[Write]
+    ctx: TranslatorState,
+    leaf: Leaf,
+    accesses: list[Access],
+    loop: _ParallelLoop,
+    before: Sequence[Write],
+    is_unseen: Callable[[], bool],
 ) -> None:
     """Turn the body's writes to ``leaf`` into writes of all iterations."""
     writes: Sequence[Write] = ctx.writes.get(leaf.name, ())[len(before) :]
     if are_trivially_independent(loop.loop_var.variable, accesses) or _are_independent(leaf, accesses, loop, before):
         writes = [replace(write, loop_vars=(loop.loop_var, *write.loop_vars)) for write in writes]
+    elif len(writes) == 1 and _is_same_in_all(writes[0], leaf, loop) and is_unseen():
+        # The first iteration that writes has read the old value, and no later one can undo its write.
+        writes = [replace(writes[0], loop_vars=(loop.loop_var,))]
     elif len(accesses) == 1 and loop.has_last_writer(writes[0]):
         writes = [_last_write(ctx, writes[0], loop)]
     else:
@@ -249,6 +271,31 @@ def _merge_writes(
         raise Untranslatable(subject=subject, remedy="let round j touch only entry j; count with sum, any, min or max")
     if writes:
         ctx.writes[leaf.name] = (*before, *writes)
+
+
+def _is_same_in_all(write: Write, leaf: Leaf, loop: _ParallelLoop) -> bool:
+    """Return whether all iterations would write the same value to the same place."""
+    terms = (*write.keys, write.value)
+    depends = (mentions(term, loop.loop_var.variable) or leaf.name in symbols_in(term) for term in terms)
+    return not write.loop_vars and not any(depends)
+
+
+def _is_unseen(
+    ctx: TranslatorState, leaf: Leaf, old_writes: Mapping[str, Sequence[Write]], requirements: int, bounds: int
+) -> bool:
+    """Return whether nothing in a loop but its writes to ``leaf`` depends on that variable.
+
+    The last three arguments are from the start of the loop. An earlier write could hide a read, so none may precede it.
+    """
+    terms = [condition for condition, _ in ctx.requirements[requirements:]]
+    terms += [bound.is_exceeded for bound in ctx.bounds[bounds:]]
+    for name in ctx.writes.keys() - {leaf.name}:
+        for write in ctx.writes[name][len(old_writes.get(name, ())) :]:
+            terms += [write.condition, write.value, *write.keys, *(inner.in_range for inner in write.loop_vars)]
+
+    is_scalar = len(ctx.vocabulary.variable_of(leaf).leaves) == 1 and leaf.value is not COPIES
+    is_first = all(is_unsat(RLIMIT, ctx.path, write.condition) for write in old_writes.get(leaf.name, ()))
+    return is_scalar and is_first and not any(leaf.name in symbols_in(term) for term in terms)
 
 
 def _last_write(ctx: TranslatorState, write: Write, loop: _ParallelLoop) -> Write:

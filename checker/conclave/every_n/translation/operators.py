@@ -14,8 +14,10 @@ import z3
 
 from conclave.every_n.translation import records, sets, signature
 from conclave.every_n.translation.cardinality import cardinality_of, translate_comparison
+from conclave.every_n.translation.lists import joined
 from conclave.every_n.translation.records import RecordValue, SetLiteral, alternatives, as_tuple, is_object, parts_of
 from conclave.every_n.translation.rings import ring_target, wrapped
+from conclave.every_n.translation.sequences import extended, is_open_sequence, refuse_comparison
 from conclave.every_n.translation.signature import (
     FALSE,
     NIL,
@@ -106,6 +108,8 @@ def truth(ctx: TranslatorState, value: Any) -> Term:
     if is_object(value):
         is_true = (case for case in alternatives(value) if case.fields or not issubclass(case.cls, NoneType | tuple))
         return z3.simplify(z3.Or([case.condition for case in is_true]))
+    if is_open_sequence(value):
+        return z3.And(value.is_some, value.field("is_filled"))
     if isinstance(value, RecordValue):
         return value.is_some
     if isinstance(value, Image):
@@ -190,6 +194,8 @@ def binary(ctx: TranslatorState, symbol: str, a: Any, b: Any) -> Any:
     if symbol == "|" and (isinstance(a, Image) or isinstance(b, Image)):
         return Image([*_set_pieces(a), *_set_pieces(b)], is_set=True)
 
+    if symbol == "+" and any(isinstance(side, tuple | SymbolicCollection) or is_open_sequence(side) for side in (a, b)):
+        return concatenate(ctx, a, b)
     if symbol in sets.SET_OPERATORS and (operands := sets.as_sets(ctx, a, b)) is not None:
         return sets.combine(*operands, sets.SET_OPERATORS[symbol])
     if symbol in ("&", "|", "^") and is_boolean(a) and is_boolean(b):
@@ -206,6 +212,16 @@ def binary(ctx: TranslatorState, symbol: str, a: Any, b: Any) -> Any:
     if symbol == "*" and is_term(a) and is_term(b) and not a.eq(N) and not b.eq(N):
         raise Untranslatable("a product of two unknown numbers", "multiply by a constant or by n, or compare tuples")
     return _ARITHMETIC[symbol](a, b)
+
+
+def concatenate(ctx: TranslatorState, a: Any, b: Any) -> Any:
+    if is_open_sequence(a):
+        return extended(ctx, (), a, b)
+    if is_open_sequence(b):
+        return extended(ctx, a, b, ())
+    if is_sequence(a) and is_sequence(b):
+        return ListValue((*a, *b)) if isinstance(a, ListValue) else (*a, *b)
+    return joined(ctx, a, b)
 
 
 def _set_pieces(value: Any) -> Sequence[tuple[SymbolicCollection | None, Any]]:
@@ -252,7 +268,12 @@ def equal(ctx: TranslatorState, a: Any, b: Any) -> Any:
         lhs, rhs = (a, b) if isinstance(a, RecordValue) else (b, a)
         if rhs is None:
             return z3.Not(lhs.is_some)
+        refuse_comparison(lhs.kind)
         return z3.And([x == y for x, y in zip(*(parts_of(lhs.kind.optional, v) for v in (lhs, rhs)), strict=True)])
+
+    for items, other in ((a, b), (b, a)):
+        if isinstance(items, SymbolicCollection) and items.is_list and isinstance(other, ListValue) and not other:
+            return z3.Not(truth(ctx, items))
 
     if not all(is_term(value) or is_concrete(value) for value in (a, b)):
         raise Untranslatable("a comparison of more than simple values")
@@ -348,6 +369,8 @@ def _times(value: Any, factor: int) -> Any:
 
 
 def is_in(ctx: TranslatorState, value: Any, collection: Any) -> Any:
+    if is_open_sequence(collection):
+        collection = sets.as_collection(ctx, collection)
     if isinstance(collection, SymbolicCollection):
         is_present, element = as_element(ctx, collection.kind, value)
         return z3.And(is_present, collection.contains(collection.kind.value(element)))
@@ -380,6 +403,7 @@ def _is_in_piece(ctx: TranslatorState, value: Any, items: SymbolicCollection | N
 
 def as_element(ctx: TranslatorState, kind: Any, value: Any) -> tuple[Term, tuple[Term, ...]]:
     """Return the condition that ``value`` can be an element (None cannot be a record), and its scalar parts."""
+    refuse_comparison(kind)
     parts = parts_of(kind, value)
     if isinstance(value, RecordValue) and not is_object(value):
         is_element = TRUE if kind.is_optional else value.is_some

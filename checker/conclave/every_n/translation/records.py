@@ -41,6 +41,7 @@ class RecordKind:
 
     ``cls``: the Python class of its values, unless it is a ``Record`` or a union.
     ``variants``: the classes of a union, each with the names under which its fields are stored.
+    ``is_sequence``: the fields are what is known of a sequence (see ``sequences.py``).
     """
 
     name: str
@@ -48,6 +49,7 @@ class RecordKind:
     is_optional: bool = False
     cls: type | None = None
     variants: Sequence[tuple[RecordKind, Sequence[str]]] = ()
+    is_sequence: bool = False
 
     @property
     def optional(self) -> RecordKind:
@@ -222,7 +224,10 @@ def parts_of(kind: AnyKind, value: Any) -> tuple[Term, ...]:
     if value is None and kind.is_optional:
         return kind.default_parts
 
-    if kind.has_classes:
+    if kind.is_sequence and isinstance(value, tuple) and not isinstance(value, SetLiteral):
+        is_some = TRUE
+        inner = _sequence_parts(kind, value)
+    elif kind.has_classes:
         cases = [case for case in alternatives(value) if case.cls is not NoneType]
         is_some = z3.Or([case.condition for case in cases])
         rows = [_pack(kind, case) for case in cases]
@@ -244,6 +249,12 @@ def parts_of(kind: AnyKind, value: Any) -> tuple[Term, ...]:
         return (TRUE, *inner)
     # None has the default in every other part, so that equal values have equal parts.
     return (is_some, *(z3.If(is_some, x, d) for x, d in zip(inner, kind.default_parts[1:], strict=True)))
+
+
+def _sequence_parts(kind: RecordKind, values: Sequence[Any]) -> tuple[Term, ...]:
+    if not values:
+        return kind.bare.default_parts
+    return (TRUE, *parts_of(kind.fields["first"], values[0]), *parts_of(kind.fields["members"], SetLiteral(values)))
 
 
 def _layout(kind: RecordKind) -> list[tuple[str, Any]]:

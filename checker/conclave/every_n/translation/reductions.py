@@ -25,6 +25,7 @@ from conclave.every_n.translation.generators import (
 from conclave.every_n.translation.least import extreme, first_yielded, sorted_by_value, sorted_list
 from conclave.every_n.translation.operators import is_boolean, number, term, truth
 from conclave.every_n.translation.records import AnyKind, SetLiteral, substitute
+from conclave.every_n.translation.sequences import has_sequence
 from conclave.every_n.translation.signature import N, ScalarKind, Term, as_bool, is_term
 from conclave.every_n.translation.symbolic_state import TranslatorState
 from conclave.every_n.translation.symbolic_values import Image, ListValue, SymbolicCollection, Untranslatable, all_of
@@ -124,7 +125,8 @@ def _count(ctx: TranslatorState, case: Case, guard: Term, selector: Term) -> Ter
     copies = source.items.copies if len(case.sources) == 1 else None
     if copies is not None and (exact := number_of_copies(source.items.kind, copies, variables, selector)) is not None:
         return exact
-    count = fresh_cardinality(ctx, variables, guard, any(other.items.may_repeat for other in case.sources))
+    may_repeat = any(other.items.may_repeat or has_sequence(other.items.kind) for other in case.sources)
+    count = fresh_cardinality(ctx, variables, guard, may_repeat)
     if copies is not None:
         ctx.vocabulary.totals[str(count)] = MessageTotal(variables, z3.If(guard, copies(source.element), 0))
     return _with_witness(ctx, count, case, guard, None)
@@ -185,7 +187,7 @@ def _comprehension(ctx: RuleTranslator, node: core.Reduce) -> Any:
     copies = None
     if items.copies is not None:
         copies = partial(source.at, z3.If(z3.And(case.conditions), items.copies(source.element), 0))
-    selected = replace(items, is_set=False, copies=copies)  # a list from a set has no known order
+    selected = replace(items, is_set=False, copies=copies, is_list=node.kind == "list")
     return selected if is_filter else Image([(selected, result)], is_set=False)
 
 

@@ -8,6 +8,7 @@ from typing import Any
 import z3
 
 from conclave.every_n.translation.records import SetLiteral, parts_of
+from conclave.every_n.translation.sequences import elements, is_open_sequence
 from conclave.every_n.translation.signature import ScalarKind, Term, as_term, cases_of, is_term, members_of
 from conclave.every_n.translation.symbolic_state import TranslatorState
 from conclave.every_n.translation.symbolic_values import SymbolicCollection, Untranslatable
@@ -50,7 +51,9 @@ def element_kind(ctx: TranslatorState, array: Term) -> ScalarKind | None:
 
 
 def as_collection(ctx: TranslatorState, value: Any) -> Any:
-    """Return the elements of an array, and any other value unchanged."""
+    """Return the elements of an array or of a sequence in a message, and any other value unchanged."""
+    if is_open_sequence(value):
+        return elements(ctx, value)
     if not is_array(value):
         return value
     element = element_kind(ctx, value)

@@ -74,7 +74,9 @@ class SymbolicCollection:
     ``may_repeat``: iteration may yield an element several times.
     ``copies``, ``weight``: the multiplicity of an element, for formulas (if they track it) and for witnesses.
     ``is_in_order``: iteration is in ascending order.
+    ``order``: otherwise, if the order is known, the function that gives each element a number that rises with it.
     ``is_whole``: it contains all values of its type.
+    ``is_list``: it is known to be a ``list``.
     """
 
     kind: AnyKind
@@ -85,7 +87,14 @@ class SymbolicCollection:
     weight: Callable[[Any], Term] | None = None
     capacity: Term = None
     is_in_order: bool = False
+    order: Callable[[Term], Term] | None = None
     is_whole: bool = False
+    is_list: bool = False
+
+    @property
+    def position(self) -> Callable[[Term], Term] | None:
+        """The function whose values rise during an iteration, if one is known."""
+        return (lambda element: element) if self.is_in_order else self.order
 
 
 @dataclass(frozen=True, eq=False)
@@ -108,7 +117,7 @@ def all_of(kind: AnyKind) -> SymbolicCollection:
 class Sorting:
     """The order of a list. ``entry`` maps each of ``items`` to a (value, key) pair.
 
-    ``may_tie``: different values may have the same key. They stay in the order of ``items``, which is then ascending.
+    ``may_tie``: different values may have the same key. They stay in the order of ``items``, which is then known.
     """
 
     items: SymbolicCollection

@@ -17,9 +17,17 @@ from conclave.every_n.translation import formulas, majorities, signature
 from conclave.every_n.translation.calls import any_timer_runs, call_hook, decrement_timers, is_up
 from conclave.every_n.translation.declarations import UNKNOWN_START, depends_on_n, initial_value_of, vocabulary_of
 from conclave.every_n.translation.evidence import Branch, TermWitness
-from conclave.every_n.translation.formulas import conjuncts, has_quantifier, is_havoc, is_unsat, subterms, symbols_in
+from conclave.every_n.translation.formulas import (
+    DETERMINED_PREFIX,
+    conjuncts,
+    has_quantifier,
+    is_havoc,
+    is_unsat,
+    subterms,
+    symbols_in,
+)
 from conclave.every_n.translation.history import History, history_of
-from conclave.every_n.translation.kinds import declared_value
+from conclave.every_n.translation.kinds import declared_value, exact_kind_of
 from conclave.every_n.translation.records import constants_of
 from conclave.every_n.translation.signature import (
     COPIES,
@@ -82,6 +90,25 @@ class GuardedTransition:
     def changes(self, formula: Term) -> bool:
         """Return whether the step writes a function that ``formula`` mentions."""
         return not symbols_in(formula).isdisjoint(self.writes)
+
+    def guard_for(self, formulas: Sequence[Term]) -> Term:
+        """Return the guard without the definitions of chosen values that neither it nor ``formulas`` use."""
+        parts = []
+        known: set[str] = set()
+        for part in conjuncts(self.guard):  # the first one to mention such a value defines it
+            defined = {name for name in symbols_in(part) if name.startswith(DETERMINED_PREFIX)} - known
+            parts.append((part, defined))
+            known |= defined
+        if not known:
+            return self.guard
+
+        kept = []
+        used = {name for formula in formulas for name in symbols_in(formula)}
+        for part, defined in reversed(parts):
+            if not defined or defined & used:
+                kept.append(part)
+                used |= symbols_in(part)
+        return z3.And(kept[::-1])
 
     def after(self, formula: Term) -> Term:
         """Return the weakest precondition of ``formula`` under the step's writes."""
@@ -387,7 +414,7 @@ def _perform(translator: RuleTranslator, rule: Rule, arguments: Sequence[Any]) -
 def _argument(translator: RuleTranslator, name: str, declared: Any) -> Any:
     """Return an arbitrary argument. An untranslatable type yields a mistake, which is raised only on use."""
     try:
-        kind = translator.kind(declared)
+        kind = exact_kind_of(translator, declared)
     except ModelMistake as mistake:
         is_bit_mask = name == "apart" and is_built_in(declared.position)  # see ``side_of``
         if is_bit_mask:

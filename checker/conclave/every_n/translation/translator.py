@@ -17,6 +17,7 @@ from conclave.base.deadline import check_deadlines
 from conclave.base.errors import ModelMistake
 from conclave.every_n.translation import calls, expressions, kinds, loops, reductions, statements, variables
 from conclave.every_n.translation.frames import Frame, Iteration, Names, refusal
+from conclave.every_n.translation.lists import reverse
 from conclave.every_n.translation.objects import from_python
 from conclave.every_n.translation.operators import choose, negation, term, truth
 from conclave.every_n.translation.records import SetLiteral, as_tuple
@@ -180,6 +181,10 @@ class RuleTranslator(TranslatorState):
 
     def collection(self, node: core.Expression) -> Any:
         """Evaluate an expression that is iterated over."""
+        if isinstance(node, core.Builtin) and node.name in ("iter", "reversed"):  # only here, since they are used up
+            items = self.collection(node.arguments[0])
+            with self.at(node):
+                return items if node.name == "iter" else reverse(items)
         value = self.value(node)
         if isinstance(value, type) and issubclass(value, Enum):
             return ListValue(value)

@@ -11,7 +11,7 @@ from conclave.every_n.invariants.structures import element_type, is_enumeration
 from conclave.every_n.translation.signature import COPIES, Leaf
 from conclave.every_n.validation.compiled_instance import CompiledInstance
 from conclave.every_n.validation.errors import Inconclusive
-from conclave.every_n.validation.instances import integer_bounds, types_of
+from conclave.every_n.validation.instances import integer_bounds, nested_types, types_of
 from conclave.language.data import types
 from conclave.language.data.ever_sent import SentSetType
 from conclave.language.data.types import Plain, Type
@@ -44,6 +44,8 @@ class ValueEncoder:
     def elements(self) -> list[Expr]:
         """All possible elements of sets that are values."""
         sets = [typ.element_type for typ in self._types if isinstance(typ, types.SetType)]
+        in_messages = nested_types(links.carries for links in self.instance.model.networks.values())
+        sets += [typ.element_type for typ in in_messages if isinstance(typ, types.FifoType)]
         numbers = {self.terms.number(self.concrete(typ, item)[0]) for typ in sets if typ.is_scalar for item in typ}
         return sorted(numbers | {*map(self.terms.int, range(self.instance.size.nodes))}, key=lambda item: item.data)
 
@@ -83,7 +85,17 @@ class ValueEncoder:
         if isinstance(typ, types.SetType) and typ.element_type.is_scalar:
             membership = {terms.number(element): is_in for is_in, (element,) in self.members(typ, leaves)}
             return (tuple(membership.get(element, terms.false) for element in self.elements),)
+        if isinstance(typ, types.FifoType) and isinstance(typ.element_type, types.IntType):
+            return self._sequence_parts(typ, leaves)
         raise Inconclusive
+
+    def _sequence_parts(self, typ: types.FifoType, leaves: Sequence[Expr]) -> Parts:
+        terms = self.terms
+        slots = self.members(typ, leaves)
+        is_filled, (first,) = slots[0]
+        hits = ([terms.and_(is_in, terms.eq(item, element)) for is_in, (item,) in slots] for element in self.elements)
+        default = terms.int(typ.element_type.first)
+        return is_filled, terms.ite(is_filled, first, default), tuple(terms.or_(*group) for group in hits)
 
     def members(self, typ: Type, leaves: Sequence[Expr]) -> list[tuple[Expr, Parts]]:
         """Return the possible elements of a set or link, each with the condition that it is present."""

@@ -10,6 +10,7 @@ from typing import Any
 import z3
 
 from conclave.compiler.compile import compile_model
+from conclave.compiler.packing import queue_of
 from conclave.compiler.typed_values import bool_leaves
 from conclave.every_n.translation.transitions import TranslatedRules
 from conclave.every_n.validation.errors import Inconclusive
@@ -155,11 +156,16 @@ class CompiledInstance:
         return self.terms.cell(number, low, high, Sort.INT)
 
     def fresh_leaves(self, typ: Type) -> list[Expr]:
-        pairs = zip(typ.scalar_leaves, bool_leaves(typ), strict=True)
-        leaves = [self.fresh_bool() if is_bool else self.fresh_int(leaf.low, leaf.high) for leaf, is_bool in pairs]
+        leaves = [self._fresh_leaf(*pair) for pair in zip(typ.leaves, bool_leaves(typ), strict=True)]
         if not typ.is_scalar:
             self._record_typing(typ, leaves)
         return leaves
+
+    def _fresh_leaf(self, leaf: ScalarLeaf | FifoLeaf, is_bool: bool) -> Expr:
+        if isinstance(leaf, ScalarLeaf):
+            return self.fresh_bool() if is_bool else self.fresh_int(leaf.low, leaf.high)
+        slots = ((self.fresh_int(0, 2**leaf.bits - 1), self.fresh_bool()) for _ in range(leaf.capacity))
+        return queue_of(self.terms, leaf.bits, leaf.capacity, slots)
 
     # Queries.
 

@@ -16,7 +16,7 @@ import z3
 from conclave.every_n.invariants.structures import NONE, enum_index
 from conclave.every_n.translation.formulas import DETERMINED_PREFIX, is_havoc
 from conclave.every_n.translation.majorities import electorate_in, majority_body
-from conclave.every_n.translation.signature import NIL, Leaf, N, Term
+from conclave.every_n.translation.signature import COPIES, NIL, Leaf, N, Term
 from conclave.every_n.translation.term_views import TermView, name_of, subviews
 from conclave.every_n.translation.vocabulary import Vocabulary
 
@@ -186,7 +186,7 @@ class FormulaCompiler:
         This is far shorter than a loop over all values, such as all possible messages.
         """
         best: tuple[str, list[str]] = "", []
-        for condition in conditions:
+        for condition in map(self._entry_in, conditions):
             if z3.is_app(condition) and condition.decl().name() in self.table_index:
                 variables: list[str] = []
                 keys = []
@@ -200,6 +200,14 @@ class FormulaCompiler:
                 if len(variables) > len(best[1]):
                     best = f" for ({', '.join(keys)},) in T[{self.table_index[condition.decl().name()]}]", variables
         return best
+
+    def _entry_in(self, condition: Term) -> Term:
+        """Return the entry of which a condition says that it has some copies, or else the condition itself."""
+        if z3.is_gt(condition) and z3.is_int_value(condition.arg(1)) and condition.arg(1).as_long() >= 0:
+            leaf = self.leaves.get(name_of(condition.arg(0)))
+            if leaf is not None and leaf.value is COPIES:
+                return condition.arg(0)
+        return condition
 
     def _condition(
         self, formula: Term, bound: list[str], names: list[str], lines: list[str], indent: str

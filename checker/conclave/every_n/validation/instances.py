@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
+from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
 from functools import cache
 from itertools import combinations, islice
 from random import Random
@@ -293,7 +293,11 @@ def _random_key(typ: Any, random: Random) -> Iterator[int]:
 
 def types_of(model: Model) -> set[types.Type]:
     """Return the types of the variables and the rules' parameters, and all types nested in them."""
-    nested = [*model.variables.values(), *(param.type for rule in model.rules for param in rule.parameters)]
+    return nested_types([*model.variables.values(), *(param.type for rule in model.rules for param in rule.parameters)])
+
+
+def nested_types(outermost: Iterable[types.Type]) -> set[types.Type]:
+    nested = list(outermost)
     for typ in nested:  # the list grows during the loop
         parts = (getattr(typ, "element_type", None), getattr(typ, "domain", None), *getattr(typ, "types", ()))
         nested += [part for part in parts if isinstance(part, types.Type)]

@@ -1,0 +1,72 @@
+"""Sequences of numbers in messages, such as the nodes that a message has visited.
+
+The formulas know the first element and the set of all elements. That suffices to search a sequence and to extend it.
+Sequences that agree in both may differ, so whatever needs their equality is refused.
+"""
+
+from collections.abc import Sequence
+from typing import Any
+
+import z3
+
+from conclave.every_n.translation.records import AnyKind, RecordKind, RecordValue, SetLiteral
+from conclave.every_n.translation.signature import BOOL, NIL, TRUE, ScalarKind, Term, as_term
+from conclave.every_n.translation.symbolic_state import TranslatorState
+from conclave.every_n.translation.symbolic_values import SymbolicCollection, Untranslatable
+
+WHAT_WORKS = "of a sequence in a message, use only in, [0], min, max, any, all, and + with single elements"
+
+
+def sequence_kind(element: ScalarKind) -> RecordKind:
+    members = ScalarKind(f"Set({element.name})", z3.ArraySort(element.sort, z3.BoolSort()), element=element)
+    return RecordKind("sequence", {"is_filled": BOOL, "first": element, "members": members}, is_sequence=True)
+
+
+def is_open_sequence(value: Any) -> bool:
+    return isinstance(value, RecordValue) and value.kind.is_sequence
+
+
+def has_sequence(kind: AnyKind) -> bool:
+    return isinstance(kind, RecordKind) and (kind.is_sequence or any(map(has_sequence, kind.fields.values())))
+
+
+def refuse_comparison(kind: AnyKind) -> None:
+    if has_sequence(kind):
+        raise Untranslatable("which compares sequences of varying length", WHAT_WORKS)
+
+
+def elements(ctx: TranslatorState, sequence: RecordValue) -> SymbolicCollection:
+    kind = sequence.kind.fields["first"]
+    members = sequence.field("members")
+    if kind in ctx.vocabulary.unbounded:  # a proof could not show that the limits of int leave room for all nodes
+        return SymbolicCollection(kind, lambda item: z3.And(item != NIL, members[item]), may_repeat=True)
+    return SymbolicCollection(kind, lambda item: z3.And(kind.contains(item), members[item]), may_repeat=True)
+
+
+def extended(ctx: TranslatorState, before: Any, sequence: RecordValue, after: Any) -> RecordValue:
+    """Translate ``before + sequence + after``, where the length of ``before`` and ``after`` is known."""
+    head = _items(ctx, sequence.kind, before)
+    tail = _items(ctx, sequence.kind, after)
+    is_filled, first, members = sequence.field_parts
+    for item in (*head, *tail):
+        members = z3.Store(members, item, TRUE)
+    if head:
+        first = head[0]
+    elif tail:
+        first = z3.If(is_filled, first, tail[0])
+    return sequence.kind.bare.value([TRUE if head or tail else is_filled, first, members])
+
+
+def _items(ctx: TranslatorState, kind: RecordKind, values: Any) -> Sequence[Term]:
+    if not isinstance(values, tuple) or isinstance(values, SetLiteral):
+        raise Untranslatable("which adds an unknown number of elements", WHAT_WORKS)
+    if not all(type(value) is int or z3.is_int(value) for value in values):
+        raise Untranslatable("which adds something that is no number", WHAT_WORKS)
+
+    element = kind.fields["first"]
+    items = [*map(as_term, values)]
+    is_unbounded = element in ctx.vocabulary.unbounded
+    fits = (item != NIL if is_unbounded else element.contains(item) for item in items)
+    if not ctx.is_valid(z3.And(TRUE, *fits), on_path=True):
+        raise Untranslatable(f"in which an element may be no {element.name}", "test that before, with when(...) or if")
+    return items
