@@ -64,3 +64,49 @@ def test_a_prepared_statement_is_shown_with_its_arguments():
 def test_a_pause_explains_the_leader_that_does_not_step_down():
     why = verdict_of("Lingering", n=2, pauses=1).why
     assert re.fullmatch(r"Node 0 leads from 0 s on, and still does because node 0 is paused .*; node 1 .* 2 s on.", why)
+
+
+AWAITING = """
+import asyncio, socket
+from conclave import Party, Program, RedisServer
+
+class Node(Program):
+    store = Party("redis", actor=RedisServer)
+    claims = ("uniqueness",)
+
+    def main(self):
+        asyncio.run(self.serve())
+
+    async def serve(self):
+        await asyncio.gather(self.elect(), asyncio.sleep(9), self.idle())
+
+    async def idle(self):
+        await asyncio.sleep(9)
+
+    async def elect(self):
+        loop = asyncio.get_running_loop()
+        link = socket.create_connection(("redis", 6379))
+        link.setblocking(False)
+        await asyncio.sleep(1)
+        request = b"INCR term\\r\\n"
+        await {call}  # the call
+        await loop.sock_recv(link, 99)
+        self.leader = self.me
+"""
+WRAPPERS = ["asyncio.wait_for({}, 3)", "asyncio.gather({})", "asyncio.shield({})", "asyncio.ensure_future({})"]
+SENDS = ["loop.sock_sendall(link, request)", "asyncio.to_thread(link.sendall, request)"]
+
+
+@pytest.mark.sample(2)
+@pytest.mark.parametrize("seed", range(8))
+def test_a_call_that_a_library_makes_in_a_task_is_shown_at_the_line_that_awaits_it(tmp_path, seed):
+    random = Random(seed)
+    call = SENDS[seed % 2]
+    for wrapper in random.sample(WRAPPERS, random.choice([1, 2])):
+        call = wrapper.format(call)
+    path = tmp_path / "node.py"
+    path.write_text(AWAITING.format(call=call))
+
+    trace = check(path, n=2, engine="simulate", options={"runs": 1}).violated["uniqueness"].trace
+    line = 1 + AWAITING[: AWAITING.index("# the call")].count("\n")
+    assert re.findall(r"(\S+) +(?:sends )?INCR term", str(trace)) == [f"node.py:{line}"] * 2

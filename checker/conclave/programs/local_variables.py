@@ -24,7 +24,7 @@ class Locals(Mapping[str, Any]):
         stacks = [frames_of(thread.greenlet.gr_frame)[::-1] for thread in self._process.machine.threads]
         tasks = getattr(self._process.modules.loaded.get("asyncio.tasks"), "__dict__", {})
         known = tasks.get("_scheduled_tasks", tasks.get("_all_tasks", ()))  # the name depends on the version of Python
-        chains = filter(None, (list(_awaited_frames(task.get_coro())) for task in known))
+        chains = filter(None, (list(awaited_frames(task.get_coro())) for task in known))
         stacks += sorted(chains, key=lambda chain: [(frame.f_code.co_filename, frame.f_lineno) for frame in chain])
         return (frame for stack in stacks for frame in stack if is_users(frame.f_code.co_filename))
 
@@ -53,7 +53,7 @@ class Locals(Mapping[str, Any]):
         return sum(1 for _ in self)
 
 
-def _awaited_frames(coroutine: Any) -> Iterator[FrameType]:
+def awaited_frames(coroutine: Any) -> Iterator[FrameType]:
     while type(coroutine) is CoroutineType and coroutine.cr_frame is not None:
         yield coroutine.cr_frame
         coroutine = coroutine.cr_await

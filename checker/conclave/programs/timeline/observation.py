@@ -29,6 +29,7 @@ from conclave.programs.machine.packets import Segment
 from conclave.programs.machine.scheduler import Draw, Machine, Phrase, Unshown, is_users, position_in
 from conclave.programs.machine.traits import uptime_offset
 from conclave.programs.process import ProgramProcess
+from conclave.programs.timeline.calling_line import calling_line
 from conclave.programs.timeline.holdings import EXPIRES, Holding, holdings_of, is_store
 from conclave.programs.timeline.moments import Moment
 from conclave.programs.timeline.payloads import with_own_times
@@ -248,12 +249,6 @@ def _flattened(process: ProgramProcess, variables: dict[str, Any], everything: b
     return dict(flatten("", variables, 2, {id(process.actor)}, is_own))
 
 
-def _own_line(frame: FrameType | None) -> Position | None:
-    while frame is not None and not is_users(frame.f_code.co_filename):
-        frame = frame.f_back
-    return frame and Position(frame.f_code.co_filename, frame.f_lineno, 1)
-
-
 def _is_called_by_package(frame: FrameType | None) -> bool:
     """Return whether an installed package, and not the program, has called the standard library or the machine."""
     while frame is not None and not is_users(file := frame.f_code.co_filename):
@@ -313,7 +308,7 @@ class _Watch:
                 self._attribute_library_sends()
 
     def _post(self, target: int, packet: Any) -> Any:
-        site = Site(_own_line(sys._getframe()), len(self._posts))
+        site = Site(calling_line(self._process, sys._getframe()), len(self._posts))
         before = self._process.sent[:]
         whole = type(self._process).post(self._process, target, packet)
 
