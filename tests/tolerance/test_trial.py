@@ -30,3 +30,12 @@ def test_a_row_that_holds_has_its_answer_while_it_waits_for_its_sweep():
 
     trial.take(search, Report(row=replace(trial.row, outcome=Outcome.HOLDS), is_last=True))
     assert trial.has_answer and not trial.is_decided
+
+
+def test_live_runs_are_urgent_until_they_have_their_sweep_and_enough_runs():
+    runs = Job("runs", engine=SIMULATE)
+    trial = Trial(NO_FAULT, [runs, Job("search")], FaultRow("no fault", {}, {}, Outcome.UNKNOWN, ""))
+    reports = [Report(runs=300), Report(runs=199, swept="a pause"), Report(runs=200, swept="a pause")]
+    for report, is_urgent in zip(reports, [True, True, False], strict=True):
+        trial.take(runs, report)
+        assert trial.is_urgent(runs) == is_urgent and not trial.is_urgent(trial.search)

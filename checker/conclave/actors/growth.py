@@ -2,8 +2,9 @@
 
 import re
 from collections import Counter, defaultdict, deque
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from contextlib import closing
+from functools import partial
 from itertools import accumulate
 from random import Random
 from typing import Any
@@ -72,17 +73,28 @@ def describe_growth(behavior: Behavior, local: LocalState, is_certain: bool = Tr
     growing = [key for key, maxima in records.items() if len(maxima) > threshold]
     if growing:
         name, bound = key = max(growing, key=lambda key: (varied in key[0], len(records[key])))
-        problem = f"{name} keeps growing, to {records[key][-1]} so far"
+        shown = behavior.name_of_growing(local.me, name)
+        if shown is None:
+            store = behavior.config.classes[local.me].__name__
+            return f"a counter of {store}, such as a version, keeps growing, so the states never repeat"
+        problem = f"{shown} keeps growing, to {records[key][-1]} so far"
         bound = bound.replace("#", str(records[key][3]))  # an early maximum keeps the bounded search small
-        if len(series[key]) < steps:  # the attribute may be None or unset at first
-            attribute = re.findall(r"self\.(\w+)", name)[0]
-            bound = f"(getattr(self, {attribute!r}, None) is None or {bound})"
+        if len(series[key]) < steps:  # it may be None or unset at first
+            bound = f"({_root_of(name)} is None or {bound})"
 
     has_bound = overrides(behavior.config.classes[local.me], "is_within")
     remedy = "Add to is_within:" if has_bound else "Bound it: def is_within(self): return"
     if local.me >= behavior.config.n:
         problem = f"in {behavior.config.classes[local.me].__name__}, {problem}"
     return f"{problem}. {remedy} {bound}" if growing or is_certain else ""
+
+
+def _root_of(path: str) -> str:
+    """Return code that reads the attribute or the variable with which a path begins, and None if that is unset."""
+    attribute, variable = re.findall(r"self\.(\w+)(?:\[('\w+')\])?", path)[0]
+    if attribute in ("globals", "locals") and variable:
+        return f"self.{attribute}.get({variable})"
+    return f"getattr(self, {attribute!r}, None)"
 
 
 def _series_in_history(behavior: Behavior, local: LocalState) -> tuple[dict[tuple[str, str], list[int]], int]:
@@ -111,16 +123,21 @@ def _numbers_of_actor(behavior: Behavior, process: CheckedProcess) -> Iterator[t
     if process.actor is None:
         return
     roots, depth = behavior.growth_roots(process)
+    is_skipped = partial(behavior.is_endless_anyway, process.me)
     for attribute, item in (user_attributes(process.actor) | roots).items():
-        yield from _numbers(item, f"self.{attribute}", f"self.{attribute}", "@", depth - 1)
+        yield from _numbers(item, f"self.{attribute}", f"self.{attribute}", "@", depth - 1, is_skipped)
 
 
-def _numbers(value: Any, name: str, expr: str, bound: str, depth: int) -> Iterator[tuple[str, str, int]]:
+def _numbers(
+    value: Any, name: str, expr: str, bound: str, depth: int, is_skipped: Callable[[str, Any], bool]
+) -> Iterator[tuple[str, str, int]]:
     """Yield the name, the bound and the value of each integer and length in a value.
 
     expr: the value as ``bound`` refers to it. A bound covers all elements of a collection, since keys differ by node.
     bound: the code around the comparison, which replaces ``@``. In the results, ``#`` stands for the limit.
     """
+    if is_skipped(name, value):
+        return
     if type(value) is int:
         sign = "-" if value < 0 else ""
         yield sign + name, bound.replace("@", f"{sign}{expr} <= #"), abs(value)
@@ -139,8 +156,12 @@ def _numbers(value: Any, name: str, expr: str, bound: str, depth: int) -> Iterat
             if is_dict and type(item) is bytes and item.isdigit():  # a counter in a store
                 yield f"{name}[{shown}]", bound.replace("@", f"int({expr}.get({shown}, 0)) <= #"), int(item)
             inner = (field, bound) if has_type(key, str) or has_type(value, tuple) else (x, each)
-            yield from _numbers(item, f"{name}[{shown}]", *inner, depth - 1)
-    elif depth and not has_type(value, type):
+            yield from _numbers(item, f"{name}[{shown}]", *inner, depth - 1, is_skipped)
+    elif depth and not has_type(value, type) and not _is_conclaves(value):
         for attribute, item in user_attributes(value).items():
-            if not str(type(item).__module__).startswith("conclave."):  # such as the machine behind a socket
-                yield from _numbers(item, f"{name}.{attribute}", f"{expr}.{attribute}", bound, depth - 1)
+            yield from _numbers(item, f"{name}.{attribute}", f"{expr}.{attribute}", bound, depth - 1, is_skipped)
+
+
+def _is_conclaves(value: Any) -> bool:
+    """Such as a reading of a clock, or the machine behind a socket."""
+    return str(type(value).__module__).startswith("conclave.")

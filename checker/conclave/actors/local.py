@@ -221,6 +221,14 @@ class Behavior:
         """Return what may grow in a running actor besides its attributes, by name, and how deep to look."""
         return {"disk": process.disk}, 5
 
+    def is_endless_anyway(self, me: int, path: str, value: Any) -> bool:
+        """Return whether the growth of a value is nothing that the user has to bound."""
+        return False
+
+    def name_of_growing(self, me: int, path: str) -> str | None:
+        """Return what a report calls a value such as ``self.log[0]``; None if the user cannot refer to it."""
+        return path
+
     def describe_assumptions(self) -> list[str]:
         """Return what the tables assume of the actors' code."""
         has_abstraction = any(overrides(cls, "state") for cls in self.config.classes)

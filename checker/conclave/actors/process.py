@@ -67,6 +67,16 @@ class ActorMove(NamedTuple):
     choices: tuple[int, ...] = ()
     cut: int = 0
 
+    def choice(self, index: int, count: int) -> int:
+        """Return which of ``count`` options the choice number ``index`` takes."""
+        if index < len(self.choices):
+            return min(self.choices[index], count - 1)
+        if not self.event.seed:
+            return 0  # in a search, later moves try the other options
+        # The sandbox would take this draw for one of the actor.
+        draw: int = unwatched(lambda: Random(self.event.seed * MAX_EFFECTS + index).randrange(count))
+        return draw
+
 
 class MachineView(NamedTuple):
     """What the model reads of the virtual machine of a program.
@@ -110,9 +120,14 @@ class CheckedProcess(Runtime):
         self.draws: tuple[int, ...] = ()
         self.disks: list[Hashable] = []
         """A snapshot of the disk at each sent message, if requested."""
-        self.reads_detector = False
+        self.asked = 0
+        """The bits of the event's ``unreachable`` that the move has read."""
         self.reads_clock = False
         self.chooses_after_draw = False
+
+    @property
+    def reads_detector(self) -> bool:
+        return bool(self.asked)
 
     def take(self, move: ActorMove, records_disk: bool = False) -> None:
         """Execute a move. Exceptions of the actor propagate."""
@@ -220,19 +235,11 @@ class CheckedProcess(Runtime):
     def choose(self, options: Sequence[Any], at_random: bool) -> int:
         if len(options) == 1:
             return 0
-        dictated = self._move.choices
         index = len(self.chosen)
         if index == MAX_EFFECTS:
             raise RuntimeError(f"one step calls choose more than {MAX_EFFECTS} times")
 
-        seed = self._move.event.seed
-        if index < len(dictated):
-            choice = min(dictated[index], len(options) - 1)
-        elif seed:
-            # The sandbox would take this draw for one of the actor.
-            choice = unwatched(lambda: Random(seed * MAX_EFFECTS + index).randrange(len(options)))
-        else:
-            choice = 0  # in a search, later moves try the other options
+        choice = self._move.choice(index, len(options))
         self.chosen.append((choice, options))
         if at_random:
             self.draws += (len(options),)
@@ -241,7 +248,7 @@ class CheckedProcess(Runtime):
         return choice
 
     def suspects(self, j: int) -> bool:
-        self.reads_detector = True
+        self.asked |= 1 << j
         return bool(self._move.event.unreachable >> j & 1)
 
     def now(self) -> int:

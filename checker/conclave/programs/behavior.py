@@ -35,6 +35,7 @@ from conclave.programs import departures
 from conclave.programs.config import ProgramConfig
 from conclave.programs.directory import DirectoryProcess, sharing_mistakes
 from conclave.programs.formatting import format_option, format_packet, format_program
+from conclave.programs.growth import is_private, is_time, own_name
 from conclave.programs.loading.modules import Modules
 from conclave.programs.machine.gaps import as_failure
 from conclave.programs.machine.packets import Alarm, Reset
@@ -143,6 +144,18 @@ class ProgramBehavior(Behavior):
             if str(name).isidentifier() and not name.startswith("__") and type(value) is not ModuleType
         }
         return {"disk": dict(process.disk), "globals": variables, "locals": process.locals.in_use()}, 4
+
+    def is_endless_anyway(self, me: int, path: str, value: Any) -> bool:
+        """In absolute time, the last tick also bounds the versions that a store counts."""
+        return is_time(value) or (self.world.is_absolute and self._is_store(me) and is_private(path))
+
+    def name_of_growing(self, me: int, path: str) -> str | None:
+        if self._is_store(me):
+            return None if is_private(path) else path
+        return own_name(path, self.modules.own_files)
+
+    def _is_store(self, me: int) -> bool:
+        return self.config.classes[me].__module__.startswith("conclave.")
 
     def describe_assumptions(self) -> list[str]:
         scope = *describe_network(self.config), *describe_outages(self.config)

@@ -33,7 +33,7 @@ from conclave.runs.outage import NO_LIVE_LEADER, Outage
 from conclave.runs.progress import Progress
 from conclave.runs.request import Request
 from conclave.runs.scope_text import Extent, Method
-from conclave.runs.simulation_options import RUNS, SEED, STEPS
+from conclave.runs.simulation_options import BRIEF_RUNS, RUNS, SEED, STEPS
 from conclave.runs.trace import Trace
 from conclave.runs.verdict import (
     ALL_DECIDED,
@@ -76,6 +76,7 @@ def simulate(request: Request, model: LiveSystem) -> Run:
 
     verdicts = _Verdicts(request, model, seed)
     simulation = LiveSimulation(model, request.selection.states, seed, max_length)
+    simulation.brief_until = request.option(BRIEF_RUNS)
     findings = simulation.findings()
     found: list[Finding] = []
     interrupted = False

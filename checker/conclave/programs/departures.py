@@ -241,7 +241,7 @@ SHARED_IMPORTS = _named(
     "an installed library is imported once, and its import may miss what a process has assigned elsewhere "
     "(pass settings in calls)",
     "at import: billiard.process bson.objectid dateutil.parser._parser opentelemetry.context pysyncobj.monotonic rich "
-    "rich.style",
+    "rich.style; pydantic._internal._validate_call: ValidateCallWrapper._create_validators",
 )
 COMPILED_PACKAGE = _named(
     "imports", "the compiled package {name} only computes (replace its calls in main if it does more)"
@@ -407,6 +407,11 @@ _exact(
     "pydantic",
     "dates are converted for its compiled core, and schemas name classes without addresses",
     "pydantic._internal._type_refs: _namesakes id; pydantic._internal._generate_schema: GenerateSchema._handlers",
+)
+_exact(
+    "urllib",
+    "an environment that names no proxy is not searched for one",
+    "urllib.request: getproxies getproxies_environment",
 )
 _exact("OpenTelemetry", "keys of a context are named after their lines", "opentelemetry.context: create_key")
 REDIS_BACKOFF = _named(

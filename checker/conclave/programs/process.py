@@ -230,6 +230,8 @@ class ProgramProcess(VirtualProcess):
         self._fingerprint: tuple[Hashable, int, int] | None = None
         self.view: tuple[Any, Any, bool] | None = None
         """What the properties of an election read after the last move."""
+        self.is_view_timed = False
+        """Whether a clock was read for that."""
         self.shows_leader = False
         self.is_readable = True
         """Whether reports may walk through all objects of the process to find its coroutines."""
@@ -308,6 +310,7 @@ class ProgramProcess(VirtualProcess):
         self.cuts = []
         self._switches = self._late_choices = 0
         self._explored_from = self._fingerprint = self.view = None
+        self.is_view_timed = False
 
         event = move.event
         machine = self.machine
@@ -373,7 +376,7 @@ class ProgramProcess(VirtualProcess):
         """That is costly. A move that is repeated has a choice left if there was any, and live runs take samples."""
         if self.draws or len(self.chosen) >= MAX_EFFECTS:
             return False
-        is_sampled = self._move.event.seed % GARBAGE_SAMPLING == 1 and not self.sent
+        is_sampled = samples_garbage(self._move, has_sent=bool(self.sent))
         return self.schedules is not None or len(self.chosen) < len(self._move.choices) or is_sampled
 
     def _advance_clock(self, event: ActorEvent) -> None:
@@ -598,6 +601,7 @@ class ProgramProcess(VirtualProcess):
             self.machine.note_lack_of_thread()
             refuse("an invariant reads the clock", "only leader and term may; keep the answer in an attribute")
         if self.machine.running is None:
+            self.is_view_timed = True
             self.world.use("clock in views")
 
     def send(self, target: int, message: Any) -> None:
@@ -749,6 +753,10 @@ class ProgramProcess(VirtualProcess):
                 if not is_hidden and not any(value is v and self.is_own(v) for v in variables.values()):
                     variables[prefix + name] = value
         return variables
+
+
+def samples_garbage(move: ActorMove, has_sent: bool) -> bool:
+    return move.event.seed % GARBAGE_SAMPLING == 1 and not has_sent
 
 
 def script_mistakes(cls: type, script: Any) -> Iterator[ModelMistake]:

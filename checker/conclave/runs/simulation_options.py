@@ -19,4 +19,12 @@ STEPS = Option(
     parse=int,
     least=0,
 )
+BRIEF_RUNS = Option(
+    name="brief_runs",
+    default=0,
+    help="for a Program: after the sweep, runs end soon after the first election until there have been K",
+    metavar="K",
+    parse=int,
+    least=0,
+)
 SEED = Option(name="seed", default=0, help="seed of the random runs (default: 0)", metavar="K", parse=int)

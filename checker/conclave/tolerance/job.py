@@ -31,6 +31,7 @@ from conclave.runs.engine_names import AUTO, SIMULATE
 from conclave.runs.outage import Outage
 from conclave.runs.progress import Progress
 from conclave.runs.request import Request
+from conclave.runs.simulation_options import BRIEF_RUNS
 from conclave.runs.subject import subject_of
 from conclave.runs.trace_text import format_length
 from conclave.runs.verdict import Outcome, Run, Stop, Verdict
@@ -39,6 +40,8 @@ from conclave.tolerance.rows import FaultRow, Violation, caveat_of, command_line
 
 Renderer = Callable[[Run], Any]
 
+LEAST_RUNS = 200
+"""The live runs that each open row of a program gets before its search takes much time."""
 _ENDLESS = 10**9
 """A number of live runs that is never reached."""
 _UNFINISHED = Stop(Cause.NOT_NEEDED, "the check of this row ended before this was decided")
@@ -102,7 +105,7 @@ class Report:
     row: what it has decided, if that is new.
     no_effect: why the fault cannot happen.
     enabled: after a complete search, the rules of faults that are enabled in some state.
-    swept, outage: see ``Progress``.
+    runs, swept, outage: see ``Progress``.
     is_last: whether its process ends.
     """
 
@@ -114,6 +117,7 @@ class Report:
     swept: str | None = None
     outage: Outage | None = None
     is_last: bool = False
+    runs: int = 0
 
 
 RECORD = "record"
@@ -138,6 +142,7 @@ class RowCheck:
         self._reported_at = 0.0
         self._covered = ""
         self._runs = 0
+        self._is_swept = False
         self._found: dict[str, Verdict] = {}
         self._partial_results: list[Run] = []
         self._has_news = False
@@ -160,6 +165,7 @@ class RowCheck:
         options: dict[str, Any] = {}
         if self._engine == SIMULATE:
             options["runs"] = _ENDLESS
+            options[BRIEF_RUNS.name] = LEAST_RUNS
         elif question.records:
             options["exhaustive"] = True
 
@@ -209,6 +215,7 @@ class RowCheck:
     def _on_progress(self, progress: Progress) -> None:
         if progress.runs:
             self._runs = progress.runs
+            self._is_swept = progress.swept is not None
             self._covered = plural(progress.runs, "random run")
         elif progress.states and not progress.has_all_states:
             self._covered = plural(progress.states, "state")
@@ -219,7 +226,8 @@ class RowCheck:
         if has_row or now - self._reported_at >= POLL_SECONDS:
             row = self._row_so_far() if has_row else None
             idle = subject_of(self._request.model).idle_faults()
-            self._channel.send(Report(self._covered, idle, row, swept=progress.swept, outage=progress.outage))
+            report = Report(self._covered, idle, row, swept=progress.swept, outage=progress.outage, runs=progress.runs)
+            self._channel.send(report)
             self._reported_at = now
 
     def _row_so_far(self) -> FaultRow:
@@ -273,7 +281,8 @@ class RowCheck:
     def _violation(self, verdict: Verdict, is_first: bool) -> Violation:
         options = () if self._engine == AUTO else ("--engine", self._engine)
         if self._engine == SIMULATE:  # with other properties, the runs would differ
-            command = self._question.command(self._fault, *options, "--runs", str(self._runs))
+            brief = (BRIEF_RUNS.flag, str(LEAST_RUNS)) if self._is_swept else ()
+            command = self._question.command(self._fault, *options, "--runs", str(self._runs), *brief)
         else:
             command = self._question.command(self._fault, *options, only="" if is_first else verdict.property)
 

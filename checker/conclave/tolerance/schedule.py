@@ -5,6 +5,7 @@ A row of a program has two jobs: live runs, which find most violations within se
 
 from __future__ import annotations
 
+import math
 from collections.abc import Callable
 from contextlib import suppress
 from dataclasses import replace
@@ -31,6 +32,10 @@ from conclave.tolerance.trial import SWEEP_SHARE, Job, Trial
 _MIN_JOB_BYTES = 512 << 20
 _FIRST_ROW_SHARE = 4 * SWEEP_SHARE
 """The other rows of a program say little until the one without faults is decided."""
+_PROVING_PART = 0.3
+"""After this part of the time, the proofs of a program wait until each row has had its live runs."""
+_FIRST_PROOF_PART = 0.25
+"""The search without faults does not wait before it has had this part of the time."""
 _NO_SWITCH = "it is never enabled with these parameters; give those that allow it"
 
 
@@ -155,7 +160,7 @@ class FaultSchedule:
             with suppress(GaveUp), interruptible(deadline), self._subject.preloaded():
                 while self._open_trials():
                     check_deadlines()
-                    self._give_turns()
+                    self._give_turns(deadline)
                     self._listen()
                     tried = [trial for trial in self._trials if not self._why_idle(trial)]
                     on_status(sum(trial.is_shown for trial in tried), len(tried))
@@ -168,13 +173,24 @@ class FaultSchedule:
                 self._show(trial, "interrupted" if deadline.is_interrupted else "out of time")
         return self._table(deadline)
 
-    def _give_turns(self) -> None:
+    def _give_turns(self, deadline: Deadline) -> None:
         # A pair says more if each of its faults alone is survived.
         trials = sorted(self._open_trials(), key=lambda trial: any(part.is_refuted for part in trial.parts))
         ready = {job: trial for trial in trials for job in self._ready_jobs(trial)}
-        for job in self._scheduler.give_turns(ready):
+        seconds = deadline.seconds or math.inf
+        is_late = self._subject.has_live_runs and deadline.elapsed > _PROVING_PART * seconds
+        for job in self._scheduler.give_turns(self._urgent_jobs(ready, seconds) if is_late else ready):
             if job.worker is None:
                 self._start(ready[job], job, rows=len(trials))
+
+    def _urgent_jobs(self, ready: dict[Job, Trial], seconds: float) -> list[Job]:
+        """Return the jobs that cannot wait, and others for the cores that these leave free."""
+        urgent = [job for job, trial in ready.items() if trial.is_urgent(job)]
+        first = self._first.search
+        if first in ready and first not in urgent and first.seconds < _FIRST_PROOF_PART * seconds:
+            urgent.append(first)
+        others = sorted((job for job in ready if job not in urgent), key=lambda job: job.rank)
+        return urgent + others[: max(self._cores - len(urgent), 0)]
 
     def _ready_jobs(self, trial: Trial) -> list[Job]:
         """A fault only adds states. So while a program has no proof without faults, live runs get the time."""

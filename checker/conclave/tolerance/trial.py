@@ -11,7 +11,7 @@ from conclave.runs.engine_names import EXPLORER, SIMULATE
 from conclave.runs.outage import Outage
 from conclave.runs.verdict import Outcome
 from conclave.tolerance.faults import Fault
-from conclave.tolerance.job import RECORD, Report
+from conclave.tolerance.job import LEAST_RUNS, RECORD, Report
 from conclave.tolerance.rows import FaultRow
 
 _EXTRA_TURNS = 6
@@ -23,11 +23,12 @@ _DRAWING_SHARE = 0.25
 
 @dataclass(eq=False)
 class Job(Task):
-    """One engine on one row. ``covered`` is that of its last report."""
+    """One engine on one row. ``covered`` and ``runs`` are those of its last report."""
 
     engine: str = EXPLORER
     covered: str = ""
     is_over: bool = False
+    runs: int = 0
 
     def release(self) -> None:
         """Free its memory. With another turn, it begins again."""
@@ -92,6 +93,10 @@ class Trial:
     def search(self) -> Job:
         return self.jobs[-1]
 
+    def is_urgent(self, job: Job) -> bool:
+        """Return whether the row needs a job for the least that it should say: a violation, or a sweep and its runs."""
+        return self.is_refuted or (job.engine == SIMULATE and (self.swept is None or job.runs < LEAST_RUNS))
+
     def end(self) -> None:
         for job in self.jobs:
             job.end()
@@ -102,6 +107,7 @@ class Trial:
             job.expected_seconds = math.inf
             job.seconds = 0
         job.covered = report.covered or job.covered
+        job.runs = report.runs or job.runs
         self.outage = report.outage or self.outage
         if report.swept is not None:
             self.swept = report.swept

@@ -16,6 +16,7 @@ from conclave.actors.sandbox import StepAborted, capture_output
 from conclave.language.tables import ROW_LOCK
 from conclave.programs.behavior import ProgramBehavior, new_modules
 from conclave.programs.config import ProgramConfig
+from conclave.programs.live.known_steps import KnownSteps
 from conclave.programs.loading.modules import Modules
 from conclave.programs.machine.packets import Datagram, Segment
 from conclave.programs.process import ProgramProcess
@@ -76,6 +77,10 @@ class LiveBehavior(ProgramBehavior):
     def __init__(self, config: ProgramConfig, may_crash: Sequence[bool], modules: list[Modules]) -> None:
         self.own_modules = modules
         self._living: dict[int, tuple[LocalState, CheckedProcess]] = {}
+        self._known = KnownSteps()
+        self._stacks: dict[LocalState, frozenset[Hashable]] = {}
+        self._timeless: set[LocalState] = set()
+        """The states of programs in which ``leader`` and ``term`` read no clock."""
         self.moves = 0
         """The number of moves that processes have taken, including those that restore a state."""
         self.max_moves = math.inf
@@ -182,7 +187,7 @@ class LiveBehavior(ProgramBehavior):
         return process
 
     def step(self, local: LocalState, event: ActorEvent) -> EventOutcomes:
-        outcomes = local.steps.get(event)
+        outcomes = local.steps.get(event) or self._known.find(local, _move_for(event))
         if outcomes is not None:
             return outcomes
         if self._output is None:
@@ -200,6 +205,13 @@ class LiveBehavior(ProgramBehavior):
     def _note_state(self, local: LocalState, process: CheckedProcess) -> None:
         if self.may_crash[local.me]:
             super()._note_state(local, process)
+        if isinstance(process, ProgramProcess) and not process.is_view_timed:
+            self._timeless.add(local)
+
+    def view_after(self, local: LocalState, ticks: int) -> tuple[Any, Any, bool]:
+        if local in self._timeless:  # it needs no living process
+            return local.leader, local.term, local.is_rightful
+        return super().view_after(local, ticks)
 
     def _intern_message(self, value: Any, sender: int) -> InternedMessage:
         if type(value) is Segment or type(value) is Datagram:
@@ -219,10 +231,14 @@ class LiveBehavior(ProgramBehavior):
         process = self.live(local)
         del self._living[local.me]
         self._cuts = {}
+        move = _move_for(event)
         after = None
         try:
-            outcome = self.take(local, process, _move_for(event), output)
-            after = outcome.after
+            outcome = self.take(local, process, move, output)
+            step = EventOutcomes((outcome,), tuple(self._cuts.values()), process.reads_detector, reads_environment=True)
+            if outcome.after is not None:
+                step = self._known.add(local, move, process.asked, step)
+            after = step.outcomes[0].after
         finally:
             if after is None:
                 process.close()
@@ -230,7 +246,20 @@ class LiveBehavior(ProgramBehavior):
                 self._living[local.me] = after, process
         if self._cuts:
             self.writers.add(local.me)
-        return EventOutcomes((outcome,), tuple(self._cuts.values()), process.reads_detector, reads_environment=True)
+        return step
+
+    def stacks(self, local: LocalState) -> frozenset[Hashable]:
+        """Return the calls in which the threads and tasks of a program wait."""
+        if local not in self._stacks:
+            process = self.live(local)
+            assert isinstance(process, ProgramProcess)
+            with process.entered():
+                stacks = frozenset(
+                    tuple((frame.f_code.co_filename, frame.f_code.co_firstlineno, frame.f_lasti) for frame in stack)
+                    for stack in process.whole_stacks()
+                )
+            self._stacks[local] = stacks or frozenset([local.is_running])
+        return self._stacks[local]
 
     def _next_shown(self, local: LocalState) -> Any:
         return self.live(local)

@@ -9,14 +9,12 @@ from __future__ import annotations
 from collections.abc import Hashable
 from typing import NamedTuple
 
-from conclave.actors.local import LocalState
 from conclave.language.model import Rule
 from conclave.language.steps import Step
 from conclave.programs.live.behavior import DEVIATION, SPARING
 from conclave.programs.live.binding import live_behavior
 from conclave.programs.live.run import Choice, LiveRun
 from conclave.programs.live.swarm import CUTS, possible_faults
-from conclave.programs.process import ProgramProcess
 
 CHOICE = "choice"
 """Stands for a fault if there is none. Skewed clocks, random numbers and the order of threads are choices."""
@@ -50,7 +48,6 @@ class Survey:
         self._is_program = run.rules.model._constants.is_program
         self._active = 0
         """The program that has last taken a step, or whose request a server has."""
-        self._stacks: dict[int, tuple[LocalState, frozenset[Hashable]]] = {}
         self._seen: set[Hashable] = set()
         self.places: list[Place] = []
         self.last_news = 0
@@ -122,28 +119,13 @@ class Survey:
 
     def _news(self, i: int, fault: Hashable) -> frozenset[Hashable]:
         leads = i in self._run.leaders()
-        return frozenset((fault, i, leads, stack) for stack in self._stacks_of(i)) - self._seen
+        return frozenset((fault, i, leads, stack) for stack in stacks_of(self._run, i)) - self._seen
 
     def _add(self, fault: str, news: frozenset[Hashable], i: int, moment: int, choices: tuple[Choice, ...]) -> None:
         self._seen |= news
         self.places.append(Place(fault, news, moment, choices, i, i in self._run.leaders()))
         self.last_news = self._run.now
 
-    def _stacks_of(self, i: int) -> frozenset[Hashable]:
-        local = self._run.queue.local(i)
-        if i not in self._stacks or self._stacks[i][0] is not local:
-            self._stacks[i] = local, stacks_of(self._run, i)
-        return self._stacks[i][1]
-
 
 def stacks_of(run: LiveRun, i: int) -> frozenset[Hashable]:
-    """Return the calls in which the threads and tasks of a program wait."""
-    local = run.queue.local(i)
-    process = live_behavior(run.rules.model).live(local)
-    assert isinstance(process, ProgramProcess)
-    with process.entered():
-        stacks = frozenset(
-            tuple((frame.f_code.co_filename, frame.f_code.co_firstlineno, frame.f_lasti) for frame in stack)
-            for stack in process.whole_stacks()
-        )
-    return stacks or frozenset([local.is_running])
+    return live_behavior(run.rules.model).stacks(run.queue.local(i))

@@ -36,6 +36,8 @@ MAX_LENGTH = 30_000
 _LONG_FAULT = 1000
 """The steps for which a long fault lasts if no other node takes over."""
 _FIRST_SPAN = 30
+_BRIEF_SPAN = 100
+"""If an election takes more than half as many steps, no run is brief."""
 _SAMPLE_RUNS = 20
 _SHRINKING_STEPS = 500
 """For shorter runs that violate the same property; and as many again for leaving steps out."""
@@ -102,6 +104,8 @@ class LiveSimulation:
         self.is_awaited: Callable[[], bool] = bool
         """Whether a verdict waits for the long runs, which then come first."""
         self.needs_plain_run = True
+        self.brief_until = 0
+        """After the sweep, runs are brief until there have been so many."""
         self.leaderless: Leaderless | None = None
         """The run with the longest time without a leader."""
         self._sweep = Sweep(model._constants.world, max_length)
@@ -127,7 +131,7 @@ class LiveSimulation:
 
         long_runs = self._long_runs(length)
         short_runs = self._short_runs(LONG_RUN if possible_faults(self._rules) else 0)
-        for drive in chain(self._swept_runs(), short_runs):
+        for drive in chain(self._swept_runs(), self._brief_runs(), short_runs):
             if self.is_awaited() or self.tally.steps > MAX_LENGTH:  # a large sweep must not keep them back
                 yield from long_runs
             yield drive
@@ -180,6 +184,11 @@ class LiveSimulation:
         while known != len(self.found):
             known = len(self.found)
             yield drive
+
+    def _brief_runs(self) -> Iterator[Drive]:
+        """These end soon after the first election. They share most steps of processes, so many orders cost little."""
+        while self.tally.runs < self.brief_until and self._span <= _BRIEF_SPAN:
+            yield lambda run: Swarm(run, self._random, self._span // 4).run(min(self._span, self._max_length))
 
     def _short_runs(self, steps: int) -> Iterator[Drive]:
         end = self.tally.steps + self.tally.runs + max(steps, 1)

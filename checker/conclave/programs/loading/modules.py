@@ -11,6 +11,7 @@ import os
 import sys
 from collections.abc import Callable, Sequence
 from contextlib import nullcontext
+from functools import partial
 from types import CodeType, ModuleType
 from typing import Any
 
@@ -137,7 +138,7 @@ class Modules:
         is_own = self._is_own(spec)
         if is_own and self._is_sharing:
             raise Impure  # a library that imports a module of one process cannot be shared
-        if not is_own and not self._is_sharing and self._import_shared(name):
+        if not is_own and not self._is_sharing and self._share(name, partial(self.import_module, name)):
             return self.loaded[name]
 
         if not is_own and self.is_checkers(name):
@@ -184,8 +185,14 @@ class Modules:
         needed = [self.loaded.get(parent, self.sys), *self.sys.meta_path]
         return not all(id(value) in self.journal.shared for value in needed)
 
-    def _import_shared(self, name: str) -> bool:
-        """Import a library into the first state, and return whether that was possible."""
+    def finish_import(self, name: str, subject: Any, build: Callable[[], object]) -> None:
+        """Do what a library has put off at its import: for all processes, if they share its ``subject``."""
+        is_shared = id(subject) in self.journal.shared and name not in self.impure
+        if self._is_sharing or not is_shared or not self._share(name, build):
+            build()
+
+    def _share(self, name: str, load: Callable[[], object]) -> bool:
+        """Load a part of a library into the first state, and return whether that was possible."""
         owner = self.owner
         path = self.sys.path[:]
         variables = self.environment.variables()
@@ -200,7 +207,7 @@ class Modules:
 
         search = [*self.sys.path, *self.sys.meta_path]
         try:
-            while not self._try_sharing(name, path, variables):
+            while not self._try_sharing(name, load, path, variables):
                 pass
             has_other_search = search != [*self.sys.path, *self.sys.meta_path]
         except Impure:
@@ -230,7 +237,9 @@ class Modules:
             for change in changes
         )
 
-    def _try_sharing(self, name: str, path: list[str], variables: dict[bytes, bytes]) -> bool:
+    def _try_sharing(
+        self, name: str, load: Callable[[], object], path: list[str], variables: dict[bytes, bytes]
+    ) -> bool:
         """Return False if the import has to begin again."""
         first_path = self.sys.path[:]
         self.sys.path[:] = path
@@ -238,7 +247,7 @@ class Modules:
         try:
             with without_collector(), using(machine):
                 with self.environment.watching(name, variables):
-                    self.import_module(name)
+                    load()
                 current()  # raises if the kernel has refused a call, which the library may not have noticed
                 self.sys.path[:] = [*first_path, *(entry for entry in self.sys.path if entry not in path)]
                 self._importer.forget_locks()
@@ -321,6 +330,11 @@ class Modules:
 
     def execute(self, module: ModuleType) -> None:
         exec(self.code_of(str(module.__file__)), vars(module))
+
+    @property
+    def own_files(self) -> list[str]:
+        """The user's files that some process has executed."""
+        return [file for file in self._mentions if not is_installed(file)]
 
     def code_of(self, file: str) -> CodeType:
         key = file, self._is_sharing

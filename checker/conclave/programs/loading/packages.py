@@ -95,6 +95,21 @@ def _adjust_cookies(cookiejar: Any) -> None:
     cookiejar.CookieJar.make_cookies = make_cookies
 
 
+def _adjust_proxies(request: Any) -> None:
+    """Clients of HTTP decode the whole environment for each request, although it rarely names a proxy."""
+
+    def getproxies_environment() -> Any:
+        variables = getattr(request.os.environ, "_data", None)
+        if current().process is None or variables is None or b"_proxy" in b" ".join(variables).lower():
+            return exact()
+        return {}
+
+    exact = request.getproxies_environment
+    request.getproxies_environment = getproxies_environment
+    if sys.platform == "linux":  # elsewhere, that also asks the system
+        request.getproxies = getproxies_environment
+
+
 def _adjust_elapsed(sessions: Any) -> None:
     """requests converts the duration of each request to a ``timedelta``, which can wait until somebody asks."""
 
@@ -175,5 +190,6 @@ PACKAGES: dict[str, Callable[[Any], None]] = {
     "opentelemetry.context": _adjust_context_keys,
     "requests.sessions": _adjust_elapsed,
     "runpy": _adjust_runpy,
+    "urllib.request": _adjust_proxies,
     "werkzeug.serving": _adjust_serving,
 }

@@ -57,6 +57,21 @@ def _adjust_references(module: Any) -> None:
     module.id = identify
 
 
+def _adjust_deferred_validators(module: Any) -> None:
+    """With ``defer_build``, as in the client of Kubernetes, each process would build a function's validators anew."""
+
+    def create(wrapper: Any) -> None:
+        process = current().process
+        if process is None:
+            exact(wrapper)
+        else:
+            process.modules.finish_import(f"{wrapper.module}.{wrapper.qualname}", wrapper, lambda: exact(wrapper))
+
+    exact: Any = getattr(module.ValidateCallWrapper, "_create_validators", None)  # older versions defer nothing
+    if exact is not None:
+        module.ValidateCallWrapper._create_validators = create
+
+
 def _no_plugins() -> tuple[()]:
     """Looking for them would read the metadata of every installed package."""
     current().world.assumptions.add(departures.PYDANTIC_PLUGINS)
@@ -66,5 +81,6 @@ def _no_plugins() -> tuple[()]:
 PYDANTIC: dict[str, Callable[[Any], None]] = {
     "pydantic._internal._type_refs": _adjust_references,
     "pydantic._internal._generate_schema": _adjust_schemas,
+    "pydantic._internal._validate_call": _adjust_deferred_validators,
     "pydantic.plugin._loader": lambda module: setattr(module, "get_plugins", _no_plugins),
 }

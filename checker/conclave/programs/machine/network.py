@@ -207,7 +207,7 @@ class Network:
         endpoint.is_dead = False
         self._try_to_connect(endpoint, LOOPBACK if host == ANY_HOST else host, port)
         if endpoint.is_connecting:
-            self.machine.spawn(partial(self._keep_connecting, endpoint, host, port))
+            self.machine.spawn(partial(self._keep_connecting, endpoint, host, port), is_of_program=False)
 
     def _keep_connecting(self, endpoint: Endpoint, host: str, port: int) -> None:
         """A thread of the kernel. It ends with its socket, so that attempts do not pile up."""
@@ -439,7 +439,7 @@ class Network:
             return False
         self._has_lost = True
         self._held[key] = Held(segment)
-        self.machine.spawn(partial(self._retransmit, key))
+        self.machine.spawn(partial(self._retransmit, key), is_of_program=False)
         return True
 
     def _retransmit(self, key: tuple[Link, bool]) -> None:

@@ -190,7 +190,7 @@ class Machine:
             if self.is_halted or not (ready or self.caught):
                 return
             if not ready and _BUSY_FINALIZERS in self.world.features:
-                self.spawn(self._drop_tracebacks)
+                self.spawn(self._drop_tracebacks, is_of_program=False)
                 continue
             if not ready:
                 self._drop_tracebacks()

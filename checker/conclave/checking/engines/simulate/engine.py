@@ -29,7 +29,7 @@ from conclave.runs.random_states import random_initial_state
 from conclave.runs.refutation import confirm_violation
 from conclave.runs.request import Request
 from conclave.runs.scope_text import Extent, Method, belongs_to_environment
-from conclave.runs.simulation_options import DEFAULT_RUNS, RUNS, SEED, STEPS
+from conclave.runs.simulation_options import BRIEF_RUNS, DEFAULT_RUNS, RUNS, SEED, STEPS
 from conclave.runs.verdict import Outcome, Run, Verdict, VerdictBuilder
 from conclave.search.random_walk import Walker
 from conclave.search.shrinking import replay_labels, shrink
@@ -204,7 +204,7 @@ class SimulateEngine(Engine):
 
     name = SIMULATE
     summary = "random runs of large models: finds violations, proves nothing"
-    options = (RUNS, STEPS, SEED)
+    options = (RUNS, STEPS, SEED, BRIEF_RUNS)
     role = PortfolioRole(time_share=8, memory_share=0.125, options={RUNS.name: 10**12}, long_share=0.5, proves=False)
 
     def supports(self, formula: Formula | None) -> bool:
@@ -217,6 +217,8 @@ class SimulateEngine(Engine):
         model = request.model
         chosen = request.selection
         steps = request.option(STEPS)
+        if request.option(BRIEF_RUNS):
+            raise UsageError(f"{BRIEF_RUNS.flag} works only with the live runs of a Program; use --steps")
         if _BYTES_PER_STEP * steps > request.memory:
             raise UsageError(f"runs of {plural(steps, 'step')} take more memory than there is: choose fewer --steps")
 

@@ -1,0 +1,65 @@
+"""Recognizes a step that an earlier run has taken with another seed, or beside a fault that it has not noticed.
+
+Runs thus share the history of a process up to its first real difference, and need not execute a process that a fault
+leaves alone.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Hashable
+from dataclasses import dataclass
+
+from conclave.actors.local import EventOutcomes, LocalState
+from conclave.actors.process import ActorMove
+from conclave.programs.process import samples_garbage
+
+
+@dataclass
+class _Known:
+    """A step that has read the bits ``mask`` of its event's ``unreachable``, and found ``bits``.
+
+    looks: the values of ``_looks`` with which it has been executed.
+    """
+
+    mask: int
+    bits: int
+    step: EventOutcomes
+    looks: set[Hashable]
+
+    def fits(self, move: ActorMove) -> bool:
+        """Return whether a move gives the same answers to all that the step has asked."""
+        outcome = self.step.outcomes[0]
+        assert outcome.move is not None
+        choices = tuple([move.choice(index, count) for index, count in enumerate(outcome.options)])
+        return move.event.unreachable & self.mask == self.bits and choices == outcome.move.choices
+
+
+class KnownSteps:
+    def __init__(self) -> None:
+        self._steps: dict[Hashable, list[_Known]] = {}
+
+    def find(self, local: LocalState, move: ActorMove) -> EventOutcomes | None:
+        for known in self._steps.get(_key(local, move), ()):
+            if known.fits(move) and _looks(move, known.step) in known.looks:
+                return known.step
+        return None
+
+    def add(self, local: LocalState, move: ActorMove, mask: int, step: EventOutcomes) -> EventOutcomes:
+        """Note a step that has a successor. If only a vain look for garbage was new in it, return the earlier one."""
+        siblings = self._steps.setdefault(_key(local, move), [])
+        for known in siblings:
+            if known.fits(move) and known.step.outcomes[0].options == step.outcomes[0].options:
+                known.looks.add(_looks(move, step))
+                return known.step
+        siblings.append(_Known(mask, move.event.unreachable & mask, step, {_looks(move, step)}))
+        return step
+
+
+def _key(local: LocalState, move: ActorMove) -> Hashable:
+    event = move.event
+    return local, event.kind, event.payload, event.sender, event.now
+
+
+def _looks(move: ActorMove, step: EventOutcomes) -> Hashable:
+    """Return what decides whether a move looks for garbage after the step. If it finds some, it has one more choice."""
+    return len(move.choices), samples_garbage(move, has_sent=bool(step.outcomes[0].sent))

@@ -1,0 +1,82 @@
+"""What keeps growing in a program is named by the program's own variable and line."""
+
+import re
+
+import pytest
+
+from conclave.actors.growth import describe_growth
+from conclave.checking.loading.find_model import find_model
+from conclave.runs.subject import subject_of
+
+CHECK = """
+from conclave import KubernetesServer, Party, Program
+
+class Node(Program):
+    script = "script.py"
+    store = Party("kubernetes", actor=KubernetesServer)
+"""
+SCRIPT = """
+import datetime, socket, time, types
+node = types.SimpleNamespace(term=0, log=[])
+rounds = 0
+
+def run():
+    global rounds
+    tries = 0
+    while True:
+        began = {clock}
+        {change}  # the change
+        time.sleep(1)
+        assert began and tries >= 0
+
+run()
+"""
+CLOCKS = ["time.monotonic()", "datetime.datetime.now()", "time.time_ns()"]
+CHANGES = {
+    "rounds += 1": "rounds",
+    "tries = tries + 1": "tries",
+    "node.term += 1": "node.term",
+    "node.log.append(0)": "len(node.log)",
+}
+
+
+def growth(folder, clock, change):
+    """Return what grows in the first steps of a node, as the search represents them."""
+    (folder / "script.py").write_text(SCRIPT.format(clock=clock, change=change))
+    (folder / "node.py").write_text(CHECK)
+    model = subject_of(find_model(str(folder / "node.py"))(n=1, last_tick=40)).for_search()
+    behavior = model._tables.behavior
+    local = max((one for one in behavior.states.values() if one.me == 0), key=lambda one: one.depth)
+    return describe_growth(behavior, local, is_certain=False)
+
+
+@pytest.mark.sample(2)
+@pytest.mark.parametrize("clock", CLOCKS)
+def test_a_reading_of_a_clock_is_not_blamed(tmp_path, clock):
+    assert growth(tmp_path, clock, "pass") == ""
+
+
+@pytest.mark.sample(2)
+@pytest.mark.parametrize("change", CHANGES)
+def test_a_variable_is_named_with_the_line_that_changes_it(tmp_path, change):
+    line = 1 + SCRIPT[: SCRIPT.index("# the change")].count("\n")
+    reason = growth(tmp_path, CLOCKS[0], change)
+    assert re.match(rf"{re.escape(CHANGES[change])} \(script.py:{line}\) keeps growing", reason), reason
+
+
+def test_the_version_that_a_store_counts_is_not_named_by_its_field(tmp_path):
+    (tmp_path / "script.py").write_text(
+        "import socket, time\n"
+        "link = socket.create_connection(('kubernetes', 8001))\n"
+        "path = b'/api/v1/namespaces/default/configmaps'\n"
+        'body = b\'{"metadata": {"name": "a"}}\'\n'
+        "while True:\n"
+        "    for head in (b'POST ' + path, b'DELETE ' + path + b'/a'):\n"
+        "        link.sendall(head + b' HTTP/1.1\\r\\nContent-Length: %d\\r\\n\\r\\n' % len(body) + body)\n"
+        "        link.recv(999)\n"
+        "    time.sleep(1)\n"
+    )
+    (tmp_path / "node.py").write_text(CHECK)
+    behavior = subject_of(find_model(str(tmp_path / "node.py"))(n=1)).for_search()._tables.behavior
+    local = max((one for one in behavior.states.values() if one.me == 1), key=lambda one: one.depth)
+    assert describe_growth(behavior, local, is_certain=False).startswith("a counter of KubernetesServer")
