@@ -57,4 +57,5 @@ def describe_starvation(trace: Trace | None) -> str:
     if spontaneous:
         busy = join_with_and(spontaneous)
         return f"{starved} never expires while {busy} keeps the model busy; if a timer drives that, use @timeout"
-    return f"{starved} never expires while messages go round forever; let a @timeout send the next one"
+    remedy = "if they should not, that is the bug; if they should, let a @timeout send the next one"
+    return f"{starved} never expires while messages go round forever; {remedy}"
