@@ -148,6 +148,9 @@ def _run(arguments: Sequence[str], started: float, on_finished: Callable[[], Non
         on_finished()
         print("conclave: interrupted", file=sys.stderr)
         return EXIT_FAILED
+    except MemoryError:
+        print("conclave: out of memory; free some, or allow more address space (ulimit -v)", file=sys.stderr)
+        return EXIT_FAILED
     except OSError as problem:
         print(f"conclave: {_describe_os_error(problem)}", file=sys.stderr)
         return EXIT_USAGE

@@ -3,24 +3,42 @@
 It only saves searches: the engine still has to show that the sizes suffice.
 """
 
+from contextlib import suppress
 from itertools import islice
 from random import Random
 
 from conclave.base.deadline import check_deadlines
 from conclave.base.errors import ModelFault, ModelMistake
-from conclave.language.data.sizes import INTERPRETER_CAPACITY, Overflow, open_sizes, resized
+from conclave.language.data.sizes import INITIAL_SIZE, INTERPRETER_CAPACITY, Overflow, open_sizes, resized
 from conclave.language.model import Model
+from conclave.language.network import fifo_networks
 from conclave.runs.interpreter import Interpreter
 from conclave.runs.random_states import random_initial_state
 from conclave.runs.swarm import random_run
 
 _RUNS = 6
 _RUN_LENGTH = 80
+_BRIEF_RUNS = 2
+_BRIEF_RUN_LENGTH = 20
 _MAX_SIZE = 16
 """A size that needs more may well grow forever, which the search for sizes has to find out."""
 
 
-def with_sampled_sizes(model: Model) -> Model:
+def with_room_for_nodes(model: Model) -> Model:
+    """Guess quickly which sizes grow with n: an ``int`` that holds a node, and a list in a message."""
+    nodes = model.parameters.get("n")
+    if type(nodes) is not int or nodes <= INITIAL_SIZE:
+        return model
+
+    in_messages = tuple(f"{name}[]" for name in fifo_networks(model))
+    sizes = open_sizes(model).items()
+    lists = {size.name: nodes for size, value in sizes if size.name.startswith(in_messages) and value < nodes}
+    with suppress(ModelMistake):  # a message has only so many bits
+        model = resized(model, lists) if lists else model
+    return with_sampled_sizes(model, _BRIEF_RUNS, _BRIEF_RUN_LENGTH, nodes + 1)
+
+
+def with_sampled_sizes(model: Model, runs: int = _RUNS, length: int = _RUN_LENGTH, max_size: int = _MAX_SIZE) -> Model:
     """Return the model with sizes that some random runs get along with. Networks keep their capacities."""
     names = {size.name for size in open_sizes(model) if size.is_in_state}
     if names <= model.networks.keys():
@@ -29,9 +47,9 @@ def with_sampled_sizes(model: Model) -> Model:
     long_links = dict.fromkeys(names & model.networks.keys(), INTERPRETER_CAPACITY)
     sizes: dict[str, int] = {}
     try:
-        while (overflow := _first_overflow(resized(model, {**long_links, **sizes}))) is not None:
+        while (overflow := _first_overflow(resized(model, {**long_links, **sizes}), runs, length)) is not None:
             name = overflow.size.name
-            if name not in names or name in long_links or not sizes.get(name, 0) < overflow.needed <= _MAX_SIZE:
+            if name not in names or name in long_links or not sizes.get(name, 0) < overflow.needed <= max_size:
                 return model
             sizes[name] = overflow.needed
         return resized(model, sizes) if sizes else model
@@ -39,12 +57,12 @@ def with_sampled_sizes(model: Model) -> Model:
         return model
 
 
-def _first_overflow(model: Model) -> Overflow | None:
+def _first_overflow(model: Model, runs: int, length: int) -> Overflow | None:
     random = Random(0)
     interpreter = Interpreter(model)
-    for _ in range(_RUNS):
+    for _ in range(runs):
         run = random_run(interpreter, random_initial_state(model, random), random, interpreter.perform)
-        for _, outcome in islice(run, _RUN_LENGTH):
+        for _, outcome in islice(run, length):
             check_deadlines()
             if outcome is not None and isinstance(outcome.fault, Overflow):
                 return outcome.fault

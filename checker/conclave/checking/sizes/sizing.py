@@ -17,7 +17,7 @@ from conclave.base.deadline import Cause, GaveUp, interruptible
 from conclave.base.errors import ModelMistake
 from conclave.checking.engine import engines
 from conclave.checking.sizes.growth_text import describe_growth
-from conclave.checking.sizes.sampling import with_sampled_sizes
+from conclave.checking.sizes.sampling import with_room_for_nodes, with_sampled_sizes
 from conclave.checking.verdicts.unknown import stop_with_remedy
 from conclave.frontend.source import body_of, node_position
 from conclave.language.data.domains import Domain, is_unbounded
@@ -169,9 +169,11 @@ class _SizeSearch:
         elif self._engine == BDD:  # only its slowest encoding can show an overflow
             with suppress(GaveUp), interruptible(self._request.deadline):
                 model = with_sampled_sizes(model)
-        elif self._engine == EXPLORER and (guess := _guess_capacities(self._request)):
-            with suppress(ModelMistake):
-                return self._search(resized(model, guess))
+
+        if self._engine in (EXPLORER, POR) and _may_guess(self._request):
+            with suppress(ModelMistake):  # the larger types may not compile
+                if (guessed := self._with_guessed_sizes(model)) is not model:
+                    return self._search(guessed)
 
         # A search that resumes needs the sizes with which its states were written.
         directory = self._request.options.get("checkpoint")
@@ -182,6 +184,12 @@ class _SizeSearch:
             if kept:
                 model = resized(model, kept)
         return self._search_or_equalize(model)
+
+    def _with_guessed_sizes(self, model: Model) -> Model:
+        with suppress(GaveUp), interruptible(self._request.deadline):
+            model = with_room_for_nodes(model)
+        capacities = _guess_capacities(model)
+        return resized(model, capacities) if capacities else model
 
     def _enlarge_until_enough(self, result: Run) -> Run:
         while (failed := self._overflowed(result)) is not None and not result.interrupted:
@@ -326,16 +334,17 @@ class _SizeSearch:
         return replace(result, verdicts=tuple(map(restore, result.verdicts)), sizes=sizes)
 
 
-def _guess_capacities(request: Request) -> dict[str, int]:
+def _may_guess(request: Request) -> bool:
+    """Spare room costs a search little, unless whole states are written to files or sent to other machines."""
+    is_in_memory = not any(map(request.options.get, ("disk", "checkpoint", "cluster")))
+    return is_in_memory and subject_of(request.model).has_compiled_steps
+
+
+def _guess_capacities(model: Model) -> dict[str, int]:
     """Return the capacities with which open FIFO links start, if their messages are small.
 
-    Few algorithms get along with one message on a link, and each overflow costs a compilation. A link within one word
-    costs the search little, unless whole states are written to files or sent to other machines.
+    Few algorithms get along with one message on a link, and each overflow costs a compilation.
     """
-    model = request.model
-    if not subject_of(model).has_compiled_steps or any(map(request.options.get, ("disk", "checkpoint", "cluster"))):
-        return {}
-
     guess = {}
     for name in fifo_networks(model) & _values(model).keys() - size_overrides(model).keys():
         links = model.networks[name]
@@ -343,6 +352,8 @@ def _guess_capacities(request: Request) -> dict[str, int]:
         share = _FIRST_SLOTS // max(1, perm(links.node.size, 2))
         if fitting >= INITIAL_SIZE:
             guess[name] = min(fitting, max(share, INITIAL_SIZE), _FIRST_CAPACITY)
+        elif size_overrides(model):  # as after any overflow; see ``_search_larger``
+            guess[name] = INITIAL_SIZE
     return guess
 
 
