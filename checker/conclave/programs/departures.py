@@ -317,6 +317,7 @@ TWO_LISTINGS = _named(
     "a process lists its private directories in ascending or in descending order (sort listings)",
     "posix: listdir scandir DirEntry",
 )
+REMOVED_LINKS = _named("files", "nothing depends on which OSError rmtree raises for a link", "shutil: rmtree")
 REAL_FILE = _named(
     "files", "programs begin with the real {name}, and change only their copy (delete it to begin without)"
 )

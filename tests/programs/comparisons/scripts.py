@@ -13,7 +13,7 @@ from tests.programs.comparisons.virtual import SAMPLES, VirtualMachine
 
 _REAL_RUNS = 3
 """Under load, a short timeout may expire before another thread has run. So a difference has to repeat."""
-_EXCUSES = {departures.ONE_ENDING}
+_EXCUSES = {departures.ONE_ENDING, departures.REMOVED_LINKS}
 """The departures that scripts can meet. A result may differ if the verdict would name one of them."""
 _ASSIGNMENT = re.compile(r"(\w+(?:, \w+)*) = ")
 

@@ -19,8 +19,8 @@ from conclave.programs.process import ProgramProcess
 from conclave.programs.world import World
 
 SAMPLES = Path(__file__).parent / "samples"
-MOST_RUNS = 150
-"""A result that so many runs do not give counts as a difference."""
+MOST_RUNS = 100
+"""A result that so many runs in a row do not give counts as a difference."""
 
 CHECK = """
 from conclave import Param, Program
@@ -70,9 +70,9 @@ def _search(new_run, steps, expected):
     """Vary the run that has got furthest, with few choices changed, and the latest of these first."""
     best = []
     untried = [(0, 0, 0, ())]
-    for _ in range(MOST_RUNS):
-        if not untried:
-            break
+    runs_left = MOST_RUNS
+    while untried and runs_left:
+        runs_left -= 1
         _, changes, _, given = heapq.heappop(untried)
         run = new_run(given)
         results = run.results(steps, expected)
@@ -82,6 +82,7 @@ def _search(new_run, steps, expected):
         if len(results) > len(best):
             best = results
             changes = 0
+            runs_left = MOST_RUNS
         for place in range(len(given), len(run.choices)):
             made = [choice for choice, _ in run.choices[:place]]
             for other in range(1, run.choices[place][1]):

@@ -32,7 +32,7 @@ from conclave.programs.machine.clock import TIME, set_zone
 from conclave.programs.machine.console import CONSOLE, TERMINAL, read_line
 from conclave.programs.machine.event_loop import adjust_timers
 from conclave.programs.machine.file_control import FCNTL, lock_section
-from conclave.programs.machine.files import FILES, adjust_streams
+from conclave.programs.machine.files import FILES, adjust_shutil, adjust_streams
 from conclave.programs.machine.observed import OBSERVERS
 from conclave.programs.machine.polling import SELECT, adjust_selectors
 from conclave.programs.machine.scheduler import (
@@ -504,6 +504,7 @@ ADJUSTMENTS: dict[str, Callable[[Any], None]] = {
     "redis.backoff": lambda module: setattr(module, "random", SimpleNamespace(random=lambda: 1, uniform=max)),
     **dict.fromkeys(("redis.retry", "redis.asyncio.retry"), _adjust_backoff),
     "selectors": adjust_selectors,
+    "shutil": adjust_shutil,
     "contextlib": _adjust_contextlib,
     "threading": _adjust_threading,
     "uuid": _adjust_uuid,

@@ -22,6 +22,7 @@ class Endpoint:
 
     queue: the datagrams that have arrived, or the connections to accept.
     is_unconfirmed: a connect has not waited, so the next one reports its result.
+    is_spoiled: it was shut down before it reported a failure, and never connects again.
     has_ended: nothing more arrives.
     is_orphan: the peer reads no more. It answers the next write with a reset.
     is_shut: this end writes no more.
@@ -42,6 +43,7 @@ class Endpoint:
     is_listening: bool = False
     is_connecting: bool = False
     is_unconfirmed: bool = False
+    is_spoiled: bool = False
     has_ended: bool = False
     is_orphan: bool = False
     is_shut: bool = False

@@ -117,7 +117,7 @@ def _control(fd: Any, cmd: int, arg: Any = 0, /) -> int:
     elif cmd == fcntl.F_GETFL and isinstance(resource, OpenFile):
         return resource.flags if resource.flags & O_PATH else resource.flags & ~_ONLY_AT_OPEN | _LARGE_FILE
     elif cmd == fcntl.F_SETFL and isinstance(resource, OpenFile):
-        resource.flags = resource.flags & ~_CHANGEABLE | arg & _CHANGEABLE
+        resource.flags = usable(descriptor).flags & ~_CHANGEABLE | arg & _CHANGEABLE
     else:
         remedy = "lock with fcntl.flock or fcntl.lockf, and set up a socket with its own methods"
         refuse(f"the program calls fcntl.fcntl with the command {cmd}, which is not virtual", remedy)

@@ -234,7 +234,7 @@ def set_inheritable(fd: int, inheritable: bool, /) -> None:
 
 
 def _set_blocking(fd: int, blocking: bool, /) -> None:
-    file = opened(fd)
+    file = usable(fd)
     file.flags = file.flags & ~os.O_NONBLOCK | (0 if blocking else os.O_NONBLOCK)
 
 
@@ -264,6 +264,22 @@ def adjust_streams(streams: Any) -> None:
     readable = streams.IOBase._checkReadable
     streams.IOBase._checkReadable = check_readable
     streams.BufferedWriter.write = write
+
+
+def adjust_shutil(shutil: Any) -> None:
+    """``rmtree`` goes by names here. On Linux it opens the directory, which fails earlier for a broken link."""
+    by_names = shutil.rmtree
+
+    def rmtree(*arguments: Any, **keywords: Any) -> None:
+        try:
+            by_names(*arguments, **keywords)
+        except OSError as error:
+            if error.errno is None:
+                current().world.assumptions.add(departures.REMOVED_LINKS)
+            raise
+
+    vars(rmtree).update(vars(by_names))
+    shutil.rmtree = rmtree
 
 
 # Names
@@ -346,13 +362,21 @@ def _access(
     return status.st_mode >> 6 & mode == mode  # the owner's bits
 
 
+def _require_usable(path: Any) -> None:
+    """A descriptor that only stands for a place does not let a call change the file."""
+    if isinstance(path, int):
+        usable(path)
+
+
 def _chmod(path: Any, mode: int, *, dir_fd: int | None = None, follow_symlinks: bool = True) -> None:
+    _require_usable(path)
     if not follow_symlinks and stat.S_ISLNK(status_of(path, dir_fd=dir_fd, follow_symlinks=False).st_mode):
         raise os_error(errno.EOPNOTSUPP, as_path(path))
     call_on(path, "chmod", integer(mode) & 0o7777, dir_fd=dir_fd)
 
 
 def _chown(path: Any, uid: int, gid: int, *, dir_fd: int | None = None, follow_symlinks: bool = True) -> None:
+    _require_usable(path)
     status_of(path, dir_fd=dir_fd, follow_symlinks=follow_symlinks)
     if not {integer(uid), integer(gid)} <= {-1, USER}:
         refuse("the program gives a file to another user, who is not virtual", "leave the call out")
@@ -366,6 +390,7 @@ def _set_times(
     if any(pair is not None and (type(pair) is not tuple or len(pair) != 2) for pair in (times, ns)):
         raise TypeError("utime: 'times' must be either a tuple of two ints or None")
 
+    _require_usable(path)
     world = of_process().world
     if TIMES not in world.features or not world.is_absolute:
         ns = None
@@ -382,6 +407,8 @@ def _list_attributes(path: Any = None, *, follow_symlinks: bool = True) -> list[
 
 
 def _terminal_size(fd: int = 1, /) -> NoReturn:
+    if isinstance(resource_of(fd), OpenFile):
+        usable(fd)
     raise os_error(errno.ENOTTY)
 
 

@@ -241,6 +241,14 @@ class Network:
         self.notify(endpoint)
         self._send(endpoint.link, Segment(number, True, opens=port, hosts=(endpoint.address, host)))
 
+    def disconnect(self, endpoint: Endpoint) -> None:
+        """``connect`` reports that an earlier attempt has failed, or that its connection is over. It may try again."""
+        if endpoint.link is not None:
+            self._hang_up(endpoint.link, resets=False)
+        address = endpoint.address if endpoint in self.ports.bound else None
+        kept = {"address": address, "options": endpoint.options, "error": endpoint.error, "calls": endpoint.calls}
+        vars(endpoint).update(vars(Endpoint("tcp", endpoint.family)) | kept)
+
     def _status(self, peer: int, host: str, port: int) -> Status:
         if peer != self.machine.process.me:
             return status_of(self.machine.process, peer)  # of another process, only the model knows

@@ -235,8 +235,10 @@ class Socket:
             endpoint.remote = LOOPBACK if host == ANY_HOST else host, port
         elif endpoint.is_connecting:
             raise os_error(errno.EALREADY)
-        elif endpoint.has_failed():
-            endpoint.is_unconfirmed = False
+        elif endpoint.is_spoiled:
+            raise os_error(errno.EINVAL)
+        elif endpoint.has_failed() or (endpoint.is_unconfirmed and endpoint.is_dead):
+            _network().disconnect(endpoint)
             raise os_error(endpoint.take_error() or errno.ECONNABORTED)
         elif endpoint.is_unconnected():
             note_polling()
@@ -277,8 +279,10 @@ class Socket:
                 network.notify(endpoint)
             return
         if endpoint.is_unconnected() or endpoint.is_connecting or (endpoint.is_dead and endpoint.twin is None):
+            endpoint.is_spoiled |= endpoint.is_unconfirmed and not endpoint.is_connecting
             raise os_error(errno.ENOTCONN)
 
+        endpoint.is_unconfirmed = False
         ends = how != _socket.SHUT_RD and not endpoint.is_shut
         if ends and endpoint.link is not None and not endpoint.link[2] and not endpoint.has_ended:
             network.linger(endpoint)

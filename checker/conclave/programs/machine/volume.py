@@ -395,7 +395,7 @@ class Volume:
         if flags & _O_TMPFILE:
             if flags & os.O_ACCMODE == os.O_RDONLY:
                 raise os_error(errno.EINVAL)
-            self._directory(place).require(stat.S_IWUSR)
+            self._directory(place).require(stat.S_IWUSR | stat.S_IXUSR)
             node = self._create(None, stat.S_IFREG | mode)
         elif flags & os.O_CREAT and self._at(place) is None:
             node = self._create(place, stat.S_IFREG | mode)

@@ -175,6 +175,8 @@ class _Client(FakeSocket):
                 return [b"%d" % part for part in divmod(self.given.now, 1_000_000)]
             case "flushall" | "flushdb" if [*map(bytes.upper, args)] == [b"SYNC"]:
                 args = []
+            case "getex" if args[1:] and args[1].upper() not in (b"EX", b"PX", b"PERSIST"):
+                return SimpleError("ERR syntax error")
             case "getex" if args and args[0] not in self._db:
                 return None
             case "hello" if args and args[0] not in (b"2", b"3"):

@@ -27,6 +27,10 @@ def reopen(slot, descriptor):
         os.close(old)
 
 
+def write(stream, text):
+    return stream.write(text.encode() if "b" in stream.mode else text)
+
+
 def flushed(stream):
     """In CPython 3.11.7, a partial read of text skips the writes in the buffer, which its twin in Python does not."""
     stream.flush()
