@@ -232,6 +232,7 @@ class _ScheduledAttempt:
     delay: int = 0
     attempt: Attempt | None = None
     search: Iterator[None] | None = None
+    accepted_steps: list[EncodedStep] | None = None
     next_check: int = FIRST_CHECK_WORK
     next_compactness_check: int = 0
     is_compact: bool = False
@@ -380,6 +381,9 @@ class BddProver:
             encoding = Encoding(task.subject.system, task.has_sets)
             task.attempt = Attempt(encoding, task.kind, self._max_nodes(task), report)
             task.search = task.attempt.search.search()
+        if task.attempt.encoding.steps is not task.accepted_steps:  # one that counts messages may take minutes
+            task.subject.require_capacity_independence(task.attempt.encoding)
+            task.accepted_steps = task.attempt.encoding.steps
         is_complete = next(task.search, True)
 
         if task.work > task.next_compactness_check:

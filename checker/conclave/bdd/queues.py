@@ -2,14 +2,17 @@
 
 from collections.abc import Hashable, Iterable, Mapping
 from dataclasses import dataclass
+from functools import lru_cache
 from typing import Any
 
 from conclave.bdd.variables import EncodedVariable, Role, Unsupported, VariableTable
 from conclave.transitions.expr import Expr, Op, Sort, Terms, postorder, subterms
 from conclave.transitions.substitution import with_args
 
-UNBOUNDED = 2**61
-"""Upper bound on the length of a link without a capacity. Such a length can only be compared with a constant."""
+UNBOUNDED = 2**55
+"""Upper bound on the length of a link without a capacity. The sum over all links still fits into a number."""
+MAX_SUM_THRESHOLD = 4
+"""A sum of such lengths can be compared with constants below this."""
 COUNTING_UNSUPPORTED = "the model counts the messages on a link without a capacity, or looks at their order"
 INDEXING_UNSUPPORTED = "the model reads the messages on a link without a capacity one by one, not with any() or all()"
 
@@ -47,6 +50,7 @@ class QueueFlattener:
         self._alphabets = alphabets
         self._head = head
         self._cache: dict[Expr, Any] = {}
+        self._thresholds: dict[tuple[Expr, int], Expr] = {}
         self._sources: dict[EncodedVariable, MessageSet] = {}
 
     def scalar(self, root: Expr) -> Expr:
@@ -84,7 +88,7 @@ class QueueFlattener:
         if is_comparison and any(map(_is_length, expr.args)):
             return self._length_compared(expr)
         for arg, value in zip(expr.args, args, strict=True):
-            if arg.high == UNBOUNDED and _is_length(arg) and not value.is_const and not _is_length(expr):
+            if arg.high >= UNBOUNDED and _is_length(arg) and not value.is_const and not _is_length(expr):
                 raise Unsupported(COUNTING_UNSUPPORTED)
 
         if expr.kind is Sort.FIFO:
@@ -203,16 +207,26 @@ class QueueFlattener:
 
     def _at_least(self, length: Expr, k: int) -> Expr:
         terms = self._terms
-        if length.is_const:
-            return terms.bool(length.data >= k)
-        if length.op is not Op.LENGTH:
-            selector, *cases = length.args
-            return with_args(terms, length, [self.scalar(selector), *(self._at_least(case, k) for case in cases)])
+        if k <= length.low or length.is_const:
+            return terms.bool(k <= length.low)
+        if length.op is Op.LENGTH:
+            return self._has_at_least(length.args[0], k)
 
-        src = length.args[0]
+        if (length, k) not in self._thresholds:
+            first, *others = length.args
+            if length.op is not Op.ADD:
+                result = with_args(terms, length, [self.scalar(first), *(self._at_least(case, k) for case in others)])
+            elif k > MAX_SUM_THRESHOLD:
+                raise Unsupported(COUNTING_UNSUPPORTED)
+            else:
+                splits = (terms.and_(self._at_least(first, j), self._at_least(others[0], k - j)) for j in range(k + 1))
+                result = terms.or_(*splits)
+            self._thresholds[length, k] = result
+        return self._thresholds[length, k]
+
+    def _has_at_least(self, src: Expr, k: int) -> Expr:
+        terms = self._terms
         queue = self.queue(src)
-        if k <= 0:
-            return terms.true
         if not isinstance(queue, MessageSet):
             return queue[k - 1][0] if k <= len(queue) else terms.false
 
@@ -263,13 +277,26 @@ class QueueFlattener:
         return args
 
 
+@lru_cache(maxsize=4096)
 def _is_length(expr: Expr) -> bool:
-    """Return whether ``expr`` is the length of a queue, or a choice among such lengths and constants."""
+    """Return whether ``expr`` is the length of a queue, a choice among lengths and constants, or an unbounded sum."""
+    if expr.op is Op.ADD:
+        is_natural = all(arg.low >= 0 and (arg.is_const or _is_length(arg)) for arg in expr.args)
+        return is_natural and expr.high >= UNBOUNDED
     if expr.op not in (Op.ITE, Op.PICK) or expr.kind is not Sort.INT:
         return expr.op is Op.LENGTH
     selector, *cases = expr.args
     varying = [case for case in cases if not case.is_const]
-    return bool(varying) and selector.high != UNBOUNDED and all(map(_is_length, varying))
+    return bool(varying) and selector.high < UNBOUNDED and all(map(_is_length, varying))
+
+
+def _is_length_of(length: Expr, queue: Expr) -> bool:
+    if queue.op is Op.FIFO_EMPTY:
+        return length.is_const and length.data == 0
+    if queue.op is Op.ITE:
+        has_same_cases = length.op is Op.ITE and length.args[0] is queue.args[0]
+        return has_same_cases and all(map(_is_length_of, length.args[1:], queue.args[1:]))
+    return length.op is Op.LENGTH and length.args[0] is queue
 
 
 def match_slot(expr: Expr, is_any: bool) -> tuple[Expr, Expr] | None:
@@ -282,9 +309,9 @@ def match_slot(expr: Expr, is_any: bool) -> tuple[Expr, Expr] | None:
         if used.op is not comparison:
             continue
         k, length = used.args if is_any else used.args[::-1]
-        if k.is_const and length.op is Op.LENGTH:
-            items = (part for part in subterms([expr]) if part.op is Op.ITEM and part.args == (length.args[0], k))
-            if item := next(items, None):
+        if k.is_const and _is_length(length):
+            items = (part for part in subterms([expr]) if part.op is Op.ITEM and part.args[1] is k)
+            if item := next((item for item in items if _is_length_of(length, item.args[0])), None):
                 return used, item
     return None
 

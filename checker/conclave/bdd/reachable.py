@@ -67,7 +67,7 @@ class ReachabilitySearch:
         return self.diagrams.relation(guard, step.updates, is_lossy)
 
     def search(self) -> Iterator[None]:
-        """Compute the fixpoint, yielding after each image."""
+        """Compute the fixpoint, yielding after each image and each new translation of the steps."""
         while True:
             has_grown = False
             for step in self.encoding.steps:
@@ -83,7 +83,9 @@ class ReachabilitySearch:
                         self._choose_order()
                     yield
             # A new message may enable more steps, even if this round has added no state.
-            if not self._discover() and not has_grown:
+            if self._discover():
+                yield  # the caller may refuse the new steps before their relations are built
+            elif not has_grown:
                 return
 
     def conjuncts(self) -> list[Bdd]:
