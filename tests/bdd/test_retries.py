@@ -6,7 +6,7 @@ from dataclasses import replace
 
 import pytest
 
-from conclave import Election, Map, Network, Optional, receive, rule, when
+from conclave import Election, Map, Network, Optional, receive, rule, when, within
 from conclave.bdd import confirm
 from conclave.bdd.confirm import ConfirmationScript
 from conclave.bdd.discharge import Confirmation
@@ -25,6 +25,7 @@ from conclave.models.plain.bully import PlainBully
 from conclave.models.ring_tolerant import RingTolerant
 from conclave.runs.property_selection import select_properties
 from conclave.runs.request import Request
+from conclave.runs.verdict import Outcome
 from conclave.smt.limits import Limits
 
 
@@ -61,14 +62,45 @@ class Asking(Election):
         return self.leader[i]
 
 
+class Insisting(Election):
+    """A request goes round the ring, and is sent again at any time. Only weak fairness brings it back."""
+
+    leader = Map(Election.Node, Optional(Election.Node))
+    net = Network(Election.Node, carries=Election.Node)
+
+    def pass_on(self, i, origin):
+        within(self.net.count(i, (i + 1) % self.n) < 2)
+        self.net.send(i, (i + 1) % self.n, origin)
+
+    @rule(i=Election.Node)
+    def ask(self, i):
+        when(self.leader[i] is None)
+        self.pass_on(i, i)
+
+    @receive(net)
+    def on_request(self, i, sender, origin):
+        if origin == i:
+            self.leader[i] = 0
+        else:
+            self.pass_on(i, origin)
+
+    def is_leader(self, i):
+        return self.leader[i] == i
+
+    def leader_of(self, i):
+        return self.leader[i]
+
+
 def proof_by_sets(model: Model, name: str) -> Proved | None:
     runs = {prop.name: resolve_atoms(model, formula) for prop, formula in select_properties(model, [name]).temporal}
-    subject = proof_subject(model, [], runs, True, None)
+    subject = proof_subject(model, [], runs, True, None, lifts_link_bounds=True)
     found = next(BddProver([subject], [name], 1 << 28, lambda *_: None).findings(), None)
     return found if isinstance(found, Proved) else None
 
 
-@pytest.mark.parametrize("model", [Asking(n=2), PlainBully(n=3, crashes=1), RingTolerant(n=3, crashes=1)], ids=type)
+@pytest.mark.parametrize(
+    "model", [Asking(n=2), Insisting(n=3), PlainBully(n=3, crashes=1), RingTolerant(n=3, crashes=1)], ids=type
+)
 def test_recovery_needs_no_forward_closure(model: Model, monkeypatch) -> None:
     monkeypatch.setattr(Ranking, "prune", lambda *_: False)
     assert proof_by_sets(model, "recovery") is not None
@@ -95,6 +127,11 @@ def test_a_certificate_may_rest_on_strong_fairness(tmp_path) -> None:
     assert run_engine(request, "bdd").holds
     assert '"kind":"strong"' in file.read_text()
     assert check_certificate(file)[1].accepted
+
+
+def test_a_bound_on_the_length_of_links_limits_no_proof_by_sets() -> None:
+    verdict = run_engine(Request(Insisting(n=2), "model", ["recovery"]), "bdd").verdict("recovery")
+    assert verdict.outcome is Outcome.HOLDS and verdict.extent.is_confirmed and not verdict.limits
 
 
 def test_random_runs_find_the_size_that_sets_need() -> None:

@@ -34,6 +34,7 @@ class M(Crashes):
     @{retry}
     def retry(self, i):
         when(self.phase[i] < 2 and {may_retry})
+        {bound}
         self.net.send(i, 1 - i, 0)
         {on_retry}
 
@@ -46,6 +47,7 @@ class M(Crashes):
     def on_message(self, i, sender, message):
         when(message == 0 or {takes})
         if message == 0:
+            {bound}
             self.net.send(i, sender, 1)
             {on_request}
         else:
@@ -74,13 +76,21 @@ ACTIONS = (
     "self.phase[i] = max(self.phase[i], 1)",
     "self.phase[i] = 2 if self.phase[i] == 2 else 1 - self.phase[i]",
     "self.phase[i] = min(self.phase[i], 1)",
+    "self.phase[i] = 2",
 )
-WAITS = ("self.is_quiet()", "self.net.count(self.peer[i], 1 - self.peer[i]) == 0", "self.net.count(1 - i, i) < 1")
+WAITS = (
+    "self.is_quiet()",
+    "self.net.count(self.peer[i], 1 - self.peer[i]) == 0",
+    "sum(self.net.count(j, 1 - j) for j in self.Node) == 0",
+    "sum(self.net.count(j, 1 - j) for j in self.Node) < 2",
+    "0 not in self.net.between(self.peer[i], 1 - self.peer[i])",
+)
 
 
-def timed_protocol(rng: Random) -> RandomModel:
+def timed_protocol(kind: str, rng: Random) -> RandomModel:
     """Two nodes ask each other again and again. Only fairness can make them finish."""
-    is_timed = rng.random() < 0.5
+    is_timed = kind == "timeouts"
+    is_bounded = kind == "bounded links"
     fairness = ["'strong'", "'strong'", "'strong'", "'weak'", "'strong per node'", "'strong per rule'"]
     parts = {name: rng.choice(ACTIONS) for name in ("on_retry", "on_request", "on_reply")}
     for name in ("retry", "finish"):
@@ -89,7 +99,8 @@ def timed_protocol(rng: Random) -> RandomModel:
     source = MODEL.format(
         crashes=int(rng.random() < 0.3),
         early=f"early_timeouts = Param({int(rng.random() < 0.2)})" * is_timed,
-        may_retry="True" if is_timed else "self.is_quiet()",
+        may_retry="self.is_quiet()" if kind == "guards" else "True",
+        bound="within(self.net.count(i, 1 - i) < 2)" * is_bounded,
         may_finish=rng.choice(["< 2", "< 2", "== 1", "== 0"]),
         waits="True" if is_timed else rng.choice(WAITS),
         fair=rng.choice(["", "", ", fair='strong'"]),
@@ -101,13 +112,14 @@ def timed_protocol(rng: Random) -> RandomModel:
 
 
 @pytest.mark.soundness
-def test_proofs_that_need_strong_fairness_agree_with_the_explorer() -> None:
-    said = Counter[tuple[bool, Outcome, bool]]()
+@pytest.mark.parametrize("kind", ["timeouts", "guards", "bounded links"])
+def test_proofs_of_protocols_that_retry_agree_with_the_explorer(kind: str) -> None:
+    said = Counter[tuple[Outcome, bool]]()
 
-    @settings(max_examples=cases(32), derandomize=True, deadline=None, database=None, phases=[Phase.generate])
+    @settings(max_examples=cases(16), derandomize=True, deadline=None, database=None, phases=[Phase.generate])
     @given(st.integers(0, 2**32))
     def compare(seed: int) -> None:
-        made = timed_protocol(Random(seed))
+        made = timed_protocol(kind, Random(seed))
         request, truth = explored(made, 1 << 28)
         if truth is None:
             return
@@ -115,9 +127,8 @@ def test_proofs_that_need_strong_fairness_agree_with_the_explorer() -> None:
             real = truth.verdict(verdict.property).outcome
             assert "when it is checked" not in verdict.reason, f"{verdict.reason}\n{made}"
             assert verdict.outcome in (real, Outcome.UNKNOWN), f"{verdict.property}\n{made}"
-            if verdict.property == "ends":
-                said["timeout(" in made.source, real, "as sets" in verdict.scope] += 1
+            if verdict.property in ("ends", "settles"):
+                said[real, "as sets" in verdict.scope] += 1
 
     compare()
-    for is_timed in (False, True):
-        assert said[is_timed, Outcome.HOLDS, True] and said[is_timed, Outcome.VIOLATED, False], said
+    assert said[Outcome.HOLDS, True] and said[Outcome.VIOLATED, False], said

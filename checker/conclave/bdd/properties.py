@@ -125,7 +125,7 @@ def _bad_runs(pattern: Pattern, formulas: StateFormulas) -> BadRuns:
     )
 
 
-@dataclass(frozen=True)
+@dataclass(frozen=True, eq=False)
 class FairnessConstraint:
     """Infinitely often, a run visits an ``excused`` state or takes one of ``steps`` under its condition.
 

@@ -85,10 +85,10 @@ class QueueFlattener:
 
     def _translate(self, expr: Expr, args: list[Any]) -> Any:
         is_comparison = expr.op in (Op.EQ, Op.LT, Op.LE) and any(arg.is_const for arg in expr.args)
-        if is_comparison and any(map(_is_length, expr.args)):
+        if is_comparison and any(map(is_length, expr.args)):
             return self._length_compared(expr)
         for arg, value in zip(expr.args, args, strict=True):
-            if arg.high >= UNBOUNDED and _is_length(arg) and not value.is_const and not _is_length(expr):
+            if arg.high >= UNBOUNDED and is_length(arg) and not value.is_const and not is_length(expr):
                 raise Unsupported(COUNTING_UNSUPPORTED)
 
         if expr.kind is Sort.FIFO:
@@ -278,16 +278,16 @@ class QueueFlattener:
 
 
 @lru_cache(maxsize=4096)
-def _is_length(expr: Expr) -> bool:
+def is_length(expr: Expr) -> bool:
     """Return whether ``expr`` is the length of a queue, a choice among lengths and constants, or an unbounded sum."""
     if expr.op is Op.ADD:
-        is_natural = all(arg.low >= 0 and (arg.is_const or _is_length(arg)) for arg in expr.args)
+        is_natural = all(arg.low >= 0 and (arg.is_const or is_length(arg)) for arg in expr.args)
         return is_natural and expr.high >= UNBOUNDED
     if expr.op not in (Op.ITE, Op.PICK) or expr.kind is not Sort.INT:
         return expr.op is Op.LENGTH
     selector, *cases = expr.args
     varying = [case for case in cases if not case.is_const]
-    return bool(varying) and selector.high < UNBOUNDED and all(map(_is_length, varying))
+    return bool(varying) and selector.high < UNBOUNDED and all(map(is_length, varying))
 
 
 def _is_length_of(length: Expr, queue: Expr) -> bool:
@@ -309,7 +309,7 @@ def match_slot(expr: Expr, is_any: bool) -> tuple[Expr, Expr] | None:
         if used.op is not comparison:
             continue
         k, length = used.args if is_any else used.args[::-1]
-        if k.is_const and _is_length(length):
+        if k.is_const and is_length(length):
             items = (part for part in subterms([expr]) if part.op is Op.ITEM and part.args[1] is k)
             if item := next((item for item in items if _is_length_of(length, item.args[0])), None):
                 return used, item

@@ -1,14 +1,16 @@
 """Synthesizes a lexicographic ranking function over the reachable states, to show that no bad run is infinite.
 
 For each step, ``remaining`` has the states in which a bad run may take it infinitely often, and each rank removes some.
-Cheap ranks are tried first: a threshold on a variable, the guard of a rule, a message that is never sent. The rest is
-pruned by closures, as in the fair-cycle fixpoint of Emerson and Lei (LICS 1986).
+Quick ranks are tried first: a threshold on a variable, the guard of a rule, a message that is never sent, a fair step
+that is never taken, a timeout that is never enabled again. The rest is pruned by forward closures, as in the fair-cycle
+fixpoint of Emerson and Lei (LICS 1986).
 """
 
 from collections import defaultdict
 from collections.abc import Callable, Iterator, Mapping
 from functools import reduce
 from operator import or_
+from typing import NamedTuple
 
 from oxidd.bcdd import BCDDFunction as Bdd
 
@@ -33,6 +35,15 @@ Edges = dict[EncodedStep, Bdd]
 """A set of transitions: for each step, the states and inputs from which it is taken."""
 
 
+class _Waiting(NamedTuple):
+    """The states in which a constraint is not excused, the transitions into them, and those that leave or serve it."""
+
+    states: Bdd
+    beginning: Edges
+    ending: Edges
+    reads_messages: bool
+
+
 class Ranking:
     """Removes transitions that lie on no fair cycle, and records the ranks that justify each removal."""
 
@@ -44,7 +55,14 @@ class Ranking:
         self._on_progress = on_progress
         self._relations = {step: search.relation(step) for step in steps}
         self.remaining: Edges = {}
-        self._keep({step: self._diagrams.restrict(states, [step.precondition, step.guard]) for step in steps})
+        self._states = states
+        # The quick ranks need little of the messages in transit, without which the diagrams are small.
+        scalars = states.exists(search.messages_except(()))
+        for step in steps:
+            self._pause()
+            self._keep({step: search.local_sources(step) & scalars})
+        self._changing: dict[int, Edges] = {}
+        self._waiting: dict[FairnessConstraint, _Waiting | None] = {}
         self.ranks: list[Rank] = []
         self._tried_backward: set[str] = set()
         self._max_backward_nodes = MIN_BACKWARD_NODES + BACKWARD_GROWTH * search.size
@@ -72,13 +90,14 @@ class Ranking:
         strong = {name: constraint for name, constraint in fairness.items() if constraint.is_strong}
         while not self.prune_by_predicates():
             starved = {name: one for name, one in strong.items() if self.remaining.keys().isdisjoint(one.steps)}
-            if not self._prune_by_all(starved) and not self._prune_by_waiting_rule():
+            if not (self._prune_by_all(starved) or self._prune_by_waiting_rule() or self._prune_by_neglect(fairness)):
                 return False
         return True
 
     def prune(self, fairness: Mapping[str, FairnessConstraint]) -> bool:
         """Remove all transitions that are neither on nor after a fair cycle. Return whether none remains."""
         strong = {name: constraint for name, constraint in fairness.items() if constraint.is_strong}
+        self.restrict(self._states)
         while not self.prune_quickly(fairness):
             if not (self._prune_by_step() or self._prune_by_all(strong) or self._prune_by_all(fairness)):
                 return False
@@ -150,10 +169,18 @@ class Ranking:
                 yield diagrams.truth(guard), read
 
     def _varying(self) -> Bdd:
-        """Return the cube of all bits but those of scalars that no remaining step, and so no cycle, writes."""
-        written = frozenset[int]().union(*(self._relations[step].written for step in self.remaining))
+        """Return the cube of all bits but those of scalars that no remaining transition, and so no cycle, changes."""
         bits = self._diagrams.bits.items()
-        return self._diagrams.cube(k for v, ids in bits for k in ids if k in written or v.role is not Role.SCALAR)
+        changed = (k for var, ids in bits for k in ids if var.role is not Role.SCALAR or self._may_change(k))
+        return self._diagrams.cube(changed)
+
+    def _may_change(self, bit: int) -> bool:
+        if bit not in self._changing:
+            flips = self._diagrams.manager.var(bit) ^ self._diagrams.manager.var(bit + 1)
+            relations = {step: self._relations[step] for step in self.remaining}
+            writers = {step: relation for step, relation in relations.items() if bit in relation.written}
+            self._changing[bit] = {step: r.pairs.apply_exists(AND, flips, r.after) for step, r in writers.items()}
+        return any(self._still_remaining(self._changing[bit]))
 
     def _apply_rank(
         self, increasing: Edges, decreasing: Edges, target: Bdd | EncodedVariable, varying: Bdd | None
@@ -192,6 +219,71 @@ class Ranking:
                 yield step, common
             else:
                 del edges[step]
+
+    def _prune_by_neglect(self, fairness: Mapping[str, FairnessConstraint]) -> bool:
+        """Use that a fair step cannot wait forever, wherever it is never taken and nothing ends its wait.
+
+        This removes the senders of a message that is never received, and so works its way back along a chain.
+        """
+        has_pruned = False
+        varying = self._varying()
+        for name, constraint in fairness.items():
+            if self.remaining and not constraint.is_strong and self._prune_neglected(name, constraint, varying):
+                has_pruned = True
+        return has_pruned
+
+    def _prune_neglected(self, name: str, constraint: FairnessConstraint, varying: Bdd) -> bool:
+        diagrams = self._diagrams
+        if constraint not in self._waiting:
+            self._waiting[constraint] = self._wait_of(constraint)
+        wait = self._waiting[constraint]
+        if wait is None:
+            return False
+
+        applies = diagrams.true
+        for _, states in self._still_remaining(wait.ending):
+            applies &= ~states.exists(varying)
+        if not applies.satisfiable():
+            return False
+
+        stuck = applies & wait.states
+        # Other steps would gain little but a condition on each message, which makes their diagrams large.
+        steps = [step for step in (wait.beginning if wait.reads_messages else self.remaining) if step in self.remaining]
+        pruned = {}
+        for step in steps:
+            beginning = applies & wait.beginning.get(step, diagrams.false)
+            pruned[step] = self.remaining[step] & ~(stuck | beginning)
+        if all(states == self.remaining[step] for step, states in pruned.items()):
+            return False
+
+        self._keep(pruned)
+        export = diagrams.export_diagram
+        where = export(applies)
+        self.ranks.append(Rank(RankKind.ENTERS, where, export(wait.states)))
+        self.ranks.append(Rank(RankKind.FAIR, where, export(~wait.states), name))
+        return True
+
+    def _wait_of(self, constraint: FairnessConstraint) -> _Waiting | None:
+        """Return None if the state alone does not tell whether the constraint is excused."""
+        diagrams = self._diagrams
+        read = self._encoding.variables.read_by([constraint.excused])
+        if any(var.is_input for var in read):
+            return None
+
+        states = ~diagrams.truth(constraint.excused)
+        bits = (bit for var in read for bit in diagrams.bits[var])
+        support = {bit for bit in bits if states.exists(diagrams.manager.var(bit)) != states}
+        beginning = {}
+        ending = {}
+        for step in self.remaining:
+            relation = self._relations[step]
+            if not relation.written.isdisjoint(support):
+                self._pause()
+                beginning[step] = ~states & relation.preimage(states)
+                ending[step] = states & relation.preimage(~states)
+        for step, when in constraint.steps.items():
+            ending[step] = ending.get(step, diagrams.false) | diagrams.truth(when)
+        return _Waiting(states, beginning, ending, any(var.role is Role.HAS for var in read))
 
     # Closures.
 

@@ -4,13 +4,14 @@ The alphabets of abstracted links are discovered along the way. Whenever the BDD
 into each candidate variable order, and the search continues in the best one.
 """
 
-from collections.abc import Iterator
+from collections.abc import Container, Iterator
 from contextlib import suppress
 
 from oxidd.bcdd import BCDDFunction as Bdd
 
-from conclave.bdd.diagrams import Diagrams, TransitionRelation, candidate_orders
+from conclave.bdd.diagrams import AND, Diagrams, TransitionRelation, candidate_orders
 from conclave.bdd.encoding import EncodedStep, Encoding
+from conclave.bdd.variables import EncodedVariable
 
 FIRST_REORDER_NODES = 1_000
 LAST_REORDER_NODES = 20_000
@@ -47,6 +48,7 @@ class ReachabilitySearch:
         self.size = 1
         self.work = 0
         self._choose_at = FIRST_REORDER_NODES
+        self._local_sources: dict[EncodedStep, Bdd] = {}
 
     def initial(self) -> Bdd:
         diagrams = self.diagrams
@@ -91,6 +93,20 @@ class ReachabilitySearch:
     def conjuncts(self) -> list[Bdd]:
         """Return sets whose intersection is ``states``. The search must be complete."""
         return [self.states]
+
+    def local_sources(self, step: EncodedStep) -> Bdd:
+        """Return the states that enable a step, without the messages that it does not read. Only after ``search``."""
+        if step not in self._local_sources:
+            conditions = [step.precondition, step.guard]
+            unread = self.messages_except(set(self.encoding.variables.read_by(conditions)))
+            enabled = self.diagrams.restrict(self.diagrams.true, conditions)
+            self._local_sources[step] = self.states.apply_exists(AND, enabled, unread)
+        return self._local_sources[step]
+
+    def messages_except(self, kept: Container[EncodedVariable]) -> Bdd:
+        """Return the cube of the variables that say whether a message is in a set, apart from some."""
+        messages = (var for link in self.encoding.alphabets for var in self.encoding.variables_of(link))
+        return self.diagrams.cube(self.diagrams.bits[var][0] for var in messages if var not in kept)
 
     def _successors(self, step: EncodedStep) -> Bdd:
         return self.relation(step, self._is_lossy).image(self.states)

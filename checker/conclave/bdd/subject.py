@@ -6,7 +6,7 @@ from dataclasses import dataclass
 
 from conclave.bdd.encoding import Encoding, links_of, spine
 from conclave.bdd.properties import NegatedProperty, negate_state_property, negate_temporal_property
-from conclave.bdd.queues import COUNTING_UNSUPPORTED, INDEXING_UNSUPPORTED, UNBOUNDED
+from conclave.bdd.queues import COUNTING_UNSUPPORTED, INDEXING_UNSUPPORTED, UNBOUNDED, is_length
 from conclave.bdd.variables import EncodedVariable, Role, Unsupported
 from conclave.compiler.compile import compile_model
 from conclave.language.data.counters import counter_types
@@ -75,16 +75,24 @@ def counter_limit_for(model: Model) -> int:
 
 
 def proof_subject(
-    model: Model, states: Sequence[Property], runs: Mapping[str, Formula], has_sets: bool, counter_limit: int | None
+    model: Model,
+    states: Sequence[Property],
+    runs: Mapping[str, Formula],
+    has_sets: bool,
+    counter_limit: int | None,
+    lifts_link_bounds: bool = False,
 ) -> ProofSubject:
-    """Compile a model and its properties, whose predicates must be resolved. Raises ``Unsupported``."""
+    """Compile a model and its properties, whose predicates must be resolved. Raises ``Unsupported``.
+
+    ``lifts_link_bounds``: leave out the bounds on the lengths of open links, so that the system has more runs.
+    """
     networks = [size.name for size in open_sizes(model) if has_sets and size.name in model.networks]
     if counter_limit is not None:
         model = absolute_model(model, counter_limit)
     if networks:
         model = resized(model, dict.fromkeys(networks, SLOTS))
 
-    terms = OpenLinkTerms(_cells_of(model, networks))
+    terms = OpenLinkTerms(_cells_of(model, networks), lifts_link_bounds)
     states = [prop for prop in states if prop.is_plain or not has_sets]  # others are not proved, and may read slots
     system = compile_model(model, states, terms)
 
@@ -123,8 +131,9 @@ class OpenLinkTerms(Terms):
     absolute counters, and ``confluence/abstract_steps.py`` normalizes message by message.
     """
 
-    def __init__(self, cells: set[int | None]) -> None:
+    def __init__(self, cells: set[int | None], lifts_bounds: bool = False) -> None:
         super().__init__()
+        self._lifts_bounds = lifts_bounds
         self._cells = cells
         self._is_quantifying = False
         self.is_indexed = False
@@ -141,6 +150,11 @@ class OpenLinkTerms(Terms):
     def max_length(self, queue: Expr) -> int:
         return UNBOUNDED if self.is_open(queue) else super().max_length(queue)
 
+    def ignores_bound(self, condition: Expr) -> bool:
+        """A set does not know whether it holds two messages. So its runs pass such a bound anyway."""
+        parts = condition.args if condition.op is Op.AND else (condition,)
+        return self._lifts_bounds and all(map(_limits_open_length, parts))
+
     @contextmanager
     def quantifying(self) -> Iterator[None]:
         before = self._is_quantifying
@@ -154,6 +168,15 @@ class OpenLinkTerms(Terms):
         if not self._is_quantifying and index is not self.int(0) and self.is_open(queue):
             self.is_indexed = True
         return super().item(queue, index)
+
+
+def _limits_open_length(condition: Expr) -> bool:
+    """Return whether a condition is an upper limit on the length of open links, and is true of a single message."""
+    if condition.op not in (Op.LT, Op.LE):
+        return False
+    length, limit = condition.args
+    least = 2 if condition.op is Op.LT else 1
+    return length.high >= UNBOUNDED and is_length(length) and limit.low >= least
 
 
 def _cells_of(model: Model, names: Container[str]) -> set[int | None]:

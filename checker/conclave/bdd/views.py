@@ -5,7 +5,7 @@ A *view* is a state with at most one message in transit (Abdulla, Haziza and Hol
 messages all have a view there. It is a conjunction of small diagrams, which Z3 confirms far sooner than a large one.
 
 The views are a guess, since a step may also look at messages that it does not receive. So the search ends by checking
-that no step leaves the invariant.
+that no such step leaves the invariant.
 """
 
 from collections.abc import Iterator
@@ -16,6 +16,7 @@ from conclave.bdd.diagrams import AND
 from conclave.bdd.encoding import EncodedStep, Encoding
 from conclave.bdd.reachable import COMPACT_NODES, ReachabilitySearch
 from conclave.bdd.variables import EncodedVariable, Role, Unsupported
+from conclave.transitions.expr import Expr
 
 FAILS_EARLY_WORK = 300_000
 """If views are too coarse, a bad state mostly turns up within this much work."""
@@ -40,6 +41,7 @@ class ViewSearch(ReachabilitySearch):
     def search(self) -> Iterator[None]:
         yield from super().search()
         self._conjuncts = self._invariant()
+        has_empty_views = self._has_empty_views()
 
         invariant = self.diagrams.true
         for conjunct in self._conjuncts:
@@ -50,6 +52,8 @@ class ViewSearch(ReachabilitySearch):
         self._set_states(invariant)
 
         for step in self.encoding.steps:
+            if has_empty_views and self._sees_one_message(step):
+                continue
             nodes = self.diagrams.node_count
             if (self.relation(step).image(self.states) & ~self.states).satisfiable():
                 raise Unsupported(f"{step.name} depends on several messages")
@@ -58,6 +62,27 @@ class ViewSearch(ReachabilitySearch):
 
         if (self.initial() & ~self.states).satisfiable() or self._discover():
             raise Unsupported("a state depends on several messages")
+
+    def _has_empty_views(self) -> bool:
+        """Return whether the variables of each view also occur without a message."""
+        all_messages, _ = self._message_masks()
+        none = self.diagrams.restrict(self.diagrams.true, (self.encoding.terms.not_(m.expr) for m in self._messages()))
+        return self.states.exists(all_messages) == self.states.apply_exists(AND, none, all_messages)
+
+    def _sees_one_message(self, step: EncodedStep) -> bool:
+        """Return whether a step treats each message by itself and the one received, so that views miss nothing."""
+        encoding = self.encoding
+        head = None
+        if step.link is not None and step.head is not None:
+            head = encoding.variables.intern(Role.HAS, step.link, step.head)
+            if self.diagrams.bits[head][0] not in self.relation(step, is_lossy=True).written:
+                return False  # it stays beside the other message, and that is no view
+
+        def reads_only(own: EncodedVariable | None, *roots: Expr) -> bool:
+            return all(var.role is not Role.HAS or var in (head, own) for var in encoding.variables.read_by([*roots]))
+
+        is_guard_local = reads_only(None, step.precondition, step.guard, encoding.fits(step))
+        return is_guard_local and all(reads_only(var, new) for var, new in step.updates.items())
 
     def _successors(self, step: EncodedStep) -> Bdd:
         all_messages, at_most_one = self._message_masks()

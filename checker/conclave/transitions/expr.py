@@ -524,6 +524,10 @@ class Terms:
     def increase_counter(self, counter: Expr, increment: Expr) -> Expr:
         return self.add(counter, increment)
 
+    def ignores_bound(self, condition: Expr) -> builtins.bool:
+        """Return whether ``within(condition)`` is left out. A subclass may have no need of some bounds."""
+        return False
+
     def quantifying(self) -> AbstractContextManager[None]:
         """Mark a block that reads slots only for ``any`` or ``all``, or for the compiler's handling of counters."""
         return nullcontext()

@@ -136,15 +136,13 @@ class BddCheck:
 
         for has_sets, limit in encodings:
             try:
-                yield proof_subject(
-                    model, chosen.states, runs=_formulas(model, chosen), has_sets=has_sets, counter_limit=limit
-                )
+                yield _subject(model, chosen, has_sets, limit)
             except Unsupported as problem:
                 self._notes.append(f"links are not taken for sets: {problem}")
             except ModelMistake:  # the encoding may not fit; an invalid model raises again below
                 continue
 
-        yield proof_subject(model, chosen.states, runs=_formulas(model, chosen), has_sets=False, counter_limit=None)
+        yield _subject(model, chosen, has_sets=False, counter_limit=None)
 
     def _accept(self, verdict: Verdict, prover: BddProver) -> None:
         self._verdicts[verdict.property] = replace(verdict, seconds=self._request.deadline.elapsed)
@@ -282,12 +280,12 @@ def _describe_method(subject: ProofSubject, is_confirmed: bool) -> str:
     return f"by decision diagrams{sets}, {status} by Z3"
 
 
-def _formulas(model: Model, chosen: PropertySelection) -> dict[str, Formula]:
-    formulas = {}
+def _subject(model: Model, chosen: PropertySelection, has_sets: bool, counter_limit: int | None) -> ProofSubject:
+    formulas: dict[str, Formula] = {}
     for prop, formula in chosen.temporal:
         with formula_errors(prop):
             formulas[prop.name] = resolve_atoms(model, formula)
-    return formulas
+    return proof_subject(model, chosen.states, formulas, has_sets, counter_limit, lifts_link_bounds=True)
 
 
 def check_bdd_certificate(text: str, model: Model, origin: CertificateSubject, limits: Limits) -> CertificateCheck:
@@ -300,15 +298,9 @@ def check_bdd_certificate(text: str, model: Model, origin: CertificateSubject, l
             return CertificateCheck(False, f"{origin.property} is not proved so of this configuration")
 
         try:
-            subject = proof_subject(
-                model,
-                chosen.states,
-                runs=_formulas(model, chosen),
-                has_sets=bool(proof.alphabets),
-                counter_limit=capacity,
-            )
+            subject = _subject(model, chosen, has_sets=bool(proof.alphabets), counter_limit=capacity)
         except ModelMistake:  # the model is invalid (then this raises again), or an unbounded count does not fit
-            proof_subject(model, chosen.states, runs=_formulas(model, chosen), has_sets=False, counter_limit=capacity)
+            _subject(model, chosen, has_sets=False, counter_limit=capacity)
             raise Unsupported(COUNTING_UNSUPPORTED) from None
     except (NotSmtLib, Unsupported) as problem:
         return CertificateCheck(False, f"the certificate cannot be read: {problem}")
