@@ -8,7 +8,7 @@ from hypothesis import HealthCheck, given, settings
 from hypothesis import strategies as st
 
 from conclave import Bool, Election, Map, rule, when
-from conclave.every_n.certificate import PROPERTY, _build_script, _parse_lemma, rename_bound_variables, verify
+from conclave.every_n.certificate import PROPERTY, _build_script, parse_formula, rename_bound_variables, verify
 from conclave.every_n.invariants import lemma_selection
 from conclave.every_n.invariants.goals import translate_goal
 from conclave.every_n.translation.transitions import translate_rules
@@ -73,7 +73,7 @@ def _soon(monkeypatch: pytest.MonkeyPatch) -> None:
 def forged(lemmas: list[str]) -> str:
     """The best certificate that there is for some lemmas: each question takes all of them for granted."""
     said = {PROPERTY: rename_bound_variables(GOAL.closed, 0)}
-    said |= {f"lemma {k}": _parse_lemma(RULES, one, k) for k, one in enumerate(lemmas, 1)}
+    said |= {f"lemma {k}": parse_formula(RULES, one, k) for k, one in enumerate(lemmas, 1)}
     return _build_script(RULES, said, [[*said]] * len(said) * (len(RULES.steps) + 1), ()).text()
 
 
@@ -122,4 +122,4 @@ def test_a_lemma_is_assumed_as_it_is_shown(lemma: str) -> None:
 )
 def test_a_form_that_is_not_listed_is_refused_by_name(lemma: str, form: str) -> None:
     with pytest.raises(NotSmtLib, match=form):
-        _parse_lemma(RULES, lemma, 1)
+        parse_formula(RULES, lemma, 1)

@@ -1,8 +1,8 @@
 """Certificates of parameterized proofs: SMT-LIB 2 scripts that any solver can check.
 
-Only the lemmas of a certificate are read. The script is regenerated from them and the model, and solvers check the
-regenerated script. A certificate with the current ``TRANSLATION`` must match it, up to the order of operands. The
-formula that is proved for a lemma is exactly the one that is assumed elsewhere.
+Only the lemmas and guessed measures of a certificate are read. The script is regenerated from them and the model, and
+solvers check the regenerated script. A certificate with the current ``TRANSLATION`` must match it, up to the order of
+operands. The formula that is proved for a lemma is exactly the one that is assumed elsewhere.
 """
 
 from __future__ import annotations
@@ -44,7 +44,7 @@ TITLE = "; Conclave certificate, form 3: lemmas for every number of nodes"
 FORM_2_TITLE = "; Conclave certificate, form 2: lemmas for every number of nodes"
 """Title of certificates with other variable names. Their lemmas are read, and their obligations regenerated."""
 TERMINATION_TITLE = "; Conclave certificate, form 4: why runs end, for every number of nodes"
-"""Title of termination certificates. The measures come from the model, and no formula stands for the property."""
+"""Title of termination certificates. Stated measures come from the model, and no formula stands for the property."""
 
 TRANSLATION = "(set-info :source |Conclave, translation 4|)"
 """Version of the translation; it changes whenever the formulas do. Without it, only the lemmas are read."""
@@ -71,7 +71,11 @@ Discharged = Sequence[tuple[VerificationCondition, Sequence[Lemma]]]
 
 
 def certificate_text(
-    rules: TranslatedRules, proof: Proof, origin: CertificateSubject, results: Discharged | None = None
+    rules: TranslatedRules,
+    proof: Proof,
+    origin: CertificateSubject,
+    results: Discharged | None = None,
+    comments: Sequence[str] = (),
 ) -> str:
     """Return a certificate that the first formula of ``proof`` is an invariant or, with ``results``, that runs end."""
     if results is None:
@@ -84,7 +88,7 @@ def certificate_text(
 
     names = {lemma: f"lemma {k}" for k, lemma in enumerate((lemma for lemma in proof if lemma is not goal), 1)}
     try:
-        formulas = {names[lemma]: _parse_lemma(rules, lemma.closed.sexpr(), k) for k, lemma in enumerate(names, 1)}
+        formulas = {names[lemma]: parse_formula(rules, lemma.closed.sexpr(), k) for k, lemma in enumerate(names, 1)}
     except z3.Z3Exception:
         raise NotSmtLib("a lemma speaks of a number that formulas do not know exactly") from None
     if goal is not None:
@@ -97,7 +101,7 @@ def certificate_text(
     used = [[names[lemma] for lemma in lemmas] for lemmas in cores]
     by_nodes = [names[lemma] for lemma, steps in proof.items() if not steps]
     script = _build_script(rules, formulas, used, [condition for condition, _ in results], by_nodes)
-    return script.text(header(title, origin))
+    return script.text([*header(title, origin), *comments])
 
 
 @certificate_check
@@ -118,7 +122,7 @@ def verify(
     stored_tokens = _tokenize(text)
     lemmas = _lemma_sources(text)
     formulas = {} if goal is None else {PROPERTY: rename_bound_variables(goal.closed, 0)}
-    formulas |= {f"lemma {k + 1}": _parse_lemma(rules, source, k + 1) for k, source in enumerate(lemmas)}
+    formulas |= {f"lemma {k + 1}": parse_formula(rules, source, k + 1) for k, source in enumerate(lemmas)}
     names = {symbol(name): name for name in formulas}
     used = [[names[part] for part in obligation.parts if part in names] for obligation in stored.obligations]
 
@@ -329,7 +333,7 @@ def _declarations(formulas: Sequence[Term]) -> list[str]:
 # its value from before the step. So every form that is not listed is refused.
 
 
-def _parse_lemma(rules: TranslatedRules, text: str, number: int) -> Term:
+def parse_formula(rules: TranslatedRules, text: str, number: int) -> Term:
     """Parse a lemma that may mention only the model's vocabulary. Raises ``NotSmtLib`` or ``Z3Exception``."""
     symbols = [term.decl() for term in subterms(z3.And(rules.axioms)) if z3.is_app(term)]
     functions = {decl.name(): decl for decl in symbols if decl.kind() == z3.Z3_OP_UNINTERPRETED}

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import difflib
 from collections.abc import Callable, Collection, Iterable, Iterator, Sequence, Set
-from typing import Any, TypeVar, overload
+from typing import Any, NamedTuple, TypeVar, overload
 
 from conclave.base.errors import ModelMistake
 from conclave.language.classes.marks import END_LEMMA, LEMMA, MEASURE, mark_value, marked_names, put_mark
@@ -86,11 +86,19 @@ def _lemma_targets(model: Model, kind: str) -> Iterator[tuple[str, Sequence[str]
     return ((name, mark_value(type(model), name)) for name in marked_names(type(model), kind))
 
 
+class MeasureOptions(NamedTuple):
+    """The arguments of ``measure``."""
+
+    in_order: bool = False
+    reverse: bool = False
+    lowered_by: str | None = None
+
+
 @overload
 def measure(function: G, /) -> G: ...
 @overload
-def measure(*, in_order: bool) -> Callable[[G], G]: ...
-def measure(*bare: Any, in_order: bool = False) -> Any:
+def measure(*, in_order: bool = False, reverse: bool = False, lowered_by: str | None = None) -> Callable[[G], G]: ...
+def measure(*bare: Any, in_order: bool = False, reverse: bool = False, lowered_by: str | None = None) -> Any:
     """Mark a method of nodes, Boolean or numeric, as a ranking function for termination proofs.
 
     To prove a temporal property such as ``termination`` for every number of nodes, Conclave shows that each step
@@ -98,15 +106,23 @@ def measure(*bare: Any, in_order: bool = False) -> Any:
     that decreases one may increase those that are declared after it.
 
     With ``in_order=True``, the nodes of the first argument are ordered lexicographically too: a step that decreases the
-    measure of one node may increase it for higher nodes.
+    measure of one node may increase it for higher nodes, or for lower ones with ``reverse=True``.
+
+    ``lowered_by`` names a strongly fair rule of one node that makes this Boolean measure false. That rule cannot be
+    enabled infinitely often for a node whose measure is true, so the steps in such states need not decrease a measure.
     """
-    if bare and (len(bare) > 1 or in_order or not hasattr(bare[0], "__code__")):
+    options = MeasureOptions(bool(in_order), bool(reverse), lowered_by)
+    if bare and (len(bare) > 1 or any(options) or not hasattr(bare[0], "__code__")):
         raise mistake_here("@measure is put on a method", "write @measure, or @measure(in_order=True)")
+    if reverse and not in_order:
+        raise mistake_here("this measure has no order to reverse", "write @measure(in_order=True, reverse=True)")
+    if lowered_by is not None and not isinstance(lowered_by, str):
+        raise mistake_here("lowered_by is the name of a rule", 'write @measure(lowered_by="time_out")')
 
     def decorate(function: G) -> G:
         if in_order and function.__code__.co_argcount < 2:
             raise mistake_here(f"{function.__name__} has no node to compare in order", "write def left(self, i): ...")
-        return put_mark(function, MEASURE, bool(in_order))
+        return put_mark(function, MEASURE, options)
 
     return decorate(bare[0]) if bare else decorate
 

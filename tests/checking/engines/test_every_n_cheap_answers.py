@@ -49,7 +49,7 @@ def test_termination_is_proved_without_a_measure_if_every_initial_state_has_a_le
 
 def test_one_initial_state_without_a_leader_is_enough_to_prevent_the_proof() -> None:
     run = prove(["termination"], "self.n < 6 and not self.leads[i]", "Anything")
-    assert "write a @measure" in run.verdict("termination").reason
+    assert run.verdict("termination").reason.startswith("no proof found")
 
 
 def test_the_certificate_of_an_initial_leader_is_about_this_model_only(tmp_path: Path) -> None:

@@ -14,7 +14,7 @@ from conclave import Counter, Election, Map, lemma, rule, when
 from conclave.base.errors import ModelMistake
 from conclave.checking.verify_certificate import check_certificate
 from conclave.command.main import main
-from conclave.every_n.certificate import PROPERTY, _build_script, _parse_lemma, rename_bound_variables, verify
+from conclave.every_n.certificate import PROPERTY, _build_script, parse_formula, rename_bound_variables, verify
 from conclave.every_n.invariants import lemma_selection
 from conclave.every_n.invariants.node_induction import least_violation
 from conclave.every_n.termination.prover import NotProved
@@ -139,7 +139,7 @@ def test_a_lemma_about_the_end_names_a_property() -> None:
 @pytest.mark.usefixtures("_soon")
 @pytest.mark.parametrize("used", [[], ["lemma 1"]])
 def test_a_certificate_cannot_prove_a_false_lemma_by_induction(used: list[str]) -> None:
-    lemmas = {PROPERTY: rename_bound_variables(GOAL.closed, 0), "lemma 1": _parse_lemma(RULES, "(< n 2)", 1)}
+    lemmas = {PROPERTY: rename_bound_variables(GOAL.closed, 0), "lemma 1": parse_formula(RULES, "(< n 2)", 1)}
     script = _build_script(RULES, lemmas, [["lemma 1"], ["lemma 1"], used], (), ["lemma 1"])
     assert script.obligations[-1].name == "any state satisfies: lemma 1"
     result = verify(script.text(), RULES, GOAL, Limits())

@@ -196,7 +196,7 @@ def test_invalid_measures_and_lemmas_are_reported_with_a_remedy(of: type[Model],
 
 
 class Unmeasured(Election):
-    """Nothing is said of why its runs end."""
+    """A node may get up again and again, so only fairness makes the first one do so."""
 
     is_awake = Map(Election.Node, bool)
 

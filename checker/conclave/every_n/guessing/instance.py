@@ -77,8 +77,8 @@ class SamplingInstance(SmallInstance):
         vocabulary = self.rules.vocabulary
         for argument in step.arguments:
             yield from (self._in_window(part, vocabulary.kinds[str(part)]) for part in constants_of(argument))
-        assert vocabulary.detail is not None
-        if not (vocabulary.node_kind in vocabulary.ordered or vocabulary.has_ring or vocabulary.detail.intervals):
+        detail = vocabulary.detail
+        if detail and not (vocabulary.node_kind in vocabulary.ordered or vocabulary.has_ring or detail.intervals):
             # The nodes seem symmetric, so the first ones may take the step.
             nodes = [argument for argument in step.arguments if vocabulary.kind_of(argument) is vocabulary.node_kind]
             yield from (node <= k for k, node in enumerate(nodes))

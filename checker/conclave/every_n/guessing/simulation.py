@@ -9,7 +9,7 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 from contextlib import suppress
-from functools import cache
+from functools import cache, partial
 from itertools import accumulate, chain, cycle, islice, product
 from operator import ne
 from random import Random
@@ -73,6 +73,12 @@ class Sample(NamedTuple):
 
     constants: Mapping[str, int]
     tables: Sequence[Table]
+
+
+class Transition(NamedTuple):
+    step: str
+    before: Sample
+    after: Sample
 
 
 class _Choice(NamedTuple):
@@ -179,6 +185,10 @@ class Simulation:
 
     def states(self, nodes: int, count: int = 500) -> list[Sample]:
         """Return about ``count`` states of further runs. There are none if the model rejects this number of nodes."""
+        return [transition.after for transition in self.transitions(nodes, count)]
+
+    def transitions(self, nodes: int, count: int) -> list[Transition]:
+        """Like ``states``, with the step that has led to each. The first step of a run starts in its own result."""
         if nodes not in self._instances:
             try:
                 small = type(self._model)(**{**self._model.parameters, "n": nodes})
@@ -187,7 +197,24 @@ class Simulation:
             self._instances[nodes] = ConcreteInstance(small, self._rules, self._coder, NUMBERS)
         instance = self._instances[nodes]
         runs = (self._run(instance) for _ in range(count // MIN_LENGTH + 1))
-        return [Sample(instance.constants, tables) for tables in islice(chain.from_iterable(runs), count)]
+        return list(islice(chain.from_iterable(runs), count))
+
+    def transitions_from(self, start: Sample, runs: int) -> list[Transition]:
+        """Return the steps of some runs from a state, which need not be reachable."""
+        instance = self._instances[start.constants["n"]]
+        return [transition for _ in range(runs) for transition in self._run(instance, start.tables)]
+
+    def evaluator(self, *terms: Term) -> Callable[[Sample, Mapping[str, int]], Sequence[Any]]:
+        """Return a function that evaluates ``terms`` in a sample, given the values of their variables."""
+        function: Function = self._function(*terms)
+
+        def evaluate(sample: Sample, variables: Mapping[str, int]) -> Any:
+            instance = self._instances[sample.constants["n"]]
+            state = Sample({**sample.constants, **variables}, sample.tables)
+            oracle = _Oracle(instance, state, self._choice, self._random)
+            return function(state.tables, state.constants, instance.values(), oracle)
+
+        return evaluate
 
     def states_after(self, groups: Sequence[Sequence[Sample]], runs: int) -> list[Sample]:
         """Return the states of short runs that begin in samples, equally often in those of each group."""
@@ -219,21 +246,24 @@ class Simulation:
             if Counter(key[:1] for key in tables[index[tally.members.name]]) != Counter(tables[index[tally.size.name]]):
                 raise TranslationMismatch(f"the set {tally.members.name} has another size than the formulas say")
 
-    def _run(self, instance: ConcreteInstance) -> Iterator[Sequence[Table]]:
+    def _run(self, instance: ConcreteInstance, tables: Sequence[Table] | None = None) -> Iterator[Transition]:
         random = self._random
+        sample = partial(Sample, instance.constants)
         reached = self._reached.setdefault(instance.nodes, {})
         length = STEPS_PER_NODE * instance.nodes
-        if reached and random.random() < CONTINUED:
-            tables: Sequence[Table] | None = random.choice(random.choice([*reached.values()]))
+        if tables is not None:
+            length //= 2
+        elif reached and random.random() < CONTINUED:
+            tables = random.choice(random.choice([*reached.values()]))
             length //= 2
         elif (tables := self._initial_tables(instance)) is not None:
-            yield tables
+            yield Transition(self._first.name, sample(tables), sample(tables))
 
         if tables is not None:
             for step, after in islice(self._walk(instance, tables), length):
                 reached.setdefault((step.name, *map(ne, tables, after), *map(_variety, after)), []).append(after)
+                yield Transition(step.name, sample(tables), sample(after))
                 tables = after
-                yield tables
 
     def _walk(self, instance: ConcreteInstance, tables: Sequence[Table]) -> Iterator[tuple[_CodedStep, list[Table]]]:
         """Yield random steps, each with the state after it."""

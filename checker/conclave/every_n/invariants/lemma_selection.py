@@ -110,6 +110,11 @@ class LemmaSelector:
         ]
         return self._first_core(formulas, attempts)
 
+    def refute_selected(self, formulas: Sequence[Term], lemmas: Sequence[Lemma], effort: int = 1) -> LemmaCore:
+        """Like ``refute_quickly``, with a further attempt that suits lemmas which claim that something exists."""
+        core = self._first_core(formulas, [_Attempt(lemmas, use_mbqi=False, rlimit=effort * EASY_RLIMIT)])
+        return self.refute_quickly(formulas, lemmas, effort) if core is None else core
+
     def refute_lazily(self, formulas: Sequence[Term], lemmas: Sequence[Lemma]) -> LemmaCore:
         """Like ``refute``, for formulas that name a further node for each node, which Z3 would follow too far."""
         lazy = [_Attempt(lemmas, False, SHORT_RLIMIT, seed, is_lazy=True) for seed in SEEDS[:2]]
@@ -121,6 +126,8 @@ class LemmaSelector:
         if not claims_an_extreme(lemma.formula):
             return False
         attempts = [_Attempt((), use_mbqi, EASY_RLIMIT) for use_mbqi in (False, True)]
+        if z3.is_quantifier(lemma.formula):  # the whole lemma is the claim
+            attempts.append(_Attempt((), use_mbqi=False, rlimit=FIRST_RLIMIT, is_lazy=True))
         return self._first_core(least_violation(lemma.closed), attempts) is not None
 
     def _by_cases(self, formulas: Sequence[Term], lemmas: Sequence[Lemma], cases: Sequence[Term]) -> LemmaCore:

@@ -23,6 +23,11 @@ class NotPython(Exception):
     """A lemma cannot be written as a method."""
 
 
+def docstring(sentence: str) -> str:
+    escaped = sentence.replace("\\", "\\\\").replace('"', '\\"')
+    return f'"""{escaped}"""'
+
+
 class LemmaSource(Wording):
     """Collects the ``imports`` that its methods need, as pairs of a module's name and a name in it."""
 
@@ -61,13 +66,15 @@ class LemmaSource(Wording):
             body = ["return all(", *(f"    {line}" for line in lines), ")"]
         else:
             body = [f"return not ({condition}) or {claim}" if premises else f"return {claim}"]
-        sentence = Wording(self.rules).sentence(lemma).replace("\\", "\\\\").replace('"', '\\"')
+        sentence = lemma.description or Wording(self.rules).sentence(lemma)
         head = [f'@lemma(proves="{property_name}")', f"def {self._method_name(lemma)}(self):"]
-        return [*head, *(f"    {line}" for line in (f'"""{sentence}"""', *body))]
+        return [*head, *(f"    {line}" for line in (docstring(sentence), *body))]
 
     def _method_name(self, lemma: Lemma) -> str:
         entries = [entry[0] for atom, is_true in lemma.literals if not is_true and (entry := self.entry_in(atom))]
-        if any(has_quantifier(atom) for atom, _ in lemma.literals) and not entries:
+        if not lemma.variables and has_quantifier(lemma.formula):
+            topic = "existence"
+        elif any(has_quantifier(atom) for atom, _ in lemma.literals) and not entries:
             topic = "guard"
         elif any(leaf.is_network for leaf in entries):
             topic = "in_transit"
@@ -75,7 +82,9 @@ class LemmaSource(Wording):
             topic = "provenance"
         else:
             topic = ("state", "history", "once")[min(len(entries), 2)]
+        return self._unused_name(topic)
 
+    def _unused_name(self, topic: str) -> str:
         while True:
             self._names[topic] += 1
             if not hasattr(self.vocabulary.cls, name := f"{topic}_{self._names[topic]}"):

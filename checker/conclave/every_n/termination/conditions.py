@@ -3,35 +3,43 @@
 Each step decreases the ranking function, so no run is infinite; faults are either counted or assumed to stop. A run may
 end only if no fair step is enabled, so one must be enabled in every state in which ending would violate the property.
 The only fairness assumed is that an enabled step is eventually taken if nothing else happens.
+
+A measure with ``lowered_by`` also uses the strong fairness of that rule. Once this measure and the earlier ones have
+stopped falling, the rule is no longer taken by a node whose measure is true. So it is eventually disabled for them.
 """
 
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
+from copy import copy
 from dataclasses import dataclass, replace
-from functools import cached_property
+from functools import cached_property, partial
 from itertools import product
+from typing import Self
 
 import z3
 
+from conclave.base.errors import ModelMistake
 from conclave.every_n.invariants.goals import translate_predicate
 from conclave.every_n.invariants.node_induction import claims_an_extreme, least_violation
 from conclave.every_n.invariants.patterns import with_patterns
 from conclave.every_n.termination.measures import Measure, fresh_symbols
-from conclave.every_n.translation.evidence import PredicateFormula
-from conclave.every_n.translation.formulas import is_unsat, subterms
+from conclave.every_n.translation.evidence import ChoiceWitness, PredicateFormula
+from conclave.every_n.translation.formulas import DETERMINED_PREFIX, is_unsat, subterms
 from conclave.every_n.translation.records import constants_of
-from conclave.every_n.translation.signature import FALSE, INT_LIMIT, TRUE, Term
+from conclave.every_n.translation.signature import FALSE, TRUE, Term
 from conclave.every_n.translation.transitions import GuardedTransition, TranslatedRules
 from conclave.every_n.translation.translator import RuleTranslator
+from conclave.every_n.translation.writes import mentions
 from conclave.every_n.validation.refinement import EndConditions
+from conclave.language.diagnostics.source_positions import position_of
 from conclave.language.formulas.final_conditions import excusing_steps, final_condition, witness_condition
 from conclave.language.formulas.formula import Atom, Formula, atom, eventually_always
 from conclave.language.formulas.negation_normal_form import NNF_FALSE, Literal, Nnf, NnfAnd, NnfConstant, NnfOr, to_nnf
 from conclave.language.model import Model, Rule
 from conclave.language.network import Order
 from conclave.language.properties import Property, is_checked_if_enabled
-from conclave.language.rules import RuleKind
+from conclave.language.rules import Fairness, FairnessGroup, RuleKind
 from conclave.language.timers import tick
 
 RLIMIT = 1_000_000
@@ -50,6 +58,7 @@ class VerificationCondition:
     easier: VerificationCondition | None = None
     """A variant with fewer formulas. Refuting it suffices."""
     is_about_end: bool = False
+    step: GuardedTransition | None = None
 
 
 @dataclass(frozen=True, eq=False)
@@ -80,6 +89,20 @@ class TerminationConditions:
         self._assumed = set(excusing_steps(nnf))
         self._declared = {rule.name: rule for rule in model.rules}
         self.predicates: list[PredicateFormula] = []  # the model's predicates that were translated so far
+
+        for measure in measures:
+            if measure.function is not None and not self.may_use_fairness(measure):
+                problem = f'a proof cannot use that {measure.options.lowered_by} lowers "{measure.description}"'
+                remedy = (
+                    'return a truth value for one node, and name a rule of one node with fair="strong" and no bound'
+                )
+                raise ModelMistake(problem, remedy, position_of(measure.function))
+
+    def with_measures(self, measures: Sequence[Measure]) -> Self:
+        """Return the conditions with these guessed measures, which come last."""
+        extended = copy(self)
+        extended.measures = [*(stated for stated in self.measures if stated.function is not None), *measures]
+        return extended
 
     @cached_property
     def holds_at_end(self) -> Term:
@@ -159,19 +182,46 @@ class TerminationConditions:
 
     def _decrease_conditions(self, step: GuardedTransition) -> Iterator[VerificationCondition]:
         """Yield the conditions that ``step`` decreases some measure and increases no earlier one."""
-        taken: list[Term] = [step.guard, z3.Not(self.is_fulfilled)]
+        taken: list[Term] = [with_patterns(step.guard), z3.Not(self.is_fulfilled)]
         unchanged: list[Term] = []
+        condition = partial(VerificationCondition, step=step)
         for measure in self.measures:
+            if step.name == measure.options.lowered_by:
+                problem = f'step {step.name} may not lower "{measure.description}"'
+                own = measure.instantiate(step.arguments).value
+                stays = [*taken, *unchanged, own, step.after(own)]
+                yield condition(f"{step.name} lowers: {measure.description}", problem, stays)
             if step.changes(measure.value):
                 problem = f'step {step.name} may raise "{measure.description}" and lower nothing that comes before'
                 is_raised = [*taken, *unchanged, *measure.increased_by(step)]
-                yield VerificationCondition(f"{step.name} does not raise: {measure.description}", problem, is_raised)
+                yield condition(f"{step.name} does not raise: {measure.description}", problem, is_raised)
                 unchanged.append(measure.unchanged_by(step))
+            if measure.options.lowered_by is not None:
+                helpful = self.helpful_steps[measure.options.lowered_by]
+                taken.append(self._disabled(helpful, measure.instantiate(helpful.arguments).value))
 
         problem = f"step {step.name} may lower no measure"
         local = [*taken, *self._no_local_decrease(step)]
-        easier = VerificationCondition(f"{step.name} lowers a measure of its own nodes", problem, local)
-        yield VerificationCondition(f"{step.name} lowers a measure", problem, [*local, *unchanged], easier)
+        easier = condition(f"{step.name} lowers a measure of its own nodes", problem, local)
+        yield condition(f"{step.name} lowers a measure", problem, [*local, *unchanged], easier)
+
+    @cached_property
+    def helpful_steps(self) -> dict[str, GuardedTransition]:
+        """The steps that ``lowered_by`` may name: they are strongly fair for each node, and no bound cuts them off."""
+        helpful = {}
+        for step in self._rules.steps:
+            rule = self._declared[step.name]
+            is_strong = rule.fairness is Fairness.STRONG and rule.per is FairnessGroup.STEP and rule.expiry is None
+            kinds = [self._rules.vocabulary.kind_of(argument) for argument in step.arguments]
+            is_of_node = kinds == [self._rules.vocabulary.node_kind] and not rule.parameters[0].is_random
+            if is_strong and is_of_node and not step.bounds and self._has_exact_guard(step):
+                helpful[step.name] = step
+        return helpful
+
+    def may_use_fairness(self, measure: Measure) -> bool:
+        """Return whether the ``lowered_by`` of a measure is valid, if it has one."""
+        is_flag = len(measure.variables) == measure.arity == 1 and z3.is_bool(measure.value)
+        return measure.options.lowered_by is None or (is_flag and measure.options.lowered_by in self.helpful_steps)
 
     def _no_local_decrease(self, step: GuardedTransition) -> Iterator[Term]:
         """Yield that no measure decreases at the step's own nodes. This spares the solver these instantiations."""
@@ -211,7 +261,7 @@ class TerminationConditions:
 
         parameters = {str(part) for argument in step.arguments for part in constants_of(argument)}
         hangs = rule.may_hang and self._model.parameters.get("hangs", 0) != 0
-        has_no_havoc = {str(term) for term in fresh_symbols(step.guard)} <= parameters
+        has_no_havoc = all(str(term) in parameters or _is_choice(term) for term in fresh_symbols(step.guard))
         return has_no_havoc and not hangs and self._accepts_head(rule, step)
 
     def _accepts_head(self, rule: Rule, step: GuardedTransition) -> bool:
@@ -223,13 +273,15 @@ class TerminationConditions:
         variable = self._rules.vocabulary.attribute(rule.network)
         target, source, message = step.arguments[:3]
         first, parts = RuleTranslator(self._rules.vocabulary).fresh_value("first", variable.kind)
-        guard = self._without_counter_limits(step.guard)
+        guard = self._without_counter_limits(_without_choices(step, step.guard))
+        if any(map(_is_choice, fresh_symbols(guard))):
+            return False  # another message may lead to another choice
         is_refused = z3.Not(z3.substitute(guard, *zip(constants_of(message), parts, strict=True)))
         is_in_transit = variable.leaves[0](source, target, *parts) > 0
         return is_unsat(RLIMIT, variable.kind.contains(first), is_in_transit, guard, is_refused)
 
-    def _disabled(self, step: GuardedTransition) -> Term:
-        """Return a formula stating that ``step`` is disabled for all values of its parameters.
+    def _disabled(self, step: GuardedTransition, *premises: Term) -> Term:
+        """Return a formula stating that ``step`` is disabled for all values of its parameters that meet ``premises``.
 
         While a timer runs, either time passes or a prompt step is enabled, and that step is fair too.
         """
@@ -237,18 +289,30 @@ class TerminationConditions:
             some_timer_runs, _ = step.requirements[0]
             return z3.Not(some_timer_runs)
 
-        constants = {str(term): term for term in fresh_symbols(step.narrow_guard)}
-        is_disabled = z3.Not(self._without_counter_limits(step.narrow_guard))
+        guard = self.enabling(step)
+        if premises:
+            guard = z3.And(*premises, guard)
+        constants = {str(term): term for term in fresh_symbols(guard)}
+        is_disabled = z3.Not(guard)
         if not constants:
             return is_disabled
         return with_patterns(z3.ForAll([*constants.values()], is_disabled))
 
-    def _without_counter_limits(self, guard: Term) -> Term:
-        """Drop the demands that a computed value is below the end of its counter, which stops no step of the model.
+    def enabling(self, step: GuardedTransition) -> Term:
+        """Return the condition under which a step with an exact guard is enabled in the model."""
+        guard = _without_choices(step, step.narrow_guard)
+        for choice in filter(_is_choice, fresh_symbols(guard)):  # a quantifier needs a variable that has a type
+            witness = self._rules.vocabulary.witnesses[str(choice)].meaning
+            assert isinstance(witness, ChoiceWitness)
+            guard = z3.substitute(guard, (choice, witness.variable))
+        return self._without_counter_limits(guard)
 
-        That end stands for a number above all that one run uses. The ranges of parameters stay.
+    def _without_counter_limits(self, guard: Term) -> Term:
+        """Drop the demands that a computed value is below the end of its counter or of ``int``.
+
+        That end stands for a number above all that one run uses, and stops no step. The ranges of parameters stay.
         """
-        ends = [kind.high for kind in self._rules.vocabulary.unbounded if not kind.high.eq(INT_LIMIT)]
+        ends = [kind.high for kind in self._rules.vocabulary.unbounded]
         comparisons = (term for term in subterms(guard, is_deep=False) if z3.is_lt(term))
         limits = [term for term in comparisons if any(map(term.arg(1).eq, ends)) and not z3.is_const(term.arg(0))]
         return z3.substitute(guard, *((limit, TRUE) for limit in limits))
@@ -268,6 +332,27 @@ class TerminationConditions:
                 operands = [self._translate(part) for part in sorted(parts, key=str)]
                 return z3.And(operands) if isinstance(formula, NnfAnd) else z3.Or(operands)
         raise AssertionError(formula)
+
+
+def _is_choice(term: Term) -> bool:
+    """Return whether ``term`` is a value that the guard determines, such as the least element of a list."""
+    return bool(z3.is_const(term) and str(term).startswith(DETERMINED_PREFIX))
+
+
+def _without_choices(step: GuardedTransition, guard: Term) -> Term:
+    """Drop the definitions of the choices that no other requirement reads. Some value always satisfies them."""
+    kept = [required for required, _ in step.requirements]
+    for choice in sorted(filter(_is_choice, fresh_symbols(guard)), key=_age):
+        readers = [required for required in kept if mentions(required, choice)]
+        if len(readers) == 1:
+            kept = [required for required in kept if required is not readers[0]]
+            guard = z3.substitute(guard, (readers[0], TRUE))
+    return guard
+
+
+def _age(choice: Term) -> int:
+    """The definition of a choice may read earlier ones, so the latest comes first."""
+    return -int(str(choice).removeprefix(DETERMINED_PREFIX))
 
 
 class QuiescenceConditions(TerminationConditions):

@@ -5,6 +5,8 @@ from __future__ import annotations
 import inspect
 from collections.abc import Callable, Iterator, Sequence
 from dataclasses import dataclass, replace
+from functools import reduce
+from operator import getitem
 from typing import Any
 
 import z3
@@ -19,11 +21,14 @@ from conclave.every_n.translation.vocabulary import StateVariable
 from conclave.language.classes.marks import MEASURE, mark_of, marked_names
 from conclave.language.diagnostics.source_positions import position_of
 from conclave.language.faults.fault_bounds import budget_parameter
+from conclave.language.lemmas import MeasureOptions
 from conclave.language.model import Model
 from conclave.language.rules import RuleKind
 
 TRANSIENT_FAULT_FLAGS = ("paused", "hung", "suspected")
 """Variables that a fault sets for a node, and that a later step of the environment clears."""
+
+_PLAIN = MeasureOptions()
 
 
 @dataclass(frozen=True, eq=False)
@@ -31,19 +36,16 @@ class Measure:
     """A Boolean or integer for each tuple of nodes, which steps decrease or leave unchanged.
 
     ``variables``: the nodes; for a number of messages also the parts of a message, as each one is counted separately.
-    ``function``: the method that defines the measure.
-    ``in_order``: see ``measure``.
+    ``arity``: the number of nodes among them.
+    ``function``: the method that defines the measure. A guessed one has none.
     """
 
     description: str
     variables: Sequence[tuple[Term, ScalarKind]]
     value: Term
-    function: Callable[..., Any]
-    in_order: bool = False
-
-    @property
-    def arity(self) -> int:
-        return self.function.__code__.co_argcount - 1
+    arity: int
+    function: Callable[..., Any] | None = None
+    options: MeasureOptions = _PLAIN
 
     @property
     def names(self) -> list[Term]:
@@ -59,11 +61,11 @@ class Measure:
         value = z3.substitute(self.value, *pairs) if values else self.value
         return replace(self, variables=variables, value=value)
 
-    def unchanged_by(self, step: GuardedTransition, below: Term | None = None) -> Term:
-        """State that ``step`` changes no entry, or none whose first node is less than ``below``."""
+    def unchanged_by(self, step: GuardedTransition, before: Term | None = None) -> Term:
+        """State that ``step`` changes no entry, or none whose first node comes ``before`` that one."""
         guards = self.type_guards
-        if below is not None:
-            guards.append(self.names[0] < below)
+        if before is not None:
+            guards.append(self.names[0] > before if self.options.reverse else self.names[0] < before)
         same = self.value == step.after(self.value)
         if not self.variables:
             return same
@@ -73,10 +75,10 @@ class Measure:
         """State that ``step`` increases the entry at the variables, and changes no entry of higher priority."""
         new = step.after(self.value)
         increases = z3.And(z3.Not(self.value), new) if z3.is_bool(new) else new > self.value
-        if not self.in_order:
+        if not self.options.in_order:
             return [*self.type_guards, increases]
         earlier = self.instantiate([z3.Const(primed_name(var), var.sort()) for var in self.names])
-        return [*self.type_guards, increases, earlier.unchanged_by(step, below=self.names[0])]
+        return [*self.type_guards, increases, earlier.unchanged_by(step, before=self.names[0])]
 
     def not_decreased_by(self, step: GuardedTransition) -> Term:
         """State that ``step`` does not decrease the entry at the variables."""
@@ -108,7 +110,7 @@ def _fault_measures(model: Model, rules: TranslatedRules) -> Iterator[Measure]:
             continue
         keys = [rules.vocabulary.variable(f"{name} {k}", node) for k, _ in enumerate(variable.leaves[0].keys)]
         value = variable.leaves[0](*keys)
-        yield Measure(name.replace("_", " "), [(key, node) for key in keys], value, _reader(name, len(keys)))
+        yield Measure(name.replace("_", " "), [(key, node) for key in keys], value, len(keys), _reader(name))
 
 
 def _is_fault_flag(model: Model, rules: TranslatedRules, variable: StateVariable) -> bool:
@@ -124,13 +126,9 @@ def _is_fault_flag(model: Model, rules: TranslatedRules, variable: StateVariable
     return is_per_node and is_flag and all(as_bool(write.value) is False for write in writes)
 
 
-def _reader(name: str, keys: int) -> Callable[..., Any]:
-    """Return a function of the model and ``keys`` nodes that reads the variable ``name``."""
-    if keys == 0:
-        return lambda m: getattr(m, name)
-    if keys == 1:
-        return lambda m, i: getattr(m, name)[i]
-    return lambda m, i, j: getattr(m, name)[i][j]
+def _reader(name: str) -> Callable[..., Any]:
+    """Return a function of the model and some nodes that reads the variable ``name``."""
+    return lambda m, *nodes: reduce(getitem, nodes, getattr(m, name))
 
 
 def _translate_measure(cls: type[Any], name: str, rules: TranslatedRules) -> Measure:
@@ -166,7 +164,7 @@ def _translate_measure(cls: type[Any], name: str, rules: TranslatedRules) -> Mea
     for var, kind in variables:
         vocabulary.variable(primed_name(var), kind)
     description = (inspect.getdoc(function) or name.replace("_", " ")).partition("\n")[0]
-    return Measure(description, variables, value, function, mark.value)
+    return Measure(description, variables, value, len(arguments), function, mark.value)
 
 
 def primed_name(variable: Term) -> str:

@@ -1,14 +1,17 @@
 """Proves for every number of nodes that the runs of a model end, and in which states."""
 
-from collections.abc import Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from functools import cached_property, partial
+from itertools import chain, product
 from typing import TYPE_CHECKING, cast
 
 from conclave.base.errors import ModelMistake
 from conclave.every_n.certificate import certificate_text, verify, with_limits
 from conclave.every_n.coverage import Coverage
 from conclave.every_n.diagnosis.ends import explain_end
+from conclave.every_n.diagnosis.repetition import explain_repetition
+from conclave.every_n.guessing.instance import TooHard
 from conclave.every_n.invariants.goals import description_of, history_lemma, translate_lemmas, translate_predicate
 from conclave.every_n.invariants.lemma_selection import LemmaSelector
 from conclave.every_n.invariants.lemmas import Lemma
@@ -22,8 +25,12 @@ from conclave.every_n.termination.conditions import (
     TerminationConditions,
     VerificationCondition,
 )
-from conclave.every_n.termination.measures import measures_of
+from conclave.every_n.termination.guessing.ranking import NoRanking
+from conclave.every_n.termination.guessing.search import BadEnd, Guesser
+from conclave.every_n.termination.guessing.source import Methods
+from conclave.every_n.termination.measures import Measure, measures_of
 from conclave.every_n.termination.ranking_decrease import check_ranking
+from conclave.every_n.termination.stored_measures import measure_lines, read_measures
 from conclave.every_n.translation.signature import Term
 from conclave.every_n.translation.transitions import translate_rules, with_histories
 from conclave.every_n.validation.validator import Validator
@@ -39,11 +46,14 @@ from conclave.liveness.resolve import resolve_atoms
 from conclave.runs.limits import WITHOUT_MODEL_ERRORS, Limit
 from conclave.smt.certificate import CertificateSubject
 from conclave.smt.limits import Limits
-from conclave.smt.script import CertificateCheck
+from conclave.smt.script import CertificateCheck, Refused, certificate_check
 from conclave.specs.election import recovery, recovery_if_runs_end
 
 if TYPE_CHECKING:
     from conclave.language.election import Election
+
+HINTED_EFFORTS = (1, 8)
+"""Factors of Z3's resource limit for the lemmas with which a condition holds in small instances."""
 
 
 @dataclass(frozen=True)
@@ -56,6 +66,10 @@ class TerminationProof:
     end_lemmas: Sequence[EndLemma]
     limits: tuple[Limit, ...]
     is_initial: bool = False  # the only condition is that every initial state fulfills the property
+
+    @property
+    def guessed_measures(self) -> list[Measure]:
+        return [measure for measure in self.conditions.measures if measure.function is None]
 
 
 class NotProved(Exception):
@@ -104,10 +118,57 @@ class TerminationProver:
 
     def prove(self, name: str, conditions: TerminationConditions) -> TerminationProof:
         """Prove the property called ``name``. Raises ``NotProved``."""
+        return self._prove(name, conditions, self._lemmas(name), {})
+
+    def guess(self, name: str, conditions: TerminationConditions) -> TerminationProof:
+        """Like ``prove``, with guessed measures and lemmas besides the stated ones."""
+        self.pending = "a run may go on forever or end too early"
+        stated = self._lemmas(name)
+        try:
+            guess = self._guesser.guess(conditions, stated)
+        except NoRanking as failure:
+            raise NotProved(explain_repetition(self._model, failure.steps)) from None
+        except BadEnd as end:
+            problem = explain_end(self._model, self._rules, end.condition, end.lemmas, conditions.prevents_end)
+            raise NotProved(problem) from None
+        except TooHard:
+            raise NotProved("the search for measures and lemmas has reached its limit; write some yourself") from None
+        return self._prove(name, guess.conditions, list(dict.fromkeys([*stated, *guess.lemmas])), guess.premises)
+
+    def obstacle_to_guessing(self) -> str | None:
+        """Return what the model has that guessed measures and lemmas cannot speak of."""
+        for leaf in self._rules.leaves.values():
+            if leaf.is_length:
+                return "queues"
+            if any(kind.element for kind in (*leaf.keys, leaf.value)):
+                return "sets inside records or messages"
+            if leaf.is_network and leaf.keys[0] is not self._rules.vocabulary.node_kind:
+                return "messages to external processes"
+        return None
+
+    def guessed_methods(self, name: str, proof: TerminationProof) -> tuple[Methods, Iterator[list[str]]]:
+        """Return the writer of the guessed parts of a proof, and their lines. These may raise ``NotPython``."""
+        source = Methods(self._rules)
+        lemmas = (source.method(lemma, name) for lemma in proof.lemmas if lemma.literals)
+        return source, chain(map(source.measure, proof.guessed_measures), lemmas)
+
+    @cached_property
+    def _guesser(self) -> Guesser:
+        return Guesser(self._model, self._rules)
+
+    def _prove(
+        self,
+        name: str,
+        conditions: TerminationConditions,
+        lemmas: Sequence[Lemma],
+        hints: Mapping[str, Sequence[Lemma]],
+    ) -> TerminationProof:
+        """``hints``: the lemmas that are tried first for a condition, by its name."""
         self.pending = ""
-        lemmas = self._lemmas(name)
         end_lemmas = self._end_lemmas(name)
-        discharged = [self._discharge(conditions, vc, lemmas) for vc in conditions.conditions(end_lemmas)]
+        discharged = [
+            self._discharge(conditions, vc, lemmas, hints.get(vc.name)) for vc in conditions.conditions(end_lemmas)
+        ]
 
         self.pending = "a step may violate a lemma"
         used = list(dict.fromkeys(lemma for _, core in discharged for lemma in core))
@@ -142,14 +203,23 @@ class TerminationProver:
         return lemmas
 
     def _discharge(
-        self, conditions: TerminationConditions, vc: VerificationCondition, lemmas: Sequence[Lemma]
+        self,
+        conditions: TerminationConditions,
+        vc: VerificationCondition,
+        lemmas: Sequence[Lemma],
+        hint: Sequence[Lemma] | None,
     ) -> tuple[VerificationCondition, Sequence[Lemma]]:
         """Return the variant of ``vc`` that was refuted, and the lemmas used. Raises ``NotProved``."""
         self.pending = vc.problem
         refute = self._selector.refute_lazily if vc.is_about_end else self._selector.refute
-        for variant in (vc.easier, vc):
-            if variant is None:
-                continue
+        variants = list(filter(None, (vc.easier, vc)))
+        for effort, variant in product(HINTED_EFFORTS, variants):
+            if (
+                hint is not None
+                and (used := self._selector.refute_selected(variant.formulas, hint, effort)) is not None
+            ):
+                return variant, used
+        for variant in variants:
             used = refute(variant.formulas, lemmas)
             if used is not None:
                 return variant, used
@@ -188,14 +258,29 @@ class TerminationProver:
         return summary
 
     def certificate(self, proof: TerminationProof, origin: CertificateSubject) -> str:
-        return certificate_text(self._rules, proof.lemmas, origin, proof.discharged)
+        lines = list(measure_lines(proof.guessed_measures))
+        discharged = proof.discharged
+        if lines:  # the obligations have to be those that a reader derives from these lines
+            stored = read_measures("\n".join(lines), self._rules)
+            conditions = proof.conditions.with_measures(stored).conditions(proof.end_lemmas)
+            discharged = [
+                (new if new.name == old.name else new.easier or new, used)
+                for new, (old, used) in zip(conditions, discharged, strict=True)
+            ]
+        return certificate_text(self._rules, proof.lemmas, origin, discharged, lines)
 
+    @certificate_check
     def check(self, text: str, prop: Property | TemporalProperty, limits: Limits) -> CertificateCheck:
         """Check that a certificate proves the property, and validate its formulas against the model."""
         conditions = self.conditions_for(prop)
         if f'(echo "{FULFILLED_INITIALLY}")' in text and (proof := self.prove_initially(conditions)):
             initial = [vc for vc, _ in proof.discharged]
             return verify(text, self._rules, None, limits, initial, validate=lambda _: self.validate(proof))
+
+        conditions = conditions.with_measures(read_measures(text, self._rules))
+        for measure in conditions.measures:
+            if measure.function is None and not conditions.may_use_fairness(measure):
+                raise Refused(f'fairness does not make {measure.options.lowered_by} lower "{measure.description}"')
 
         # Each condition is checked in the variant that the certificate has proved.
         required = []

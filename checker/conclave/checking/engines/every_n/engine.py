@@ -12,7 +12,7 @@ from conclave.base.errors import ConclaveError, ModelMistake, UsageError
 from conclave.base.shared_work import sharing_work
 from conclave.checking.engine import Engine, PortfolioRole, timed_run
 from conclave.checking.engines.every_n.failed_proofs import search_deadline, with_diagnosis
-from conclave.checking.engines.every_n.lemma_file import LEMMAS, check_lemma_file, write_lemma_file
+from conclave.checking.engines.every_n.lemma_file import LEMMAS, check_lemma_file, lemma_methods, write_lemma_file
 from conclave.checking.engines.every_n.small_instances import FIRST_SIZES, SmallInstances, small_violations
 from conclave.checking.engines.every_n.termination import TerminationVerdicts
 from conclave.checking.engines.every_n.timeouts import prove_under_any_timing, without_timing
@@ -109,8 +109,8 @@ class EveryNEngine(Engine):
         if request.option(CERTIFICATE) is not None and len([*invariants, *liveness]) != 1:
             raise UsageError("--certificate is about one property: name it with --property, such as uniqueness")
         if (lemma_path := request.option(LEMMAS)) is not None:
-            if len(invariants) != 1 or liveness:
-                raise UsageError("--lemmas is about one invariant: name it with --property, such as uniqueness")
+            if len([*invariants, *liveness]) != 1:
+                raise UsageError("--lemmas is about one property: name it with --property, such as uniqueness")
             check_lemma_file(lemma_path, type(request.model))
         names = [prop.name for prop in state_properties(request.model)]
         names += [prop.name for prop in temporal_properties(request.model)]
@@ -177,7 +177,11 @@ class EveryNEngine(Engine):
             note = f"no lemmas are written: {name} is not proved"
             if verdicts[0].outcome is Outcome.HOLDS:
                 with session():
-                    note = write_lemma_file(lemma_path, name, *prover.guessed_lemmas(proofs[name]))
+                    if liveness:
+                        guessed = termination.guessed_methods(name)
+                    else:
+                        guessed = lemma_methods(name, *prover.guessed_lemmas(proofs[name]))
+                    note = write_lemma_file(lemma_path, name, *guessed)
             notes.append(note)
 
         path = request.option(CERTIFICATE)

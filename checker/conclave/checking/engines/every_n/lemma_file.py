@@ -1,11 +1,11 @@
-"""``--lemmas``: writes the guessed lemmas of a proof to a file, as a subclass of the model."""
+"""``--lemmas``: writes the guessed lemmas and measures of a proof to a file, as a subclass of the model."""
 
 from __future__ import annotations
 
 import keyword
 import os
 import sys
-from collections.abc import Iterable, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from itertools import groupby
 from pathlib import Path
 from typing import TYPE_CHECKING
@@ -15,13 +15,14 @@ from conclave.checking.verdicts.certificates import save_certificate
 from conclave.runs.request import Option
 
 if TYPE_CHECKING:
+    from conclave.every_n.invariants.lemma_source import LemmaSource
     from conclave.every_n.invariants.lemmas import Lemma
     from conclave.every_n.translation.transitions import TranslatedRules
 
 LEMMAS = Option[Path | None](
     name="lemmas",
     default=None,
-    help="write the guessed lemmas of the proof as a subclass of the model, which is proved without guessing",
+    help="write the guessed lemmas and measures as a subclass of the model, which is proved without guessing",
     metavar="FILE.py",
     parse=Path,
 )
@@ -41,17 +42,25 @@ def check_lemma_file(path: Path, model: type) -> None:
         raise UsageError(f"{path} could not import the model, whose file has the same name: try {path.stem}_proof.py")
 
 
-def write_lemma_file(path: Path, property_name: str, rules: TranslatedRules, lemmas: Sequence[Lemma]) -> str:
-    """Write the file, and return a note for the user."""
-    from conclave.every_n.invariants.lemma_source import LemmaSource, NotPython
+def lemma_methods(
+    property_name: str, rules: TranslatedRules, lemmas: Sequence[Lemma]
+) -> tuple[LemmaSource, Iterator[list[str]]]:
+    from conclave.every_n.invariants.lemma_source import LemmaSource
 
-    if not lemmas:
-        return f"no lemmas are written: the proof of {property_name} has guessed none"
     source = LemmaSource(rules)
-    model = rules.vocabulary.cls
+    return source, (source.method(lemma, property_name) for lemma in lemmas)
+
+
+def write_lemma_file(path: Path, property_name: str, source: LemmaSource, guessed: Iterator[list[str]]) -> str:
+    """Write the file with the ``guessed`` methods, which come from ``source``. Return a note for the user."""
+    from conclave.every_n.invariants.lemma_source import NotPython
+
+    model = source.vocabulary.cls
     try:
+        methods = ["\n".join(f"    {line}" for line in method) for method in guessed]
+        if not methods:
+            return f"no lemmas are written: the proof of {property_name} has guessed none"
         head = f"class Proved{model.__name__}({source.class_name(model)}):"
-        methods = ["\n".join(f"    {line}" for line in source.method(lemma, property_name)) for lemma in lemmas]
     except NotPython as problem:
         return f"no lemmas are written: {problem}"
 

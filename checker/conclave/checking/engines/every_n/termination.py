@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import time
+from collections.abc import Iterator
 from functools import cached_property, partial
 from typing import TYPE_CHECKING
 
@@ -17,12 +18,10 @@ from conclave.runs.request import Request
 from conclave.runs.verdict import Outcome, Stop, Verdict, VerdictBuilder
 
 if TYPE_CHECKING:
+    from conclave.every_n.invariants.lemma_source import LemmaSource
     from conclave.every_n.invariants.proof import ProofGap
     from conclave.every_n.termination.conditions import TerminationConditions
     from conclave.every_n.termination.prover import TerminationProof, TerminationProver
-
-NO_MEASURE = "the model does not say why runs end: write a @measure, or use --engine explorer"
-NO_LEMMA = "no @lemma of the model names this property in proves=: write one, or use --engine explorer"
 
 Answer = tuple[Verdict, list[str]]
 """The verdict on a property, and notes on what its proof uses."""
@@ -35,6 +34,7 @@ class TerminationVerdicts:
         self.certificates: dict[str, CertificateWriter] = {}
         self.gaps: dict[str, ProofGap] = {}
         self._conditions: dict[str, TerminationConditions] = {}
+        self._proofs: dict[str, TerminationProof] = {}
         self._request = request
         self._builder = builder
         self._bug_notice = bug_notice
@@ -51,11 +51,11 @@ class TerminationVerdicts:
         Raise ``ModelMistake`` or ``UsageError`` if the model says why the property holds, but cannot be translated.
         """
         started = time.perf_counter()
-        missing = self._missing_argument(prop)
+        is_argued = self._is_argued(prop) and not forgets_nothing(self._request.model)
         try:
             termination = self._termination
         except (ModelMistake, UsageError) as problem:
-            if missing is None:
+            if is_argued:
                 raise
             return self._refused(prop, problem, started)
 
@@ -68,14 +68,14 @@ class TerminationVerdicts:
         try:
             proof = termination.prove_initially(conditions)
         except ModelMistake as problem:
-            if missing is None:
+            if is_argued:
                 raise
             return self._refused(prop, problem, started)
 
         if proof is not None:
             return self._validated(prop, proof, started)
-        if missing is not None:
-            return self._unknown(prop, missing, started)
+        if (obstacle := self._obstacle(prop)) is not None:
+            return self._unknown(prop, obstacle, started)
         return None
 
     def decide(self, prop: Property | TemporalProperty) -> Answer:
@@ -83,8 +83,13 @@ class TerminationVerdicts:
         from conclave.every_n.termination.prover import NotProved
 
         started = time.perf_counter()
+        search = self._termination.prove if self._is_argued(prop) else self._termination.guess
         try:
-            proof = self._termination.prove(prop.name, self._conditions[prop.name])
+            proof = search(prop.name, self._conditions[prop.name])
+        except ModelMistake as mistake:
+            if self._is_argued(prop):
+                raise
+            return self._refused(prop, mistake, started)
         except NotProved as failure:
             if failure.gap is not None:
                 self.gaps[prop.name] = failure.gap
@@ -96,16 +101,25 @@ class TerminationVerdicts:
             return self._unknown(prop, stop_with_remedy(Cause.TIME, problem).reason, started, cause=Cause.TIME)
         return self._validated(prop, proof, started)
 
-    def _missing_argument(self, prop: Property | TemporalProperty) -> str | None:
-        """Return why no proof is searched for, if the model gives it nothing to start from."""
+    def guessed_methods(self, name: str) -> tuple[LemmaSource, Iterator[list[str]]]:
+        return self._termination.guessed_methods(name, self._proofs[name])
+
+    def _is_argued(self, prop: Property | TemporalProperty) -> bool:
+        """Return whether the model says why the property holds. If it does, nothing is guessed."""
         model = self._request.model
-        if isinstance(prop, Property) and not has_dedicated_lemma(model, prop.name):
-            return NO_LEMMA
-        if isinstance(prop, TemporalProperty) and not marked_names(type(model), MEASURE):
-            return NO_MEASURE
-        if forgets_nothing(model):
+        if isinstance(prop, Property):
+            return has_dedicated_lemma(model, prop.name)
+        return bool(marked_names(type(model), MEASURE))
+
+    def _obstacle(self, prop: Property | TemporalProperty) -> str | None:
+        """Return why no proof is searched for."""
+        if forgets_nothing(self._request.model):
             return "a message that was sent may arrive any number of times: use --engine explorer"
-        return None
+        if self._is_argued(prop) or (feature := self._termination.obstacle_to_guessing()) is None:
+            return None
+        remedy = "a @lemma that names this property in proves=" if isinstance(prop, Property) else "a @measure"
+        reason = f"nothing is guessed about the ends of runs if a model has {feature}"
+        return f"{reason}: write {remedy}, or use --engine explorer"
 
     def _validated(self, prop: Property | TemporalProperty, proof: TerminationProof, started: float) -> Answer:
         from conclave.every_n.validation.errors import NotCovered, TranslationMismatch
@@ -122,6 +136,7 @@ class TerminationVerdicts:
         seconds = time.perf_counter() - started
         notes = [f"the proof of {prop.name} uses the {part}" for part in termination.describe(proof)]
         notes.append(f"for {prop.name}, {validated}")
+        self._proofs[prop.name] = proof
         self.certificates[prop.name] = partial(termination.certificate, proof)
         return self._builder.limited_by(proof.limits).build(prop, Outcome.HOLDS, seconds=seconds), notes
 
