@@ -389,4 +389,5 @@ class _Monitor:
         if exploration.system.reduction and self._reduction_pays_off is None and not search.is_resizing:
             self._reduction_pays_off = reduction_pays_off(exploration.native, search.all_in_memory)
         is_in_reach = progress.will_fit and progress.expected_seconds < progress.seconds + _PROMISING_SECONDS
-        return replace(progress, is_promising=bool(self._reduction_pays_off) and is_in_reach)
+        is_promising = bool(self._reduction_pays_off) and is_in_reach
+        return replace(progress, is_promising=is_promising, has_horizon=bool(exploration.system.horizon))

@@ -90,5 +90,8 @@ class Scouts:
         return self
 
     def __exit__(self, *problem: object) -> None:
+        self.stop()
+
+    def stop(self) -> None:
         self.walks.stop()
         self.counted.stop()

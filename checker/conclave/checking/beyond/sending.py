@@ -9,6 +9,7 @@ from typing import TYPE_CHECKING, cast
 from conclave.base.deadline import Deadline, interruptible
 from conclave.checking.beyond.errands import FEW_STATES, Census, Sample, WalkReport, census_of
 from conclave.checking.beyond.scout import Scouts
+from conclave.language.classes.bytecode import is_user_class
 from conclave.language.data.sizes import resized
 from conclave.language.formulas.formula import is_ctl
 from conclave.language.model import Model
@@ -35,22 +36,28 @@ def send_ahead(scouts: Scouts, request: Request) -> Request:
     chosen = request.selection
     names = [NO_MODEL_ERROR.name, *(prop.name for prop in chosen.states if not prop.is_witness)]
     names += [prop.name for prop, _ in chosen.temporal]
-    if not is_cut or all(is_ctl(formula) for _, formula in chosen.temporal):
-        send_on_walks(scouts, model, Sample(tuple(names), {}, is_brief=not is_cut))
-        return request
+    may_count = is_cut and not all(is_ctl(formula) for _, formula in chosen.temporal)
+    most_states = 0
 
-    def send_to_copy(census: Census) -> None:
-        scouts.counted.send(census, partial(_search_copy, request, census))
-
-    if_large = census_of(model, names, None)
+    def send() -> None:
+        if may_count:  # the walks then go beside that search
+            census = census_of(model, names, None if most_states > FEW_STATES else most_states)
+            scouts.counted.send(census, partial(_search_copy, request, census))
+        else:
+            send_on_walks(scouts, model, Sample(tuple(names), {}, is_brief=not is_cut))
 
     def on_progress(progress: Progress) -> None:
-        if progress.states > FEW_STATES:
-            send_to_copy(if_large)
+        nonlocal most_states
+        most_states = max(most_states, progress.states)
+        if progress.has_horizon:
+            send()
+        elif progress.frontier and not progress.activity:
+            scouts.stop()
         if request.on_progress is not None:
             request.on_progress(progress)
 
-    send_to_copy(census_of(model, names, FEW_STATES))
+    if model.counting or is_user_class(type(model)):  # most bounds of shipped models belong to options that are off
+        send()
     return replace(request, on_progress=on_progress)
 
 

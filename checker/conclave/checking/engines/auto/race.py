@@ -87,6 +87,9 @@ class Race:
         useful = [entrant for entrant in self.useful if not self._has_head_start or self._is_on_trial(entrant)]
         for entrant in useful:
             entrant.share = self._share_of(entrant)
+            # The threads of a search that will not finish would only slow the trial down.
+            is_alone = self._has_head_start and self._is_search_hopeless and entrant.seconds < _TRIAL_SECONDS
+            entrant.cores = _PARALLEL_CORES if is_alone else 1
         is_long_in_vain = self._is_search_hopeless and self.explorer.seconds >= OPENING_SECONDS
         self.explorer.share = _HOPELESS_SHARE if is_long_in_vain else 1.0
         return [self.explorer, *useful]
