@@ -16,7 +16,8 @@ from conclave.checking.verdicts.unknown import all_unknown
 from conclave.runs.progress import Progress
 from conclave.runs.request import Request
 from conclave.runs.verdict import Outcome, Stop
-from tests.checking.engines.test_auto import MUCH, only
+from tests.checking.engines.test_auto import MUCH, bmc_says, only
+from tests.checking.timing.test_timing import Impatient
 
 
 class Heartbeats(Model):
@@ -96,6 +97,25 @@ def test_a_loop_that_refutes_termination_ends_the_search_for_one_that_refutes_re
     only(monkeypatch)
     run = portfolio.Portfolio(replace(request, on_verdict=lambda _: None)).check(search)
     assert run.verdict("recovery").outcome is Outcome.VIOLATED
+
+
+@pytest.mark.parametrize(("timing", "is_stopped"), [({}, True), ({"early_timeouts": 1}, False)])
+def test_the_end_of_the_time_is_kept_for_a_proof_that_has_to_be_tested(timing, is_stopped, monkeypatch):
+    request = Request(
+        Impatient(**timing), properties=["uniqueness", "termination"], memory=MUCH, deadline=Deadline(1e5)
+    )
+
+    def search(asked):
+        asked.on_progress(Progress("", states=9))
+        assert asked.deadline.remaining > 0
+        request.deadline.started -= request.deadline.remaining - 60
+        asked.on_progress(Progress("", states=10))
+        assert (asked.deadline.remaining == 0) == is_stopped
+        return all_unknown(asked, "explorer", Stop(Cause.TIME, "out of time"))
+
+    monkeypatch.setattr(portfolio, "_RESERVED_SECONDS", 100)
+    bmc_says(monkeypatch, Outcome.HOLDS)
+    assert portfolio.Portfolio(request).check(search).verdict("uniqueness").outcome is Outcome.HOLDS
 
 
 class Sorting(Model):

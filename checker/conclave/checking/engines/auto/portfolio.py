@@ -23,6 +23,7 @@ from conclave.checking.engines.auto.race import PATIENCE_SECONDS, Entrant, Race
 from conclave.checking.shared_counterexamples import refutations
 from conclave.checking.verdicts.unknown import WILL_NOT_FIT, all_unknown, out_of_time
 from conclave.language.properties import NO_MODEL_ERROR
+from conclave.language.timeouts.budget import has_unstated_budget
 from conclave.runs.engine_names import EXPLORER
 from conclave.runs.merging import merge
 from conclave.runs.progress import Progress
@@ -36,6 +37,9 @@ if TYPE_CHECKING:
 TOO_MANY_STATES = Stop(Cause.MEMORY, f"{WILL_NOT_FIT}; {SEARCH_ON}, with --disk DIR if need be")
 ENDLESS_PATIENCE_SECONDS = 10.0
 """Without a time limit, the provers get this long if the states do not end. The remedy for that must not wait long."""
+_RESERVED_SECONDS = 5.0
+_RESERVED_SHARE = 0.08
+"""The end of a time limit is kept for the tests beyond the horizon or the timing, without which a proof is lost."""
 
 
 def has_endless_states(result: Run) -> bool:
@@ -274,6 +278,8 @@ class Portfolio:
     def _reason_to_stop(self) -> Stop | None:
         undecided = self._race.undecided
         is_late = self._deadline.elapsed > self._patience
+        if undecided and self._is_rest_reserved():
+            return out_of_time(self._deadline)
         if not self._race.is_searching:
             return TOO_MANY_STATES if is_late or not self._is_anybody_awaited() else None
         if self._request.selection.names <= {*self._progress.violated}:
@@ -289,6 +295,15 @@ class Portfolio:
         if any(entrant.is_promising for entrant in self._race.useful):
             return None
         return TOO_MANY_STATES if self._answers and undecided == {NO_MODEL_ERROR.name} else None
+
+    def _is_rest_reserved(self) -> bool:
+        limit = self._request.deadline
+        if limit.seconds is None or limit.seconds - limit.elapsed > min(
+            _RESERVED_SECONDS, _RESERVED_SHARE * limit.seconds
+        ):
+            return False
+        is_sampled = has_unstated_budget(self._request.model)
+        return any(v.outcome is Outcome.HOLDS and (v.horizon or is_sampled) for v in self._verdicts)
 
     def _is_anybody_awaited(self) -> bool:
         """Return whether the check goes on without the explorer. Only a time limit ends the search for violations."""
