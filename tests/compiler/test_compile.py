@@ -23,9 +23,10 @@ from conclave import (
     rule,
     when,
 )
-from conclave.base.errors import ModelMistake, Position, UsageError
+from conclave.base.errors import ModelMistake, Position
 from conclave.compiler.compile import compile_model
 from conclave.language.properties import Property, Scope
+from conclave.native.compiled import TooManyLabels, compile_native
 from conclave.transitions.evaluate_expr import StepEvaluator, evaluate, successors
 from conclave.transitions.expr import Sort
 from conclave.transitions.system import TransitionSystem
@@ -161,8 +162,10 @@ def test_too_many_labels() -> None:
         @receive(net)
         def take(self, i: int, sender: int, message: object) -> None: ...
 
-    with pytest.raises(UsageError, match="4294967297 different steps are more than"):
-        compile_model(Wide())
+    system = compile_model(Wide())
+    assert system.labels == 4294967297
+    with pytest.raises(TooManyLabels, match="a message of net has 31 bits"):
+        compile_native(system)
 
 
 class Checked(Model):

@@ -132,13 +132,14 @@ class PruningInterpreter(Interpreter):
         """The locations of the counters that this state omits."""
 
         self._state = state
-        values = dict(zip(model.variables, state, strict=True))
-        self._codes = _Codes(values, self._numbers)
-        self._tracked = {
-            name: tracked(typ, values[name], (name,), self._reads) for name, typ in model.variables.items()
-        }
+        self._codes = _Codes(dict(zip(model.variables, state, strict=True)), self._numbers)
+        self._tracked: dict[str, Any] = {}
 
     def _load(self, state: State) -> None:
+        if not self._tracked:  # in many states, all answers are remembered
+            pairs = zip(self.model.variables.items(), self._state, strict=True)
+            self._tracked = {name: tracked(typ, value, (name,), self._reads) for (name, typ), value in pairs}
+
         variables = TrackedVariables(self._tracked)
         variables.types = self.model.variables
         variables.reads = self._reads
