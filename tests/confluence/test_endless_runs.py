@@ -19,9 +19,12 @@ from tests.random_cases import cases
 KEEPS_PHASE = (0, 1, 2, LEADS)
 
 
-def both_engines(election: Retries):
-    model = load_class(election.source)(**election.parameters)
-    request = Request(model, memory=1 << 30, threads=1, has_company=True, is_bounded=True)
+def model_of(election: Retries):
+    return load_class(election.source)(**election.parameters)
+
+
+def both_engines(model, *properties: str):
+    request = Request(model, properties=properties, memory=1 << 30, threads=1, has_company=True, is_bounded=True)
     truth = run_engine(replace(request, options={"exhaustive": True, "no_symmetry": True}))
     with pytest.MonkeyPatch.context() as patch:
         patch.setenv(LOW_THRESHOLDS, "1")  # so that symmetry takes part
@@ -29,7 +32,7 @@ def both_engines(election: Retries):
 
 
 def compare(election: Retries) -> None:
-    truth, reduced = both_engines(election)
+    truth, reduced = both_engines(model_of(election))
     for verdict in reduced.verdicts:
         if verdict.outcome is not Outcome.UNKNOWN:
             known = truth.verdict(verdict.property)
@@ -77,7 +80,7 @@ CASES = {
 @pytest.mark.parametrize("way_out", CASES)
 def test_what_ends_a_cycle(way_out: str) -> None:
     election, ends = CASES[way_out]
-    truth, reduced = both_engines(election)
+    truth, reduced = both_engines(model_of(election))
     assert reduced.figures.states < truth.figures.states
     assert [run.verdict("termination").outcome is Outcome.HOLDS for run in (truth, reduced)] == [ends, ends]
 
@@ -88,14 +91,14 @@ def test_a_leader_that_goes_on_with_heartbeats(wavers: bool) -> None:
     heartbeat = Action(generated.TIMEOUT, LEADS, "True", 2 if wavers else LEADS, LEADS, asks=True)
     actions = Action(generated.TIMEOUT, 0, "i == 0", LEADS, LEADS, asks=True), heartbeat
     election = Retries({"n": 2, "early_timeouts": 0}, False, "1", actions, KEEPS_PHASE, (0, 1, LEADS, LEADS))
-    truth, reduced = both_engines(election)
+    truth, reduced = both_engines(model_of(election))
     assert reduced.figures.states < truth.figures.states
     assert [run.verdict("stays").outcome is Outcome.HOLDS for run in (truth, reduced)] == [not wavers, not wavers]
 
 
 def test_timeouts_expire_together() -> None:
     election = cycling(generated.TIMEOUT, leaving(generated.TIMEOUT), early_timeouts=0)
-    runs = both_engines(replace(election, avoided="self.waiting[0] and self.waiting[1]"))
+    runs = both_engines(model_of(replace(election, avoided="self.waiting[0] and self.waiting[1]")))
     assert [run.verdict("avoids").outcome for run in runs] == [Outcome.VIOLATED, Outcome.VIOLATED]
 
 
@@ -125,3 +128,77 @@ class Idle(Election):
         load_class(source)(n=2, early_timeouts=0), properties=["uniqueness"], options={"reduced_only": True}
     )
     assert run_engine(request, "por").verdict("uniqueness").outcome is Outcome.VIOLATED
+
+
+DROPPING = """
+from conclave import *
+class Dropping(Election):
+    phase = Map(Election.Node, Range(4))
+    is_set = Map(Election.Node, bool)
+    net = Network(Election.Node, carries=None, {network})
+    @timeout(i=Election.Node, by=None)
+    def stand(self, i):
+        when(self.phase[i] < 2)
+        if self.phase[i] == 0:
+            self.net.send(i, i, None)
+        self.phase[i] += 1
+    @rule(i=Election.Node)
+    def tidy(self, i):
+        {statement}
+        self.net.drop(i, i)
+    @receive(net)
+    def hear(self, i, sender, message):
+        when(self.phase[i] == 2)
+        self.phase[i] = 3
+    def is_leader(self, i):
+        return self.phase[i] == 3
+"""
+
+
+@pytest.mark.parametrize("network", ["order=FIFO", "order=ANY", "order=ANY, losses=UNLIMITED, duplicates=UNLIMITED"])
+@pytest.mark.parametrize("statement", ["when(self.phase[i] == 1)", "self.is_set[i] = True"])
+def test_timeouts_do_not_wait_for_a_step_that_only_drops_messages(network: str, statement: str) -> None:
+    """A node leads if it times out again before it drops its message, which is therefore neither eager nor awaited."""
+    model = load_class(DROPPING.format(network=network, statement=statement))(n=2, early_timeouts=0)
+    truth, reduced = both_engines(model, "uniqueness")
+    assert truth.verdict("uniqueness").outcome is Outcome.VIOLATED
+    assert reduced.verdict("uniqueness").outcome is not Outcome.HOLDS
+
+
+PROPOSING = """
+from conclave import *
+class Proposing(Election):
+    leads = Map(Election.Node, bool)
+    chosen = Map(Election.Node, bool)
+    is_open = Var(bool)
+    net = Network(Election.Node, carries=None)
+    @rule(i=Election.Node)
+    def choose(self, i):
+        when(not any(self.chosen[j] for j in self.Node))
+        self.chosen[i] = True
+        self.net.send(i, i, None)
+    @receive(net)
+    def ignore(self, i, sender, message):
+        pass
+    @timeout
+    def open_vote(self):
+        when(not self.is_open)
+        self.is_open = True
+    @rule(i=Election.Node, k=Election.Node, fair="strong per rule and node")
+    def propose(self, i, k):
+        when(self.is_open and i == {proposers}[k])
+        self.is_open = False
+        self.leads[k] = self.chosen[k] and not self.leads[k]
+    def is_leader(self, i):
+        return self.leads[i]
+"""
+
+
+@pytest.mark.parametrize("proposers", [(0, 1, 2), (0, 1, 1), (0, 0, 1), (0, 1, 0)])
+def test_symmetric_steps_with_asymmetric_fairness(proposers: tuple[int, ...]) -> None:
+    """A node that proposes two others may neglect the chosen one forever."""
+    model = load_class(PROPOSING.format(proposers=proposers))(n=3, early_timeouts=0)
+    runs = both_engines(model, "termination")
+    ends = len(set(proposers)) == 3
+    assert "symmetry" in runs[1].verdict("termination").scope
+    assert [run.verdict("termination").outcome is Outcome.HOLDS for run in runs] == [ends, ends]

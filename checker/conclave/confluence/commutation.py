@@ -11,8 +11,9 @@ from conclave.bdd.diagrams import AND
 from conclave.confluence.abstract_steps import Abstraction, AbstractStep, LinkEffect, Slot, appended, side_by_side
 from conclave.confluence.dead_variables import dead_cells, reset_step
 from conclave.confluence.invariant import LocalInvariant
-from conclave.confluence.timing import due_cells, waits_for_others, without_timing
+from conclave.confluence.timing import due_cells, sending, waits_for_others, without_timing
 from conclave.confluence.variables import Preimage, Variables
+from conclave.language.timeouts.expansion import is_timed
 from conclave.runs.subject import subject_of
 from conclave.transitions.expr import Expr, cells_in
 from conclave.transitions.system import SHARED, Instance, TransitionSystem
@@ -77,10 +78,17 @@ class AbstractSystem:
         bounds = [step.condition if step.untimed is None else step.untimed for step in system.cut_off]
         asked = [] if calls_python else [*observed, *bounds]
         questions = [(abstraction.truth(expr), cells_in([expr])) for expr in asked if not expr.is_const]
-        for instance, step in zip(instances, steps, strict=True):
+
+        self.prevents_halt: dict[int, Bdd] = {}
+        """By index, the steps that timeouts wait for, each with states in which it has an effect; see ``timing.py``."""
+        for k, (instance, step) in enumerate(zip(instances, steps, strict=True)):
             rule = system.rules[instance.rule]
-            if rule.delays_timeouts and rule.network is None:  # receiving always has an effect
-                questions.append((self._has_effect(step), step.reads | step.writes))
+            if rule.delays_timeouts and rule.network is None:
+                sends = sending(system, instance)
+                self.prevents_halt[k] = step.succeeds & (abstraction.truth(sends) | self._changes_variable(step))
+                questions.append((self.prevents_halt[k], step.reads | step.writes | cells_in([sends])))
+            elif rule.delays_timeouts or not is_timed(system.model):  # receiving always has an effect
+                self.prevents_halt[k] = variables.true
 
         # The effects come last, because they must cover every variable that a translation has added.
         for step in steps:
@@ -103,15 +111,16 @@ class AbstractSystem:
 
         self._keep_possible(steps)
 
-    def _has_effect(self, step: AbstractStep) -> Bdd:
-        """Return the states in which a step sends or changes a scalar. Counters may be shifted back, and never die."""
+    def _changes_variable(self, step: AbstractStep) -> Bdd:
+        """Return where a step changes a scalar, except in a network or a counter, which may shift back."""
         variables = self.variables
-        counters = {variable.name for variable in self.system.model.counting}
-        changes = [slot.is_used for effect in step.links.values() for slot in effect.appends]
+        model = self.system.model
+        ignored = {*model.networks, *(variable.name for variable in model.counting)}
+        changes = list[Bdd]()
         for cell, bits in step.scalars.items():
-            if self.system.cells[cell].variable not in counters:
+            if self.system.cells[cell].variable not in ignored:
                 changes += map(xor, bits, variables.of(cell))
-        return step.succeeds & reduce(or_, changes, variables.false)
+        return reduce(or_, changes, variables.false)
 
     def _keep_possible(self, steps: Sequence[AbstractStep]) -> None:
         """Fill in ``steps`` with those that the invariant allows, and ``local_cells``."""

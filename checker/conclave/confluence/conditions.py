@@ -22,8 +22,8 @@ Pol, *State Space Reduction by Proving Confluence*, CAV 2002.) What follows from
   if any state does.
 * *Quiescent and terminal states*, and all in which a run may end, have no eager step by (3), so they are stored.
 * *Cycles of eager steps* do no harm. The argument needs no normal form, so the search may stop and store at any point.
-* *Fairness.* An infinite run is mirrored by an infinite path of stored states, but not by a fair one. Temporal
-  properties are therefore proved only if the stored graph has no cycle, from the states in which runs end.
+* *Fairness.* An infinite run is mirrored by an infinite path of stored states, but that path need not be fair if the
+  run is. ``checking/engines/por/endless_runs.py`` says which fairness carries over.
 * *Full links.* Eager receiving hides an overflow. The proof is for links of any length, so if the search meets no
   overflow, it covers the model without capacities, which has all runs of the given one. Whether a declared capacity
   suffices stays open. Overflows of all other sizes are model errors, and are found by (2).
@@ -59,6 +59,9 @@ def eager_condition(abstract: AbstractSystem, k: int) -> Bdd:
     hidden = variables.all_but(bit for cell in key for bit in variables.of(cell))
     enabled = abstract.invariant.about(key | step.reads) & step.succeeds
     condition = possible = enabled.exists(hidden)
+
+    # No timeout expires on time beside it (``timing.py``).
+    condition &= ~enabled.apply_exists(AND, ~abstract.prevents_halt[k], hidden)
 
     # Visibility, (2) above.
     for hides, known in abstract.hiding(step, key):

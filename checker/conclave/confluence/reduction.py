@@ -10,7 +10,6 @@ from oxidd.bcdd import BCDDFunction as Bdd
 from conclave.confluence.commutation import AbstractSystem
 from conclave.confluence.conditions import eager_condition
 from conclave.confluence.stubborn_sets import StubbornSet
-from conclave.confluence.timing import delays_timeouts
 from conclave.language.timeouts.expansion import is_timed
 from conclave.runs.horizon import HORIZONS
 from conclave.runs.subject import subject_of
@@ -58,7 +57,7 @@ def find_reduction(
         is_unordered = instance.message_code is not None  # the slots of such a link keep changing places
         if is_unordered or system.rules[instance.rule].name in never_eager:
             return False
-        return abstract.is_driving(k) and delays_timeouts(system, instance)
+        return abstract.is_driving(k) and k in abstract.prevents_halt
 
     candidates = filter(may_be_eager, abstract.steps)
     eager: dict[int, Bdd] = {}

@@ -3,21 +3,21 @@
 Two kinds of timeouts depend on the whole state (``runs/timed_steps.py``). Neither is ever enabled beside an eager step,
 so no step has to commute with them:
 
-* A timeout expires *on time* only at a halt. Only a step that keeps the model from halting is eager, unless it changes
-  nothing.
+* A timeout expires *on time* only at a halt. A step is eager only where it has an effect that keeps the model from
+  halting. Dropping messages is no such effect, and neither is sending on a monotonic network.
 * It expires *together* with another only at a node that is due. All conditions demand that no node is due. Other steps
   make no node due, so the proof leaves these flags out.
 
-The invariant has to cover what such timeouts do, and dead variables what they read. There, they may expire at any time.
-Whether the model has halted also depends on whether a step has an effect, so that keeps a variable live, too.
+The invariant has to cover what such timeouts do, and a variable that they read is live. Both analyses assume that they
+may expire at any time. A variable is also live if it decides whether a step has an effect, since halts depend on that.
 """
 
 from collections.abc import Sequence
 from dataclasses import replace
 
 from conclave.language.classes.bound_rules import Expiry
-from conclave.language.rules import RuleKind
-from conclave.language.timeouts.expansion import DUE, is_timed
+from conclave.language.timeouts.expansion import DUE
+from conclave.transitions.expr import Expr
 from conclave.transitions.system import Instance, TransitionSystem
 
 
@@ -42,15 +42,8 @@ def waits_for_others(system: TransitionSystem, instance: Instance) -> bool:
     return system.rules[instance.rule].expiry in (Expiry.ON_TIME, Expiry.TOGETHER)
 
 
-def delays_timeouts(system: TransitionSystem, instance: Instance) -> bool:
-    """Return whether no timeout expires on time in a state that a step changes.
-
-    Timeouts do not wait for a step that changes only the messages in transit, by sending on a monotonic network or by
-    shifting their counters, unless it receives one.
-    """
-    rule = system.rules[instance.rule]
-    if not is_timed(system.model):
-        return True
-    has_monotonic = any(links.is_monotonic for links in system.model.networks.values())
-    may_change_messages_alone = has_monotonic or instance.raw_updates is not None
-    return rule.delays_timeouts and (rule.kind is RuleKind.RECEIVE or not may_change_messages_alone)
+def sending(system: TransitionSystem, instance: Instance) -> Expr:
+    """Return the condition that a step sends a message for which timeouts wait."""
+    terms = system.terms
+    awaited = [sent for sent in instance.sent if not system.model.networks[sent.network].is_monotonic]
+    return terms.or_(*(terms.and_(sent.guard, sent.arrives) for sent in awaited))

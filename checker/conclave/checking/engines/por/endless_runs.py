@@ -1,7 +1,7 @@
-"""Finds the cycles of a reduced graph that a run may follow forever. Often there are none, though it has cycles.
+"""Finds the cycles of a reduced graph that a fair run may follow forever.
 
 An infinite run is mirrored by an infinite path of stored states (``confluence/conditions.py``), whose transitions are
-steps of that run. In the end, the path takes only *lasting* transitions, each infinitely often, and these are strongly
+steps of that run. Eventually, the path takes only *lasting* transitions, each infinitely often, and these are strongly
 connected. Transitions that cannot be lasting are removed, as long as there are any:
 
 * a step that excuses the run if it is taken infinitely often, such as a fault;
@@ -9,15 +9,15 @@ connected. Transitions that cannot be lasting are removed, as long as there are 
   path by some eager steps, so this needs a reason why the run enables that step, too. There are two:
 
   - The rule is *guarded*: the reduction has no eager step that enables it.
-  - Both steps are timeouts that expire on time. The run has then halted, so it does not lag;
+  - Both steps are timeouts that expire on time. The run has then halted, and so has no eager step to lag by;
 
 * for a claim with probability 1, a random choice of which some outcome leaves the component.
 
-The steps of these rules are never eager, so the graph shows each. All other fairness is ignored. Stubborn sets put
-steps off, so the graph must have no partial state.
+Faults, timeouts, guarded rules and random choices are never eager, so the path shows each of them that the run takes.
+All other fairness is ignored. Stubborn sets put steps off, so the graph must have no partial state.
 """
 
-from collections.abc import Collection, Iterator
+from collections.abc import Collection, Hashable, Iterator, Mapping
 
 import numpy as np
 
@@ -136,9 +136,25 @@ class EndlessRuns:
         system = runs.exploration.system
         choices = [choice_of(system, system.block_of(instance.label)) for instance in system.instances]
         random = [k for k, instance in enumerate(system.instances) if chooses_at_random(system.rules[instance.rule])]
-        count = len({choices[k] for k in random})
-        if len({(choices[k], system.instances[k].guard) for k in random}) > count:
+        if len({(choices[k], system.instances[k].guard) for k in random}) > len({choices[k] for k in random}):
             return False
+        return _respects_symmetry(runs, {k: choices[k] for k in random})
 
-        symmetries = runs.search.prover.proved.values() if isinstance(runs, QuotientGraph) else ()
-        return all(len({(choices[k], choices[proved.images[k]]) for k in random}) == count for proved in symmetries)
+
+def has_symmetric_fairness(runs: RunGraph) -> bool:
+    """Return whether renaming nodes keeps a run fair. A symmetry of the steps may tear a group of ``per=`` apart."""
+    system = runs.exploration.system
+    groups: dict[int, Hashable] = {}
+    for k, instance in enumerate(system.instances):
+        rule = system.rules[instance.rule]
+        if rule.is_fair:
+            block = system.block_of(instance.label)
+            groups[k] = rule.fairness_group(block.arguments) or choice_of(system, block)
+    return _respects_symmetry(runs, groups)
+
+
+def _respects_symmetry(runs: RunGraph, classes: Mapping[int, Hashable]) -> bool:
+    """Return whether each symmetry maps the instances of a class into one class. It maps a rule to itself."""
+    symmetries = runs.search.prover.proved.values() if isinstance(runs, QuotientGraph) else ()
+    count = len(set(classes.values()))
+    return all(len({(classes[k], classes[proved.images[k]]) for k in classes}) == count for proved in symmetries)

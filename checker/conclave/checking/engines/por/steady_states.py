@@ -1,8 +1,10 @@
 """Searches all states, without a reduction, from the halts to which a run may return forever.
 
 A leader that sends heartbeats never lets a run end, and a reduced graph lacks the states in between. But such a run
-halts again and again, in stored states (``endless_runs.py``), and in the end has no more faults. From there on, few
-states are reachable. A formula that no prefix can spoil is decided by these alone.
+halts infinitely often, in stored states (``endless_runs.py``), and eventually has only the faults of lasting
+transitions, usually none. From there on, few states are reachable. If a formula holds on all fair runs from these
+halts, and no prefix can spoil it, it holds on the whole run. Under symmetry, the halts are representatives, so both the
+formula and the fairness constraints have to be symmetric.
 """
 
 from collections.abc import Collection

@@ -12,7 +12,7 @@ from functools import cached_property, reduce
 import numpy as np
 
 from conclave.audit.by_coverage import audit_atoms
-from conclave.checking.engines.por.endless_runs import EndlessRuns
+from conclave.checking.engines.por.endless_runs import EndlessRuns, has_symmetric_fairness
 from conclave.checking.engines.por.steady_states import runs_from
 from conclave.checking.verdicts.horizon import downgrade_without_progress
 from conclave.checking.verdicts.temporal import confirm_violation, decide, evaluate_all, valuation_of, witness_of
@@ -123,7 +123,7 @@ class TemporalAnalysis:
         lasting = self._lasting_transitions(formula, is_almost_sure)
         if lasting is not None:
             halts = self._endless_runs.recurring_halts(lasting)
-            if halts is None or not survives_prefixes(to_nnf(formula)):
+            if halts is None or not survives_prefixes(to_nnf(formula)) or not has_symmetric_fairness(runs):
                 raise NeedsFullGraph
             rules = np.unique(runs.labels.rules()[runs.graph.labels[lasting]])
             steady = self._steady_runs(halts, frozenset(rules.tolist()))
