@@ -101,3 +101,13 @@ class Retrying(Election):
 def test_a_loop_of_one_node_that_passes_the_horizon_is_a_counterexample() -> None:
     run = check(Retrying, engine="every-n", properties="termination")
     assert run.violated["termination"].trace.model.parameters["n"] == 1
+
+
+def test_a_model_error_with_two_nodes_is_reported() -> None:
+    model = RandomModel(SOURCE.format(guard="i == 0 and not self.leads[2 * (self.n - 1)]", initial="False"), ()).model()
+    run = run_engine(Request(model, "m", ["uniqueness", "no model error"]), "every-n")
+    assert not run.holds
+    error = run.verdict("no model error")
+    assert error.outcome is Outcome.MODEL_ERROR
+    assert error.trace is not None
+    assert error.trace.model.parameters["n"] == 2

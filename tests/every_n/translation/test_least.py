@@ -204,3 +204,8 @@ def test_a_refusal_names_no_type_that_the_model_lacks(use: str, annotation: str)
     with pytest.raises(ModelMistake, match="a sequence of varying length") as refusal:
         translate_rules(model_with("self.other is None", declaration=f"other = {use.format(annotation)}"))
     assert "Fifo" not in refusal.value.problem
+
+
+def test_a_list_that_is_empty_only_at_the_start_has_a_first_element() -> None:
+    model = model_with("guess == [j for j in self.Node if self.seen[j] is not None][0]")
+    assert "go" in [step.name for step in translate_rules(model).steps]

@@ -10,6 +10,7 @@ from conclave.every_n.guessing.families import COMPARISONS, related_kinds
 from conclave.every_n.guessing.relations import Relation, Typed, maps_of_int_nodes
 from conclave.every_n.invariants.predicates import has_passed
 from conclave.every_n.invariants.structures import OPERATIONS
+from conclave.every_n.translation.formulas import symbols_in
 from conclave.every_n.translation.majorities import for_majority
 from conclave.every_n.translation.quorums import symbols_of
 from conclave.every_n.translation.signature import NIL, Leaf, N, ScalarKind, Term, as_bool, member_terms
@@ -134,6 +135,9 @@ class Atoms:
         names = [part.name for part in subviews(atom) if not part.parts or part.operator == z3.Z3_OP_UNINTERPRETED]
         kinds = map(self._vocabulary.kinds.get, names)
         return all(kind is not None and self.is_node(kind) for kind in kinds)
+
+    def is_about_message(self, atom: Term) -> bool:
+        return any(relation.is_message and relation.leaf.name in symbols_in(atom) for relation in self._relations)
 
     def is_basic(self, atom: Term, voter: Term) -> bool:
         """Return whether an atom reads no faults, no message in transit, and has no offset or order of nodes.

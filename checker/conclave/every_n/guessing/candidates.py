@@ -28,6 +28,7 @@ from conclave.every_n.translation.writes import mentions
 
 LITERAL = 2
 SIDE_CONDITION = 1
+FURTHER_MESSAGE = 3
 """The cost of a clause is that of its scope and its literals. Side conditions say which nodes are meant."""
 
 MAX_LITERALS = 4
@@ -110,9 +111,9 @@ class Candidates:
         for cost, group in product(range(limit + 1), self._groups):
             lemmas = []
             for scope in group:
-                budget = cost - LITERAL * scope.cost
-                if budget >= 0 and (cause is not None or (budget <= MAX_LITERALS * LITERAL and not budget % LITERAL)):
-                    lemmas += self._best(scope, searches(scope), budget, (cause is None, cost, scope.width))
+                if (budget := _budget(scope, cost, cause is not None)) is not None:
+                    rank = cause is None, cost, scope.width, -len(scope.variables)
+                    lemmas += self._best(scope, searches(scope), budget, rank)
             if lemmas:
                 return lemmas
         return []
@@ -153,11 +154,27 @@ class Candidates:
         return [self._lemmas[clause] for clause in best]
 
 
+def _budget(scope: Scope, cost: int, is_about_cause: bool) -> int | None:
+    """Return what the literals of a clause may cost, or None if no clause of the scope has this ``cost``."""
+    if is_about_cause:
+        # That two messages have one sender makes a lemma weaker, so it earns no discount.
+        budget = cost - LITERAL * max(scope.cost, len(scope.premises) - 1)
+        return budget if budget >= 0 else None
+    budget = cost - LITERAL * scope.cost
+    return budget if budget in range(0, MAX_LITERALS * LITERAL + 1, LITERAL) else None
+
+
 def _costs(scope: Scope, row: Row, is_about_cause: bool) -> Iterator[tuple[int, int]]:
     for k in row.usable:
         # As a premise, a majority would need a Skolem node for each node, and Z3 would not terminate.
         if not (row.truths[k] and has_quantifier(scope.atoms[k])):
-            yield k, SIDE_CONDITION if is_about_cause and k in scope.side_conditions else LITERAL
+            yield k, _cost_in_cause(scope, k) if is_about_cause else LITERAL
+
+
+def _cost_in_cause(scope: Scope, atom: int) -> int:
+    if atom in scope.side_conditions:
+        return SIDE_CONDITION
+    return FURTHER_MESSAGE if atom in scope.further_messages else LITERAL
 
 
 def _lemma(clause: _Clause) -> Lemma:

@@ -75,6 +75,13 @@ class Scope:
     def side_conditions(self) -> set[int]:
         return {k for k, atom in enumerate(self.atoms) if self.maker.is_side_condition(atom)}
 
+    @cached_property
+    def further_messages(self) -> set[int]:
+        """The atoms about a message besides that of a premise."""
+        if not any(premise.relation.is_message for premise in self.premises):
+            return set()
+        return {k for k, atom in enumerate(self.atoms) if self.maker.is_about_message(atom)}
+
     def _has_copies(self) -> Iterator[Term]:
         if len(self.premises) == 1 and self.premises[0].leaf.value is COPIES:
             yield self.premises[0].leaf(*self.premises[0].keys) > 1

@@ -138,6 +138,10 @@ class LemmaSource(Wording):
             if z3.is_true(z3.simplify(fields["is_filled"])):
                 yield from self._match(f"{path}[0]", fields["first"], unbound)
                 yield from self._match(f"set({path})", fields["members"], unbound)
+            else:
+                for name, text in ((name_of(fields["first"]), "0"), (name_of(fields["members"]), "set()")):
+                    if unbound.pop(name, None):
+                        self.bound[name] = text
             return
         for name, field in fields.items():
             yield from self._match(f"{path}[{name}]" if cls is tuple else f"{path}.{name}", field, unbound)

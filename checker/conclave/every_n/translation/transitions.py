@@ -231,11 +231,19 @@ def translate_rules(model: Model, counts_messages: bool = False, detail: Detail 
         vocabulary.constants = constants
         # If links are sets of messages, a duplicate changes nothing.
         rules = [rule for rule in model.rules if counts_messages or rule.action is not RuleAction.DUPLICATE]
-        results = [translate_or_refuse(vocabulary, rule, leaves) for rule in rules]
+        results = []
+        refusals = []
+        for rule in rules:
+            try:
+                results.append(translate_or_refuse(vocabulary, rule, leaves))
+            except ModelMistake as refusal:  # it may be due to a constant that is none, as in a list that stays empty
+                refusals.append(refusal)
         ticks = {rule.name for rule in model.rules if rule.timing is Timing.TICK}
         results = [_with_urgency(step, results, model) if step.name in ticks else step for step in results]
         changed = {name for name in constants if any(_may_change(vocabulary, step, name) for step in results)}
         constants = {name: start for name, start in constants.items() if name not in changed}
+    if refusals:
+        raise refusals[0]
 
     steps = [step for step in results if _may_be_satisfiable(vocabulary, step.guard)]
     mutable = {name: leaf for name, leaf in leaves.items() if name not in constants}

@@ -7,7 +7,7 @@ from dataclasses import replace
 from functools import partial
 from typing import TYPE_CHECKING, Any
 
-from conclave.base.deadline import Cause, GaveUp, OutOfTime, deadline_scope, interruptible
+from conclave.base.deadline import Cause, Deadline, GaveUp, OutOfTime, deadline_scope, interruptible
 from conclave.base.errors import ConclaveError, ModelMistake, UsageError
 from conclave.base.shared_work import sharing_work
 from conclave.checking.engine import Engine, PortfolioRole, timed_run
@@ -24,6 +24,7 @@ from conclave.language.formulas.formula import Formula, is_ctl
 from conclave.language.lemmas import check_lemma_targets, has_dedicated_lemma
 from conclave.language.model import Model
 from conclave.language.properties import NO_MODEL_ERROR, Property, Scope, TemporalProperty
+from conclave.language.timeouts.budget import EARLY_TIMEOUTS
 from conclave.language.timeouts.expansion import is_timed
 from conclave.runs.covering import withdraw_uncovered
 from conclave.runs.engine_names import EVERY_N
@@ -137,14 +138,19 @@ class EveryNEngine(Engine):
                 if invariants:
                     prover = InvariantProver(request.model)
                 if not request.is_beside_explorer:
-                    decided |= small.counterexamples([prop.name for prop in properties], FIRST_SIZES)
+                    asked = [*(prop.name for prop in properties), *_errors_to_search(request)]
+                    decided |= small.counterexamples(asked, FIRST_SIZES)
                 for prop in liveness:
                     if prop.name not in decided and (answer := termination.decide_at_once(prop)):
                         record(*answer)
 
-                for invariant in invariants:
-                    if invariant.name not in decided:
-                        record(*_prove_invariant(prover, invariant, builder, request, small, proofs=proofs, gaps=gaps))
+                waiting = [invariant for invariant in invariants if invariant.name not in decided]
+                while waiting:
+                    invariant = waiting.pop(0)
+                    limit = search_deadline(request, len(waiting))
+                    record(
+                        *_prove_invariant(prover, invariant, builder, request, small, limit, proofs=proofs, gaps=gaps)
+                    )
                 for prop in liveness:
                     if prop.name not in decided:
                         record(*termination.decide(prop))
@@ -199,7 +205,9 @@ class EveryNEngine(Engine):
         if given != getattr(request.model.declared_parameters.get("n"), "default", given):
             notes.append(f"n={given} is ignored: the proof is for every n")
         left_out = dict(request.selection.left_out)
-        if verdicts and request.selection.errors and not request.properties:
+        if NO_MODEL_ERROR.name in decided:
+            verdicts.append(decided[NO_MODEL_ERROR.name])
+        elif verdicts and request.selection.errors and not request.properties:
             left_out[NO_MODEL_ERROR.name] = _ASSUMES_NO_MODEL_ERROR
         result = timed_run(request, request.model, verdicts, notes, interrupted=interrupted, left_out=left_out)
         return replace(result, parameters=parameters_except_n(request.model))
@@ -216,6 +224,13 @@ def translation_error(model: Model) -> str | None:
     except ConclaveError as problem:
         return str(problem).partition("\n")[0]
     return None
+
+
+def _errors_to_search(request: Request) -> list[str]:
+    """Return "no model error" if it is selected. With timeouts, the searched model may have runs that no timing has."""
+    if request.selection.errors and EARLY_TIMEOUTS not in request.model.parameters:
+        return [NO_MODEL_ERROR.name]
+    return []
 
 
 def _is_promising(request: Request) -> bool:
@@ -323,6 +338,7 @@ def _prove_invariant(
     builder: VerdictBuilder,
     request: Request,
     small: SmallInstances,
+    limit: Deadline,
     *,
     proofs: dict[str, Proof],
     gaps: dict[str, ProofGap],
@@ -338,7 +354,7 @@ def _prove_invariant(
         return not request.is_beside_explorer and bool(small.counterexamples([prop.name]))
 
     try:
-        with deadline_scope(search_deadline(request)):
+        with deadline_scope(limit):
             proof = prover.prove(prop.function, is_false)
     except OutOfTime:
         if request.is_beside_explorer:

@@ -24,12 +24,16 @@ MAX_DIAGNOSIS_SECONDS = 5.0
 """The end of the time is kept for the diagnosis. A proof that is found that late would seldom be validated in time."""
 
 
-def search_deadline(request: Request) -> Deadline:
-    """Return the limit of a search for lemmas, which leaves time to show where it is stuck."""
+LATER_SHARE = 0.85
+"""A search gets this share of the time for each invariant that waits for it."""
+
+
+def search_deadline(request: Request, waiting: int = 0) -> Deadline:
+    """Return the limit of a search for lemmas. It leaves time for a diagnosis, and for ``waiting`` invariants."""
     remaining = request.deadline.remaining
     if remaining is None or request.is_beside_explorer:
         return Deadline()
-    return Deadline(remaining - min(DIAGNOSIS_SHARE * remaining, MAX_DIAGNOSIS_SECONDS))
+    return Deadline(LATER_SHARE**waiting * (remaining - min(DIAGNOSIS_SHARE * remaining, MAX_DIAGNOSIS_SECONDS)))
 
 
 def with_diagnosis(request: Request, verdict: Verdict, gap: ProofGap | None) -> Verdict:

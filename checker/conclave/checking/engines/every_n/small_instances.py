@@ -8,6 +8,7 @@ from conclave.base.errors import ConclaveError, ModelMistake
 from conclave.checking.beyond.revision import revise_beyond_horizon
 from conclave.checking.run_engine import dispatch
 from conclave.language.model import Model
+from conclave.language.properties import NO_MODEL_ERROR
 from conclave.runs.engine_names import EVERY_N, EXPLORER
 from conclave.runs.request import Request
 from conclave.runs.verdict import Outcome, Verdict
@@ -44,7 +45,7 @@ class SmallInstances:
             except GaveUp:
                 break
 
-            refuted = (v for v in verdicts if v.outcome is Outcome.VIOLATED and v.trace is not None)
+            refuted = (v for v in verdicts if _is_refuted(v) and v.trace is not None)
             found |= {verdict.property: replace(verdict, engine=EVERY_N) for verdict in refuted}
             if any(verdict.cause in (Cause.TIME, Cause.MEMORY, Cause.INTERRUPT) for verdict in verdicts):
                 break
@@ -75,6 +76,11 @@ class SmallInstances:
             except ConclaveError:  # the model may reject this number of nodes
                 pass
         return [known[name] for name in names if name in known]
+
+
+def _is_refuted(verdict: Verdict) -> bool:
+    refuting = Outcome.MODEL_ERROR if verdict.property == NO_MODEL_ERROR.name else Outcome.VIOLATED
+    return verdict.outcome is refuting
 
 
 def search_instance(request: Request, small: Model, names: Sequence[str], looks_beyond: bool = False) -> list[Verdict]:

@@ -1,0 +1,113 @@
+"""The parts of the search for lemmas, against brute force, and elections that need lemmas about the cause."""
+
+from itertools import combinations, product
+from random import Random
+
+import numpy as np
+import pytest
+
+from conclave.every_n.guessing.clauses import HittingSets, SampledRows
+from conclave.every_n.invariants.proof import ProofGap
+from conclave.every_n.prover import InvariantProver
+from conclave.specs.election import uniqueness
+from tests.random_cases import cases, large
+from tests.random_models import RandomModel
+
+ATOMS = 6
+
+RING = """\
+from conclave import *
+class M(Election):
+    leads = Map(Election.Node, bool)
+    net = Network(Election.Node, carries=int)
+    def forward(self, i, uid):
+        ring = [(i {sign} k) % self.n for k in range(1, self.n + 1)]
+        self.net.send(i, [j for j in ring if not self.suspects(i, j)][0], uid)
+    @rule(i=Election.Node)
+    def start(self, i):
+        self.forward(i, i)
+    @receive(net)
+    def take(self, i, sender, uid):
+        if uid == i:
+            self.leads[i] = True
+        elif uid {beats} i and not self.suspects(i, uid):
+            self.forward(i, uid)
+    def is_leader(self, i):
+        return self.leads[i]
+"""
+
+POLL = """\
+from typing import Literal
+from conclave import *
+class M(Election):
+    role = Map(Election.Node, Literal["idle", "asking", "leading"])
+    net = Network(Election.Node, carries=Literal["ask", "no"])
+    @rule(i=Election.Node)
+    def ask(self, i):
+        when(self.role[i] == "idle")
+        self.role[i] = "asking"
+        for j in self.Node:
+            if j {beats} i:
+                self.net.send(i, j, "ask")
+    @rule(i=Election.Node)
+    def win(self, i):
+        when(self.role[i] == "asking" and all(self.net.count(j, k) == 0 for j in self.Node for k in self.Node))
+        self.role[i] = "leading"
+    @receive(net)
+    def take(self, i, sender, message):
+        if message == "ask":
+            self.net.send(i, sender, "no")
+        else:
+            self.role[i] = "idle"
+    def is_leader(self, i):
+        return self.role[i] == "leading"
+"""
+
+
+@pytest.mark.parametrize("seed", range(cases(200)))
+def test_all_minimal_clauses_of_a_cost_are_found_and_hold(seed: int) -> None:
+    random = Random(seed)
+    row, *seen = random.sample([*product((False, True), repeat=ATOMS)], random.randint(3, 30))
+    costs = {atom: random.randint(1, 3) for atom in random.sample(range(ATOMS), 5)}
+    samples = SampledRows(ATOMS)
+    samples.add(np.array(seen[: len(seen) // 2 + 1]).T)
+    samples.add(np.array(seen[len(seen) // 2 :]).T)
+
+    def holds(atoms: tuple[int, ...]) -> bool:
+        return all(any(other[k] != row[k] for k in atoms) for other in seen)
+
+    valid = [atoms for size in range(1, ATOMS) for atoms in combinations(sorted(costs), size) if holds(atoms)]
+    minimal = {atoms for atoms in valid if not any({*other} < {*atoms} for other in valid)}
+    sets = HittingSets(samples, row, costs)
+    found = [(cost, atoms) for cost in range(sum(costs.values()) + 1) for atoms in sets.of_cost(cost)]
+
+    assert sets.exist == bool(valid)
+    assert all(holds(atoms) and cost == sum(map(costs.__getitem__, atoms)) for cost, atoms in found)
+    assert {atoms for _, atoms in found if sets.support(atoms)} == minimal
+
+
+def prove(source: str) -> object:
+    return InvariantProver(type(RandomModel(source, ()).model())(crashes=1)).prove(uniqueness)
+
+
+@pytest.mark.parametrize(
+    "source",
+    [
+        RING.format(sign="+", beats=">"),
+        large(POLL.format(beats=">")),
+        large(POLL.format(beats="<")),
+        large(RING.format(sign="+", beats="<")),
+        large(RING.format(sign="-", beats=">")),
+    ],
+    ids=["ring", "poll", "poll of the lower", "ring of the lowest", "ring backwards"],
+)
+def test_an_election_by_the_order_of_nodes_is_proved_without_lemmas(source: str) -> None:
+    assert isinstance(prove(source), dict)
+
+
+@pytest.mark.middle
+@pytest.mark.parametrize(
+    "source", [RING.format(sign="+", beats="!="), POLL.format(beats="- 1 ==")], ids=["ring", "poll"]
+)
+def test_a_wrong_variant_is_not_proved(source: str) -> None:
+    assert isinstance(prove(source), ProofGap)
