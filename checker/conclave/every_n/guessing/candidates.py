@@ -40,7 +40,7 @@ MAX_ROWS = 30
 MAX_CLAUSES = 40
 """In each scope, this many rows of a counterexample are examined, and this many clauses for each."""
 
-REFUTING_RUNS = 100
+REFUTING_RUNS = 60
 """Number of short runs that try to refute one candidate."""
 
 PER_SCOPE = 3

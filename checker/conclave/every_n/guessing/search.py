@@ -30,10 +30,13 @@ Majorities need one more node, since a single vote besides a node's own is a maj
 """
 
 MAX_COUNTEREXAMPLES = 120
-MAX_FAILURES = 30
+MAX_FAILURES = 20
 """The search gives up after this many counterexamples to induction, or after this many lemmas without a proof."""
 
-UNTESTED = 10
+FIRST_FAILURES = 5
+"""After this many, the search among the basic candidates waits for the one among all."""
+
+UNTESTED = 20
 """After this many counterexamples to induction, a guess is tested before further ones are made for its sake."""
 
 MAX_EFFORT = 2 * 10**7
@@ -75,20 +78,30 @@ def search_proof(
             return proof
 
     states = States(rules, samples)
+    basic = None
     first = None
     if rules.vocabulary.has_majorities and rules.histories:
-        first = LemmaSearch(rules, given, Candidates(rules, given[0].formula, states, is_basic=True), simulation).run()
+        basic = LemmaSearch(rules, given, Candidates(rules, given[0].formula, states, is_basic=True))
+        first = basic.run(FIRST_FAILURES)
     if is_refuted or isinstance(first, dict):
         return first
+
     candidates = Candidates(rules, given[0].formula, states, is_basic=False)
-    return LemmaSearch(rules, given, candidates, simulation).run() or first
+    result = LemmaSearch(rules, given, candidates, simulation).run(MAX_FAILURES)
+    if basic is not None and not isinstance(result, dict):
+        first = basic.run(MAX_FAILURES - FIRST_FAILURES) or first
+    return first if isinstance(first, dict) else result or first
 
 
 class LemmaSearch:
-    """The search for one proof. ``given`` has the goal, and then the stated lemmas."""
+    """The search for one proof. ``given`` has the goal, and then the stated lemmas. ``simulation`` tests guesses."""
 
     def __init__(
-        self, rules: TranslatedRules, given: Sequence[Lemma], candidates: Candidates, simulation: Simulation
+        self,
+        rules: TranslatedRules,
+        given: Sequence[Lemma],
+        candidates: Candidates,
+        simulation: Simulation | None = None,
     ) -> None:
         self._rules = rules
         self._given = given
@@ -104,12 +117,12 @@ class LemmaSearch:
         self._certain: set[tuple[Lemma, GuardedTransition]] = set()
         self._counterexamples = 0
 
-    def run(self) -> Proof | ProofGap | None:
+    def run(self, failures: int) -> Proof | ProofGap | None:
         """Return a proof, or the step at which the goal or a stated lemma fails, or None at a limit."""
         steps = (self._rules.initially, *self._rules.steps)
         gap = None
         try:
-            for _ in range(MAX_FAILURES):
+            for _ in range(failures):
                 failure = self._first_failure(steps)
                 if failure is None:
                     return {lemma: {step: self._premises[lemma, step] for step in steps} for lemma in self._needed()}
@@ -185,7 +198,7 @@ class LemmaSearch:
 
     def _is_refuted(self, lemma: Lemma) -> bool:
         """Test a guess on further runs, once. If they refute it, drop all that they refute."""
-        if self._counterexamples <= UNTESTED or lemma in self._tested:
+        if self._simulation is None or self._counterexamples <= UNTESTED or lemma in self._tested:
             return False
         self._tested.add(lemma)
         states = self._candidates.counterexamples(lemma, self._simulation)
