@@ -9,6 +9,7 @@ import pytest
 
 from conclave import check
 from conclave.base.errors import ModelMistake
+from conclave.checking.engines.every_n.timeouts import without_timing
 from conclave.checking.verify_certificate import check_certificate
 from conclave.command.main import main
 from conclave.every_n.termination.guessing import search
@@ -223,6 +224,17 @@ def test_a_stated_measure_uses_fairness_only_if_the_rule_is_strongly_fair_and_lo
         proof_of(model(', fair="strong"', "True"), "rests")
     with pytest.raises(ModelMistake, match="cannot use that win lowers"):
         proof_of(model("", "not self.won[i]"), "rests")
+
+
+def test_the_fairness_of_a_timeout_is_not_used() -> None:
+    """The model never halts, so with timing the timeout never expires."""
+    rules = RETRY.replace("@rule(i=Node{0})", "@timeout(i=Node)")
+    assert not is_guessed(without_timing(model_class(rules, "", "True")()))
+
+
+def test_a_strongly_fair_rule_may_choose_a_node() -> None:
+    choice = "self.won[min(j for j in self.Node if j >= i)] = True"
+    assert is_guessed(model_class(RETRY.replace("self.won[i] = True", choice), ', fair="strong"', "True")())
 
 
 def keep_proof(folder: Path, rules: str, choice: str) -> tuple[Path, Path]:

@@ -6,6 +6,7 @@ from collections.abc import Sequence
 from conclave.language.classes.marks import mark_value
 from conclave.language.model import Model, Rule
 from conclave.language.network import Order
+from conclave.language.rules import Timing
 
 _RETRY = re.compile(r"time_?out|timed_?out|times_?out|timer|expire|retry|resend|again", re.IGNORECASE)
 
@@ -27,6 +28,8 @@ def explain_repetition(model: Model, names: Sequence[str]) -> str:
 
 
 def _is_timeout(model: Model, rule: Rule) -> bool:
-    """A plain rule is taken for a timeout by its name."""
+    """A plain rule is taken for a timeout by its name. Timers that never stop are set again and again."""
+    if rule.timing is Timing.TICK:
+        return True
     is_marked = getattr(mark_value(type(model), rule.name), "is_timeout", False)
     return rule.network is None and bool(is_marked or _RETRY.search(rule.name))

@@ -6,13 +6,14 @@ one long attempt. A small instance suggests which lemmas to try.
 
 from collections.abc import Iterator, Sequence
 from contextlib import contextmanager, nullcontext
-from functools import cache, cached_property, lru_cache
+from functools import cache, cached_property, lru_cache, partial
 from itertools import product
 from typing import NamedTuple
 
 import z3
 
 from conclave.base.deadline import check_deadlines
+from conclave.every_n.invariants.ground_terms import with_ground_terms
 from conclave.every_n.invariants.lemmas import Lemma
 from conclave.every_n.invariants.node_induction import claims_an_extreme, least_violation
 from conclave.every_n.invariants.small_instance import SmallInstance
@@ -50,6 +51,7 @@ class _Attempt(NamedTuple):
     rlimit: int
     seed: int = SEEDS[0]
     is_lazy: bool = False
+    adds_terms: bool = False
 
 
 class LemmaSelector:
@@ -82,6 +84,7 @@ class LemmaSelector:
             _Attempt(lemmas, use_mbqi=False, rlimit=FIRST_RLIMIT),
             _Attempt(lemmas, use_mbqi=False, rlimit=FIRST_RLIMIT, is_lazy=True),
             _Attempt(lemmas, use_mbqi=True, rlimit=FIRST_RLIMIT),
+            *_with_terms(_Attempt(lemmas, use_mbqi=False, rlimit=SHORT_RLIMIT)),
         ]
         core = self._first_core(formulas, first)
         if core is not None:
@@ -111,8 +114,9 @@ class LemmaSelector:
         return self._first_core(formulas, attempts)
 
     def refute_selected(self, formulas: Sequence[Term], lemmas: Sequence[Lemma], effort: int = 1) -> LemmaCore:
-        """Like ``refute_quickly``, with a further attempt that suits lemmas which claim that something exists."""
-        core = self._first_core(formulas, [_Attempt(lemmas, use_mbqi=False, rlimit=effort * EASY_RLIMIT)])
+        """Like ``refute_quickly``, with further attempts that suit lemmas which claim that something exists."""
+        plain = _Attempt(lemmas, use_mbqi=False, rlimit=effort * EASY_RLIMIT)
+        core = self._first_core(formulas, [plain, *_with_terms(plain)])
         return self.refute_quickly(formulas, lemmas, effort) if core is None else core
 
     def refute_lazily(self, formulas: Sequence[Term], lemmas: Sequence[Lemma]) -> LemmaCore:
@@ -149,14 +153,20 @@ class LemmaSelector:
         return SmallInstance(self._rules, max(NODES, self._rules.vocabulary.min_nodes))
 
     def _first_core(self, formulas: Sequence[Term], attempts: Sequence[_Attempt]) -> LemmaCore:
-        for lemmas, use_mbqi, rlimit, seed, is_lazy in attempts:
+        for lemmas, use_mbqi, rlimit, seed, is_lazy, adds_terms in attempts:
             flags = {f"lemma {k}": lemma for k, lemma in enumerate(lemmas)}
             premises = (_premise(name, lemma) for name, lemma in flags.items())
             query = and_(*self._rules.axioms, *formulas, *premises)
-            used = try_unsat_core(query, use_mbqi, rlimit, seed, [*flags], is_lazy)
+            used = try_unsat_core(query, use_mbqi, rlimit, seed, [*flags], is_lazy, adds_terms=adds_terms)
             if used is not None:
                 return [flags[name] for name in used]
         return None
+
+
+def _with_terms(attempt: _Attempt) -> list[_Attempt]:
+    """Return the attempt with further terms if a lemma names a node, such as the highest, and otherwise none."""
+    names_a_node = any(not lemma.variables and claims_an_extreme(lemma.formula) for lemma in attempt.lemmas)
+    return [attempt._replace(adds_terms=True)] if names_a_node else []
 
 
 @lru_cache(maxsize=1024)
@@ -170,19 +180,29 @@ def find_unsat_core(text: str, names: Sequence[str] = ()) -> Sequence[str] | Non
     lazy = [(False, SHORT_RLIMIT, seed, True) for seed in SEEDS]
     first = [(False, EASY_RLIMIT, SEEDS[0], False), lazy[0]]
     long = (False, LONG_RLIMIT, SEEDS[0], False)
-    for use_mbqi, rlimit, seed, is_lazy in [*first, *short[:2], *lazy[1:], long, *short[2:]]:
-        if (core := try_unsat_core(text, use_mbqi, rlimit, seed, names, is_lazy)) is not None:
-            return core
-    return None
+    plain = [*first, *short[:2], *lazy[1:], long, *short[2:]]
+    attempts = [
+        partial(try_unsat_core, text, mbqi, rlimit, seed, names, is_lazy) for mbqi, rlimit, seed, is_lazy in plain
+    ]
+    attempts.insert(len(first), partial(try_unsat_core, text, False, SHORT_RLIMIT, SEEDS[0], names, adds_terms=True))
+    return next((core for attempt in attempts if (core := attempt()) is not None), None)
 
 
 def try_unsat_core(
-    query: str | Term, use_mbqi: bool, rlimit: int, seed: int, names: Sequence[str], is_lazy: bool = False
+    query: str | Term,
+    use_mbqi: bool,
+    rlimit: int,
+    seed: int,
+    names: Sequence[str],
+    is_lazy: bool = False,
+    *,
+    adds_terms: bool = False,
 ) -> Sequence[str] | None:
     """Make one attempt of ``find_unsat_core``, in a fresh context so that earlier attempts have no influence.
 
     ``use_mbqi`` enables model-based quantifier instantiation besides pattern matching. With ``is_lazy``, a term that
-    an instantiation has made leads to further ones only when all else is consistent.
+    an instantiation has made leads to further ones only when all else is consistent. ``adds_terms``: see
+    ``with_ground_terms``.
     """
     check_deadlines()
 
@@ -194,7 +214,10 @@ def try_unsat_core(
         solver.set("smt.mbqi", use_mbqi)
         solver.set("smt.phase_selection", 0)  # a lemma counts as false until it is needed
         solver.set("rlimit", rlimit)
-        if isinstance(query, str):
+        if adds_terms:
+            parts = z3.parse_smt2_string(query, ctx=context) if isinstance(query, str) else [query.translate(context)]
+            solver.add(with_ground_terms(z3.And(*parts, context)))
+        elif isinstance(query, str):
             solver.from_string(query)
         else:  # not by way of text, whose form depends on what else refers to the terms
             solver.add(query.translate(context))

@@ -40,6 +40,7 @@ from conclave.language.model import Model, Rule
 from conclave.language.network import Order
 from conclave.language.properties import Property, is_checked_if_enabled
 from conclave.language.rules import Fairness, FairnessGroup, RuleKind
+from conclave.language.timeouts.budget import has_timeouts
 from conclave.language.timers import tick
 
 RLIMIT = 1_000_000
@@ -93,9 +94,8 @@ class TerminationConditions:
         for measure in measures:
             if measure.function is not None and not self.may_use_fairness(measure):
                 problem = f'a proof cannot use that {measure.options.lowered_by} lowers "{measure.description}"'
-                remedy = (
-                    'return a truth value for one node, and name a rule of one node with fair="strong" and no bound'
-                )
+                rule = 'name a rule of one node with fair="strong" and no bound'
+                remedy = f"return a truth value for one node, {rule}, and use no @timeout"
                 raise ModelMistake(problem, remedy, position_of(measure.function))
 
     def with_measures(self, measures: Sequence[Measure]) -> Self:
@@ -208,6 +208,9 @@ class TerminationConditions:
     @cached_property
     def helpful_steps(self) -> dict[str, GuardedTransition]:
         """The steps that ``lowered_by`` may name: they are strongly fair for each node, and no bound cuts them off."""
+        if has_timeouts(type(self._model)):
+            return {}  # a proof ignores their timing, and a fair run with timing need not be fair without it
+
         helpful = {}
         for step in self._rules.steps:
             rule = self._declared[step.name]

@@ -27,7 +27,7 @@ from conclave.every_n.termination.guessing.cubes import Cube, CubeSearch, litera
 from conclave.every_n.termination.guessing.predicates import Predicates
 from conclave.every_n.termination.guessing.truths import TermValues, Truths, distinct_rows
 from conclave.every_n.termination.measures import Measure, fresh_symbols
-from conclave.every_n.translation.signature import Term
+from conclave.every_n.translation.term_views import name_of
 from conclave.every_n.translation.transitions import GuardedTransition
 from conclave.every_n.translation.writes import mentions
 
@@ -246,9 +246,9 @@ class _Cubes:
         for step in self._conditions.helpful_steps.values():
             terms = [self._conditions.enabling(step), *map(step.after, self._truths.atoms(1))]
             if all(map(step.arguments[0].eq, fresh_symbols(terms[0]))):
-                terms = [self._at_first_node(step, term) for term in terms]
-                is_enabled = TermValues(self._simulation, terms[:1], 1)
-                values = TermValues(self._simulation, terms, 1)
+                node = name_of(step.arguments[0])
+                is_enabled = TermValues(self._simulation, terms[:1], 1, node)
+                values = TermValues(self._simulation, terms, 1, node)
                 states = (one.before for one in self._transitions)
                 rows = [
                     values(state) if is_enabled(state).any() else is_enabled(state).repeat(len(terms), 1)
@@ -256,9 +256,6 @@ class _Cubes:
                 ]
                 helpful.append((step, np.concatenate(rows).astype(np.bool_)))
         return helpful
-
-    def _at_first_node(self, step: GuardedTransition, term: Term) -> Term:
-        return z3.substitute(term, (step.arguments[0], self._predicates.nodes[0]))
 
     def _fair(self, left: Values, targets: Values, step: GuardedTransition, values: Values) -> Iterator[_Choice]:
         owners, before, after = self._singles

@@ -17,9 +17,13 @@ from conclave.every_n.translation.term_views import name_of
 
 
 class TermValues:
-    """The values of terms about ``arity`` nodes. Each sample is evaluated once."""
+    """The values of terms about ``arity`` nodes. Each sample is evaluated once.
 
-    def __init__(self, simulation: Simulation, terms: Sequence[Term], arity: int) -> None:
+    ``alias``: another name of the first node.
+    """
+
+    def __init__(self, simulation: Simulation, terms: Sequence[Term], arity: int, alias: str = "") -> None:
+        self._alias = alias
         self._evaluate = simulation.evaluator(*terms) if terms else lambda *_: ()
         self._arity = arity
         self._known: dict[int, tuple[Sample, Values]] = {}  # without the sample, Python reuses its id
@@ -29,7 +33,8 @@ class TermValues:
         if id(sample) not in self._known:
             check_deadlines()
             tuples = product(range(sample.constants["n"]), repeat=self._arity)
-            rows = [self._evaluate(sample, dict(zip(NODE_NAMES, nodes, strict=False))) for nodes in tuples]
+            names = (self._alias, *NODE_NAMES)
+            rows = [self._evaluate(sample, dict(zip(names, nodes[:1] + nodes, strict=False))) for nodes in tuples]
             self._known[id(sample)] = sample, np.array(rows, np.int16)
         return self._known[id(sample)][1]
 
