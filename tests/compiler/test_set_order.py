@@ -31,12 +31,19 @@ USES = [
     "for j in S:\n    if j == K:\n        return\n    self.mark(j)",
     "for j in S:\n    self.x = j % 7",
     "text = ''\nfor j in S:\n    text += 'abcdefg'[j % 7]\nself.x = 'abcdefg'.index(text[0])",
+    "text = ''\nfor j in S:\n    text = text + 'abcdefg'[j % 7]\nself.x = 'abcdefg'.index(text[0])",
+    "t = ''\nfor j in S:\n    if j == K:\n        t += 'a'\n    else:\n        t += 'b'\nself.x = int(t[0] == 'a')",
+    "for j in S:\n    if j == K:\n        return\n    k, self.marks[j % 7] = j, True",
 ]
 ORDER_FREE = [
     "self.x = int(any(j > K for j in S))",
     "self.x = int(all(j != K for j in S))",
     "for j in S:\n    self.marks[j % 7] = True",
     "found = False\nfor j in S:\n    if j == K:\n        found = True\n        break\nself.x = int(found)",
+    "mode = 'no'\nfor j in S:\n    if j == K:\n        mode = 'yes'\nself.x = int(mode == 'yes')",
+    "mode = 'a'\nfor j in S:\n    mode = max(mode, 'abcdefg'[j % 7])\nself.x = int(mode == 'd')",
+    "tally = ''\nfor j in S:\n    tally += '|'\nself.x = len(tally)",
+    "for j in S:\n    low, high = j - 1, j + 1\n    if low < K < high:\n        return\nself.x = 1",
 ]
 FORMS = ["{{{}}}", "set([{}])", "frozenset([{}])", "{{k for k in [{}]}}", "CONSTANT"]
 

@@ -89,7 +89,8 @@ class OrderCheck:
         for name, old in self.accumulators.items():
             value = evaluator.rvalue(names.get(name), self.loop)
             is_sequence = isinstance(value, Aggregate | Cases) and not is_set(value)
-            if names.get(name) is not old and (is_sequence or (is_string(value) and not self.has_python_order)):
+            is_text = is_string(value) and not self.has_python_order and _adds_different_values(self.loop, name)
+            if names.get(name) is not old and (is_sequence or is_text):
                 return False
         return True
 
@@ -128,8 +129,21 @@ def _exits(body: core.Block, in_loop: bool = False) -> Iterator[core.Block]:
 
 def _may_have_effect(node: core.Node) -> bool:
     if isinstance(node, core.Assign | core.Update):
-        return not isinstance(node.target, core.Local)
+        return not all(isinstance(part, core.Local | core.Unpack) for part in core.walk(node.target))
     return isinstance(node, core.Evaluate | core.Delete | core.Assert | core.Fail)
+
+
+def _adds_different_values(loop: core.For, name: str) -> bool:
+    """Return whether a loop may add anything but one constant to an accumulator. Only that gives a string an order."""
+    constants = set()
+    for node in core.walk(*loop.body):
+        if not isinstance(node, core.Assign | core.Update) or not isinstance(node.target, core.Local):
+            continue
+        if node.target.name == name and _classify_update(node, name)[0] == "+":
+            if not isinstance(node.value, core.Constant):
+                return True
+            constants.add(node.value.value)
+    return len(constants) > 1
 
 
 def _is_constant(statement: core.Statement) -> bool:
