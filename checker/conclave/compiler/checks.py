@@ -35,6 +35,11 @@ def mistakes_in_source(model: Model) -> list[ModelMistake]:
     return [*duplicates, *never_called(type(model)), *mistakes_in(model, functions)]
 
 
+def may_interpret_first(model: Model, predicates: Iterable[Callable[..., Any]] = ()) -> bool:
+    """A call of a foreign function is refused only if the compiler gets to it. Python must not run it first."""
+    return not mistakes_in_source(model) and not mistakes_in(model, predicates)
+
+
 def mistakes_in(model: Model, functions: Iterable[Callable[..., Any]]) -> list[ModelMistake]:
     """Return the unsupported constructs in ``functions`` and in their transitive callees."""
     cache = _CHECKED.setdefault(model, {})

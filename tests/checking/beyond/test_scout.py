@@ -8,7 +8,9 @@ import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
-from conclave.checking.beyond import compiled_runs, counting, look
+from conclave.base.deadline import Deadline
+from conclave.checking.beyond import compiled_runs, counting, look, sending
+from conclave.checking.beyond.scout import Scouts
 from conclave.checking.run_engine import run_engine
 from conclave.runs.request import Request
 from conclave.runs.verdict import Outcome
@@ -86,5 +88,49 @@ def test_the_counted_copy_is_not_searched_again(tmp_path, monkeypatch):
 def test_the_look_takes_its_own_walks_if_the_scout_is_killed(tmp_path, monkeypatch):
     monkeypatch.setattr(look, "try_sample", lambda *_: os.kill(os.getpid(), signal.SIGKILL))
     model = draft(tmp_path, CLIMB, claim="self.term[0] - self.term[1] < 12")
+    run = run_engine(Request(model, properties=["claim"], threads=2, may_scout=True))
+    assert run.verdict("claim").outcome is Outcome.VIOLATED
+
+
+def test_a_scout_brings_back_what_it_has_found_within_the_time_limit(tmp_path, monkeypatch):
+    def check(copy, request):
+        return counting.Counted(names=f"{request.deadline.remaining} s left")
+
+    monkeypatch.setattr(counting.CountedCopy, "check", check)
+    monkeypatch.setattr(sending, "_RETURN_SECONDS", None)
+    request = Request(draft(tmp_path, DUEL), deadline=Deadline(0), threads=2, may_scout=True)
+    with Scouts(request) as scouts:
+        sending.send_ahead(scouts, request)
+        assert sending.report_on_copy(scouts, request).names == "0.0 s left"
+
+
+GROWING = """
+    rounds = Var(Range(5))
+    stock = {declaration}
+
+    @rule
+    def go(self):
+        within(self.rounds < 2)
+        when(self.rounds < 4)
+        self.rounds += 1
+        {statement}
+
+    @invariant
+    def claim(self):
+        return self.rounds < 3
+"""
+
+
+@pytest.mark.soundness
+@pytest.mark.parametrize(
+    ("declaration", "statement"),
+    [
+        ("Var(int)", "self.stock += 25_000"),
+        ("Var(int)", "self.stock -= 25_000"),
+        ("Fifo(bool)", "for _ in range(13): self.stock.append(True)"),
+    ],
+)
+def test_walks_count_only_if_they_had_the_room_that_the_search_has_found(tmp_path, declaration, statement):
+    model = draft(tmp_path, GROWING, declaration=declaration, statement=statement)
     run = run_engine(Request(model, properties=["claim"], threads=2, may_scout=True))
     assert run.verdict("claim").outcome is Outcome.VIOLATED

@@ -3,7 +3,7 @@
 from collections.abc import Collection, Mapping
 from typing import NamedTuple
 
-from conclave.language.data.sizes import INT_SIZE, open_sizes
+from conclave.language.data.sizes import INT_SIZE, Size, open_sizes
 from conclave.language.model import Model
 
 FEW_STATES = 50_000
@@ -65,8 +65,10 @@ class WalkReport(NamedTuple):
     is_clear: they have met neither a counterexample nor an obstacle.
     is_out_of_work: they still met new states at the end.
     ranges: those of the sample, and those that the walks have extended.
+    exceeded: the open sizes at which walks have ended, with their values. The search may enlarge them meanwhile.
     """
 
     is_clear: bool
     is_out_of_work: bool
     ranges: Mapping[str, int]
+    exceeded: Mapping[Size, int]

@@ -20,6 +20,7 @@ from conclave.checking.beyond.loops import LoopSearch
 from conclave.checking.beyond.schedules import Scheduler
 from conclave.checking.beyond.scout import Scout, Scouts
 from conclave.checking.beyond.stepper import OutOfWork, Stepper, TypeTooSmall, Walk, Work
+from conclave.language.data.sizes import Size, open_sizes
 from conclave.language.formulas.formula import is_ctl
 from conclave.language.model import Model
 from conclave.language.properties import NO_MODEL_ERROR
@@ -87,8 +88,8 @@ def try_sample(model: Model, sample: Sample) -> WalkReport:
     try:
         search = _walked(model, sample, Counted())
     except _Obstacle:
-        return WalkReport(is_clear=False, is_out_of_work=False, ranges={})
-    return WalkReport(not search.has_found, search.is_out_of_work, search.ranges)
+        return WalkReport(is_clear=False, is_out_of_work=False, ranges={}, exceeded={})
+    return WalkReport(not search.has_found, search.is_out_of_work, search.ranges, search.exceeded)
 
 
 def _look_for_violations(result: Run, sample: Sample, counted: Counted, scout: Scout[Sample, WalkReport]) -> Run:
@@ -111,15 +112,27 @@ def _look_for_violations(result: Run, sample: Sample, counted: Counted, scout: S
 def _after_scout(model: Model, sample: Sample, scout: Scout[Sample, WalkReport]) -> "_Search | None":
     """Return a search that has taken only the compiled runs, or None if it has to repeat the scout's walks."""
     if not scout.is_back:  # use the time for what the usual report calls for
-        usual = WalkReport(is_clear=True, is_out_of_work=True, ranges=sample.ranges)
+        usual = WalkReport(is_clear=True, is_out_of_work=True, ranges=sample.ranges, exceeded={})
         search = _after_report(model, sample, usual)
-        if scout.wait() == usual:
+        if _clear_report(model, scout) == usual:
             return search
 
+    report = _clear_report(model, scout)
+    return None if report is None else _after_report(model, sample, report)
+
+
+def _clear_report(model: Model, scout: Scout[Sample, WalkReport]) -> WalkReport | None:
+    """Return the report if the walks have found nothing, and would get no further with the sizes of ``model``."""
     report = scout.wait()
     if report is None or not report.is_clear:
         return None
-    return _after_report(model, sample, report)
+    if not report.exceeded:
+        return report
+
+    lifted = lift(model, report.ranges)
+    if lifted is None or any(open_sizes(lifted)[size] > value for size, value in report.exceeded.items()):
+        return None
+    return report._replace(exceeded={})
 
 
 def _after_report(model: Model, sample: Sample, report: WalkReport) -> "_Search":
@@ -207,6 +220,12 @@ class _Search:
     def is_out_of_work(self) -> bool:
         """Whether the work has ended while the walks still met new states."""
         return self._stepper.work.steps < 0
+
+    @property
+    def exceeded(self) -> dict[Size, int]:
+        """The open sizes that some step has exceeded, with their values."""
+        sizes = open_sizes(self._stepper.model)
+        return {size: value for size, value in sizes.items() if size in self._stepper.interpreter.exceeded}
 
     def adopt(self, counted: Counted) -> None:
         """Repeat and judge runs of the counted copy. That is not paid from the work of the search."""

@@ -2,16 +2,17 @@
 
 from __future__ import annotations
 
+from contextlib import suppress
 from dataclasses import replace
 from functools import partial
 from typing import TYPE_CHECKING, cast
 
-from conclave.base.deadline import Deadline, interruptible
+from conclave.base.deadline import Deadline, GaveUp, OutOfTime, interruptible
 from conclave.checking.beyond.errands import FEW_STATES, Census, Sample, WalkReport, census_of
 from conclave.checking.beyond.scout import Scouts
 from conclave.language.classes.bytecode import is_user_class
 from conclave.language.data.sizes import resized
-from conclave.language.formulas.formula import is_ctl
+from conclave.language.formulas.formula import atoms_of, is_ctl
 from conclave.language.model import Model
 from conclave.language.properties import NO_MODEL_ERROR
 from conclave.runs.progress import Progress
@@ -21,6 +22,9 @@ from conclave.runs.widened_model import has_within
 
 if TYPE_CHECKING:
     from conclave.checking.beyond.counting import Counted
+
+_RETURN_SECONDS = 1.0
+"""A scout ends its search at the time limit, and gets this long to bring back the violations that it has found."""
 
 
 def send_ahead(scouts: Scouts, request: Request) -> Request:
@@ -44,7 +48,8 @@ def send_ahead(scouts: Scouts, request: Request) -> Request:
             census = census_of(model, names, None if most_states > FEW_STATES else most_states)
             scouts.counted.send(census, partial(_search_copy, request, census))
         else:
-            send_on_walks(scouts, model, Sample(tuple(names), {}, is_brief=not is_cut))
+            sample = Sample(tuple(names), {}, is_brief=not is_cut)
+            scouts.walks.send(sample, partial(_take_first_walks, request, sample))
 
     def on_progress(progress: Progress) -> None:
         nonlocal most_states
@@ -72,7 +77,9 @@ def report_on_copy(scouts: Scouts, request: Request) -> Counted | None:
 
     from conclave.checking.serialization import from_bytes
 
-    with interruptible(request.deadline):
+    with suppress(OutOfTime), interruptible(request.deadline):
+        scouts.counted.wait()
+    with interruptible(Deadline(_RETURN_SECONDS)):
         data = scouts.counted.wait()
         return None if data is None else cast("Counted | None", from_bytes(data, lambda: resized(request.model, {})))
 
@@ -83,9 +90,31 @@ def _take_walks(model: Model, sample: Sample) -> WalkReport:
     return try_sample(model, sample)
 
 
+def _take_first_walks(request: Request, sample: Sample) -> WalkReport:
+    _require_plain_source(request)
+    return _take_walks(request.model, sample)
+
+
+def _require_plain_source(request: Request) -> None:
+    """End a scout that is ahead of the compiler, if that may refuse the model."""
+    from conclave.compiler.checks import may_interpret_first
+    from conclave.liveness.resolve import resolve_atoms
+    from conclave.runs.step_properties import EveryStep
+
+    model = request.model
+    functions = [prop.function for prop in request.selection.states]
+    predicates = [function.method if isinstance(function, EveryStep) else function for function in functions]
+    for _, formula in request.selection.temporal:
+        atoms = atoms_of(resolve_atoms(model, formula)).values()
+        predicates += [atom.predicate for atom in atoms if atom.predicate is not None]
+    if not may_interpret_first(model, predicates):
+        raise GaveUp("the model is left to the compiler")
+
+
 def _search_copy(request: Request, census: Census) -> bytes:
     from conclave.checking.beyond.counting import counted_copy
     from conclave.checking.serialization import to_bytes
 
     copy = counted_copy(request, request.model, census)
-    return to_bytes(copy and copy.check(replace(request, deadline=Deadline())))
+    deadline = Deadline(request.deadline.seconds, request.deadline.started)
+    return to_bytes(copy and copy.check(replace(request, deadline=deadline)))

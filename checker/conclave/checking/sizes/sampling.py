@@ -9,6 +9,8 @@ from random import Random
 
 from conclave.base.deadline import check_deadlines
 from conclave.base.errors import ModelFault, ModelMistake
+from conclave.compiler.checks import may_interpret_first
+from conclave.language.classes.bytecode import is_user_class
 from conclave.language.data.sizes import INITIAL_SIZE, INTERPRETER_CAPACITY, Overflow, open_sizes, resized
 from conclave.language.model import Model
 from conclave.language.network import fifo_networks
@@ -41,7 +43,7 @@ def with_room_for_nodes(model: Model) -> Model:
 def with_sampled_sizes(model: Model, runs: int = _RUNS, length: int = _RUN_LENGTH, max_size: int = _MAX_SIZE) -> Model:
     """Return the model with sizes that some random runs get along with. Networks keep their capacities."""
     names = {size.name for size in open_sizes(model) if size.is_in_state}
-    if names <= model.networks.keys():
+    if names <= model.networks.keys() or (is_user_class(type(model)) and not may_interpret_first(model)):
         return model
 
     long_links = dict.fromkeys(names & model.networks.keys(), INTERPRETER_CAPACITY)

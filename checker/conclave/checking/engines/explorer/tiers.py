@@ -10,7 +10,7 @@ from dataclasses import replace
 from typing import TYPE_CHECKING
 
 from conclave.base.deadline import deadline_scope, without_deadlines
-from conclave.compiler.checks import mistakes_in, mistakes_in_source
+from conclave.compiler.checks import may_interpret_first
 from conclave.compiler.meter import WORK_PER_SECOND, Meter
 from conclave.language.classes.bytecode import is_user_class
 from conclave.runs.request import Request
@@ -88,11 +88,10 @@ class _Turns:
         from conclave.runs.marks import TooMuchWork
         from conclave.search.tabled import NeedsCompiler, Tabulation
 
-        # A call of a foreign function is refused only if the compiler gets to it. Python must not run it first.
         request = self._request
         model = request.model
         properties = request.selection.states
-        if mistakes_in_source(model) or mistakes_in(model, [p.function for p in properties if not p.is_about_steps]):
+        if not may_interpret_first(model, [p.function for p in properties if not p.is_about_steps]):
             return False
 
         try:
