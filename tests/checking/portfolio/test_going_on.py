@@ -58,6 +58,13 @@ def test_a_prover_goes_on_if_a_link_grows_forever(seconds, monkeypatch):
     assert (verdict.outcome, verdict.engine) == (Outcome.HOLDS, "bdd")
 
 
+def test_the_link_that_grows_is_named_although_everything_is_proved(monkeypatch):
+    among(monkeypatch, "bdd")
+    run = run_engine(Request(Heartbeats(), properties=["one hears"], memory=MUCH), "auto")
+    assert run.holds
+    assert any("the link of net from 0 to 1 grows without bound: beat()" in note for note in run.notes)
+
+
 def test_without_a_time_limit_the_remedy_for_growth_waits_for_no_random_runs(monkeypatch):
     among(monkeypatch, "simulate")
     verdict = run_engine(Request(Heartbeats(), properties=["one hears"], memory=MUCH), "auto").verdict("one hears")

@@ -178,7 +178,7 @@ def test_a_number_that_grows_forever_is_named_and_violations_are_reported():
 
 
 def test_a_link_that_fills_forever_is_named_with_its_steps():
-    reason = check(Heartbeat).verdict("no model error").reason
+    reason = check(Heartbeat, engine="explorer").verdict("no model error").reason
     assert all(word in reason for word in ("from 0 to 1", "prepare()", "beat()", "within(self.net.count(0, 1) < 2)"))
 
 
@@ -196,7 +196,8 @@ def test_the_remedy_is_about_the_link_that_grows():
             if i == 1:
                 self.net.send(1, 0, True)
 
-    assert "within(self.net.count(1, 0) < 2)" in check(Answers).verdict("no model error").reason
+    reason = check(Answers, engine="explorer").verdict("no model error").reason
+    assert "within(self.net.count(1, 0) < 2)" in reason
 
 
 @pytest.mark.parametrize("most", [60, 700])

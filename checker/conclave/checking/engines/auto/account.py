@@ -36,6 +36,14 @@ def with_next_step(result: Run, race: Race) -> Run:
     return replace(result, verdicts=tuple(verdicts), notes=tuple(notes))
 
 
+def with_growth_note(result: Run, searched: Run) -> Run:
+    """Keep what the explorer has found to grow forever, if no verdict says it. That may well be a bug of the model."""
+    growth = next((verdict.reason for verdict in searched.verdicts if verdict.cause is Cause.UNBOUNDED), None)
+    if growth is None or any(verdict.cause is Cause.UNBOUNDED for verdict in result.verdicts):
+        return result
+    return replace(result, notes=(*result.notes, growth))
+
+
 def _refuses(entrant: Entrant, model: Model) -> bool:
     """The others compile a model as the explorer does. ``every-n`` may not have got to its own translation yet."""
     if entrant.name != EVERY_N:

@@ -18,7 +18,7 @@ from conclave.base.errors import ConclaveError, ModelMistake, UsageError
 from conclave.base.scheduler import Scheduler, Task
 from conclave.base.thresholds import has_low_thresholds, threshold
 from conclave.checking.engine import engines
-from conclave.checking.engines.auto.account import with_next_step
+from conclave.checking.engines.auto.account import with_growth_note, with_next_step
 from conclave.checking.engines.auto.race import PATIENCE_SECONDS, Entrant, Race
 from conclave.checking.shared_counterexamples import refutations
 from conclave.checking.verdicts.unknown import WILL_NOT_FIT, all_unknown, out_of_time
@@ -358,7 +358,8 @@ class Portfolio:
         if all(verdict.outcome is Outcome.HOLDS for verdict in requested):
             # Nobody has asked about model errors, and each proof names those that it leaves open.
             verdicts = [verdict for verdict in verdicts if verdict.outcome is not Outcome.UNKNOWN]
-        return with_next_step(replace(result, verdicts=tuple(verdicts)), self._race)
+        result = with_growth_note(replace(result, verdicts=tuple(verdicts)), searched)
+        return with_next_step(result, self._race)
 
     def _without_refuted_spreads(self, searched: Run) -> Run:
         """What holds in the counted copy, up to a spread, may fail in a run of the model with a wider one."""
