@@ -16,14 +16,18 @@ from typing import Any
 
 import numpy as np
 
+from conclave.actors.last_tick import ends_at_last_tick
 from conclave.base.deadline import Cause
 from conclave.base.errors import ModelFault
 from conclave.base.numerals import plural
 from conclave.counterexamples.confirm import atom_function
 from conclave.language.formulas.formula import (
     FALSE,
+    Always,
+    And,
     Eventually,
     Formula,
+    Implies,
     Not,
     Or,
     StepAtom,
@@ -88,10 +92,7 @@ def downgrade_without_evidence(runs: RunGraph, formula: Formula, valuation: Valu
     if is_ctl(formula) or not has_eventuality(formula):
         return verdict
 
-    faults = [rule.name for rule in runs.exploration.model.rules if rule.kind is RuleKind.FAULT]
-    fault = step(*faults) if faults else FALSE
-    valuation = Valuation(valuation.atoms, {**valuation.steps, **{n: runs.step_mask(n) for n in steps_of(fault)}})
-    valuation = runs.extend_valuation(formula, valuation)
+    fault, valuation = _with_faults(runs, formula, valuation)
     variant = runs.graph_for(formula)
     checker = TemporalChecker(variant.graph, valuation, variant.fairness, runs.free_memory)
 
@@ -108,6 +109,49 @@ def downgrade_without_evidence(runs: RunGraph, formula: Formula, valuation: Valu
     )
     reason = f"{which} ends at the horizon, so nothing is known of what happens eventually; see this run"
     return _unknown(verdict, reason, replay(runs.exploration.model, initial, steps))
+
+
+def downgrade_if_flapping(runs: RunGraph, formula: Formula, valuation: Valuation, verdict: Verdict) -> Verdict:
+    """Return "unknown" if a run that the last tick ends has twice lost what has to last, after its last fault.
+
+    The time of day never repeats, so such a run has no loop that could refute the formula.
+    """
+    if is_ctl(formula) or not ends_at_last_tick(verdict):
+        return verdict
+    fault, valuation = _with_faults(runs, formula, valuation)
+    variant = runs.graph_for(formula)
+    checker = TemporalChecker(variant.graph, valuation, variant.fairness, runs.free_memory)
+
+    for goal in _lasting_goals(formula):
+        flaps: Formula = Eventually(TO_SINK)
+        for state in (~goal, goal, ~goal, goal):  # from the last to the first
+            flaps = state & Eventually(flaps)
+        lasso = checker.counterexample(~Eventually(Always(~fault) & flaps))
+        if lasso is not None:
+            initial, steps, _ = runs.lasso(lasso)
+            reason = "what has to last is lost again and again without a further fault, up to the last tick"
+            return _unknown(verdict, f"{reason}; see this run", replay(runs.exploration.model, initial, steps))
+    return verdict
+
+
+def _lasting_goals(formula: Formula) -> list[Formula]:
+    """Return the conditions of which a formula demands that they eventually hold permanently."""
+    match formula:
+        case Eventually(Always(goal)):
+            return [goal]
+        case Implies(_, right):
+            return _lasting_goals(right)
+        case Or() | And():
+            return [goal for part in formula.parts for goal in _lasting_goals(part)]
+    return []
+
+
+def _with_faults(runs: RunGraph, formula: Formula, valuation: Valuation) -> tuple[Formula, Valuation]:
+    """Return the formula of a step that is a fault, and a valuation that also knows it and the horizon."""
+    faults = [rule.name for rule in runs.exploration.model.rules if rule.kind is RuleKind.FAULT]
+    fault = step(*faults) if faults else FALSE
+    valuation = Valuation(valuation.atoms, {**valuation.steps, **{n: runs.step_mask(n) for n in steps_of(fault)}})
+    return fault, runs.extend_valuation(formula, valuation)
 
 
 def _unknown(verdict: Verdict, reason: str, trace: Trace) -> Verdict:

@@ -87,12 +87,18 @@ def _verdict(runs: RunGraph, prop: TemporalProperty, formula: Formula, builder: 
     if runs.sink is None:
         return verdict
 
-    from conclave.checking.verdicts.horizon import downgrade_without_evidence, downgrade_without_progress
+    from conclave.checking.verdicts.horizon import (
+        downgrade_if_flapping,
+        downgrade_without_evidence,
+        downgrade_without_progress,
+    )
 
     valuation = valuation_of(runs, formula)
     verdict = downgrade_without_progress(runs, formula, valuation, verdict)
     if verdict.outcome is Outcome.HOLDS:
-        return downgrade_without_evidence(runs, formula, valuation, verdict)
+        verdict = downgrade_without_evidence(runs, formula, valuation, verdict)
+    if verdict.outcome is Outcome.HOLDS:
+        return downgrade_if_flapping(runs, formula, valuation, verdict)
     return verdict
 
 
