@@ -20,6 +20,7 @@ from conclave.language.model import Model, Rule, State
 from conclave.language.properties import Property, Scope
 from conclave.language.steps import Step
 from conclave.runs.forecast import Forecast
+from conclave.runs.horizon import HORIZONS
 from conclave.runs.progress import Progress, RateMeter
 from conclave.runs.replay import replay
 from conclave.runs.request import Request
@@ -390,4 +391,6 @@ class _Monitor:
             self._reduction_pays_off = reduction_pays_off(exploration.native, search.all_in_memory)
         is_in_reach = progress.will_fit and progress.expected_seconds < progress.seconds + _PROMISING_SECONDS
         is_promising = bool(self._reduction_pays_off) and is_in_reach
-        return replace(progress, is_promising=is_promising, has_horizon=bool(exploration.system.horizon))
+        has_horizon = bool(exploration.system.horizon) and exploration.persistent is None
+        is_at_horizon = has_horizon and bool(search.enabled[-len(HORIZONS) :].any())
+        return replace(progress, is_promising=is_promising, is_at_horizon=is_at_horizon)

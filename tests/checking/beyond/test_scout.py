@@ -10,7 +10,7 @@ from hypothesis import strategies as st
 
 from conclave.base.deadline import Deadline
 from conclave.checking.beyond import compiled_runs, counting, look, sending
-from conclave.checking.beyond.scout import Scouts
+from conclave.checking.beyond.scout import Scout, Scouts
 from conclave.checking.run_engine import run_engine
 from conclave.runs.request import Request
 from conclave.runs.verdict import Outcome
@@ -83,6 +83,14 @@ def test_the_counted_copy_is_not_searched_again(tmp_path, monkeypatch):
     _, notes = summary(model, ["termination"], may_scout=True)
     assert notes[-1].startswith("termination: proved beyond the horizon")
     assert here == []
+
+
+def test_a_scout_that_was_paused_goes_on_when_its_report_is_needed():
+    scout = Scout(is_available=True)
+    scout.send("errand", lambda: "report")
+    scout.set_paused(True)
+    assert scout.wait() == "report"
+    scout.stop()
 
 
 def test_the_look_takes_its_own_walks_if_the_scout_is_killed(tmp_path, monkeypatch):

@@ -69,6 +69,7 @@ def _check_counted(request: Request, result: Run, names: list[str], scouts: Scou
     states = figures.states if figures is not None and (figures.complete or is_infinite) else None
     unknown = [v.property for v in result.verdicts if v.property in names and v.outcome is Outcome.UNKNOWN]
     census = census_of(result.model, names, states, unknown, is_infinite)
+    scouts.set_paused(False)
     if not scouts.counted.is_on(census):
         scouts.counted.stop()
     if result.interrupted or request.deadline.remaining == 0:

@@ -46,8 +46,13 @@ class Scout(Generic[Errand, Report]):
 
         self.stop()
         with suppress(OSError, GaveUp):
-            self._worker = Worker("a scout", serve)
+            self._worker = Worker("a scout", serve, is_scheduled=True)
+            self.set_paused(False)
             self._errand = errand
+
+    def set_paused(self, is_paused: bool) -> None:
+        if self._worker is not None:
+            self._worker.set_paused(is_paused)
 
     def is_on(self, errand: Errand) -> bool:
         return errand == self._errand
@@ -56,6 +61,8 @@ class Scout(Generic[Errand, Report]):
     def is_back(self) -> bool:
         if self._worker is None or self._report is not None:
             return True
+
+        self.set_paused(False)
         with suppress(GaveUp, ConclaveError):  # the look meets the same problem in its own work, and reports it
             self._report = next(self._worker.messages(), None)
         return self._report is not None or self._worker.is_finished
@@ -90,8 +97,9 @@ class Scouts:
         return self
 
     def __exit__(self, *problem: object) -> None:
-        self.stop()
-
-    def stop(self) -> None:
         self.walks.stop()
         self.counted.stop()
+
+    def set_paused(self, is_paused: bool) -> None:
+        self.walks.set_paused(is_paused)
+        self.counted.set_paused(is_paused)

@@ -54,10 +54,10 @@ def send_ahead(scouts: Scouts, request: Request) -> Request:
     def on_progress(progress: Progress) -> None:
         nonlocal most_states
         most_states = max(most_states, progress.states)
-        if progress.has_horizon:
+        if progress.is_at_horizon:
             send()
-        elif progress.frontier and not progress.activity:
-            scouts.stop()
+        if progress.frontier and not progress.activity:  # the search needs all cores, and may never reach a bound
+            scouts.set_paused(not progress.is_at_horizon)
         if request.on_progress is not None:
             request.on_progress(progress)
 
