@@ -1,5 +1,6 @@
 """Sequences in messages and loops that clear a variable: the formulas have the steps of Python, or are refused."""
 
+from itertools import product
 from typing import Any
 
 import pytest
@@ -106,3 +107,81 @@ def test_validation_finds_a_wrong_translation(
 def test_what_needs_more_than_the_formulas_know_is_refused(statement: str) -> None:
     with pytest.raises(ModelMistake, match="cannot be translated for every n"):
         translate_rules(model_with(statement))
+
+
+@pytest.mark.parametrize("use", ["max(*{}, 0)", "min([0, *{}])"])
+@pytest.mark.parametrize("items", ["lap.ids", "(i, sender)", "[j for j in self.some if j]", "range(1, self.n)"])
+def test_an_extreme_of_unpacked_items_is_translated_or_refused(
+    use: str, items: str, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(sampled, "MAX_NODES", 1)
+    statement = f"self.mark[i] = {use.format(items)}"
+    if "self.some" in items:
+        with pytest.raises(ModelMistake, match="cannot be translated for every n"):
+            validate(statement)
+    else:
+        assert validate(statement).endswith("in all states of n = 1, 2, 3")
+
+
+def test_joined_tuples_are_no_list() -> None:
+    with pytest.raises(ModelMistake, match="a comparison of more than simple values"):
+        validate("when(tuple(range(i)) + tuple(range(i + 1, self.n)) == [])")
+
+
+TWO_TYPES = """\
+from conclave import *
+class M(Model):
+    n = Param(2, least=1)
+    Node = Range(n)
+    Few = Record(ids={few})
+    All = Record(ids={all})
+    Lap = Record(few=Few, all=All, counts=Fifo(Counter(), capacity=2))
+    lost = Var(bool)
+    net = Network(Node, carries=Lap)
+    @rule(i=Node)
+    def start(self, i):
+        self.net.send(i, 0, self.Lap())
+    @receive(net)
+    def take(self, i, sender, lap):
+        {merge}
+        self.lost = any(j > 8 for j in value{field})
+"""
+
+MERGES = [
+    "value = {0} if i == 0 else {1}",
+    "value = ({0}, {1})[i % 2]",
+    "value = {0}\n        if i > 0: value = {1}",
+    "value = {0}\n        for j in self.Node: value = {1}",
+]
+"""The ways in which a local gets one of two values."""
+
+SEQUENCE = "Fifo({}, capacity=2)"
+PAIRS = [
+    (SEQUENCE, "lap.few.ids", "(i,)", ""),
+    (SEQUENCE, "lap.few.ids", "lap.all.ids", ""),
+    (SEQUENCE, "lap.few", "lap.all", ".ids"),
+    ("Set({})", "lap.few", "lap.all", ".ids"),
+]
+
+
+@pytest.mark.soundness
+@pytest.mark.parametrize(("merge", "pair"), [*product(MERGES, PAIRS)])
+def test_a_merged_value_hides_no_element_of_another_type(merge: str, pair: tuple[str, ...]) -> None:
+    """Every node is in ``Range(9)`` up to n = 9, so no small instance would show the loss."""
+    collection, first, second, field = pair
+
+    def translate(element: str) -> object:
+        types = {"few": collection.format(element), "all": collection.format("Node")}
+        source = TWO_TYPES.format(**types, merge=merge.format(first, second), field=field)
+        return translate_rules(RandomModel(source, ()).model())
+
+    assert translate("Node")
+    with pytest.raises(ModelMistake, match="cannot be translated for every n"):
+        translate("Range(9)")
+
+
+def test_a_sequence_of_counters_gets_no_negative_element() -> None:
+    types = dict.fromkeys(("few", "all"), "Set(Node)")
+    source = TWO_TYPES.format(**types, merge="value = set(lap.counts + (8 - i,))", field="")
+    with pytest.raises(ModelMistake, match="in which an element may be no"):
+        translate_rules(RandomModel(source, ()).model())

@@ -168,7 +168,8 @@ def cases_of_reduction(
                     cases.append(Case(sources, (*guards, *case.conditions), case.value))
         return cases
 
-    if isinstance(over, core.CollectionLiteral):  # as in max(a, b): Python evaluates every item, once
+    if isinstance(over, core.CollectionLiteral) and not any(isinstance(item, core.Spread) for item in over.items):
+        # As in max(a, b): Python evaluates every item, once.
         values = ctx.value(over)
         if not isinstance(values, SetLiteral):
             with ctx.read_only():

@@ -41,7 +41,8 @@ def joined(ctx: TranslatorState, first: Any, second: Any) -> SymbolicCollection:
         in_a, in_b = (item if part.is_in_order else -item for part in (a, b))
         return z3.If(a.contains(item), in_a, in_b + 2 * N)
 
-    return SymbolicCollection(nodes, lambda item: z3.Or(a.contains(item), b.contains(item)), order=order, is_list=True)
+    is_list = a.is_list or b.is_list or isinstance(first, ListValue) or isinstance(second, ListValue)
+    return SymbolicCollection(nodes, lambda x: z3.Or(a.contains(x), b.contains(x)), order=order, is_list=is_list)
 
 
 def _as_list(ctx: TranslatorState, value: Any) -> SymbolicCollection:

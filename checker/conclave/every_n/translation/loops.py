@@ -15,8 +15,9 @@ from conclave.every_n.translation.evidence import TermWitness
 from conclave.every_n.translation.formulas import is_unsat, subterms, symbols_in
 from conclave.every_n.translation.frames import Exit, Iteration, merge_exits, path_without, poisoned
 from conclave.every_n.translation.operators import is_concrete, is_sequence, term
-from conclave.every_n.translation.records import RecordValue, parts_of, substitute
+from conclave.every_n.translation.records import RecordValue, substitute
 from conclave.every_n.translation.rings import ring_distance
+from conclave.every_n.translation.sequences import merged_parts
 from conclave.every_n.translation.signature import (
     COPIES,
     TRUE,
@@ -167,7 +168,7 @@ def _witness_carried(
         if isinstance(after[name], ModelMistake):
             continue
         # Splitting also checks that the local keeps its type, so it is done for every loop.
-        values = zip(*(_parts(after[name], names[name]) for names in (outer, before, ended, after)), strict=True)
+        values = zip(*(_parts(ctx, after[name], names[name]) for names in (outer, before, ended, after)), strict=True)
         for init, at_start, at_end, final in values:
             if is_counting:
                 new = z3.If(in_range, at_end, at_start)
@@ -235,12 +236,12 @@ def _havoc_carried(ctx: TranslatorState, node: core.For, names: Sequence[str], o
     return values
 
 
-def _parts(carried: Any, value: Any) -> tuple[Term, ...]:
+def _parts(ctx: TranslatorState, carried: Any, value: Any) -> tuple[Term, ...]:
     """Split the value of a loop-carried local into scalars, and check that it has kept its type."""
     if isinstance(value, ModelMistake):
         raise value
     if isinstance(carried, RecordValue):
-        return parts_of(carried.kind, value)
+        return merged_parts(ctx, carried.kind, value)
     if term(value).sort() != carried.sort():
         raise Untranslatable(subject="a choice between values of different types")
     return (term(value),)

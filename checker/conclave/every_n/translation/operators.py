@@ -17,7 +17,7 @@ from conclave.every_n.translation.cardinality import cardinality_of, translate_c
 from conclave.every_n.translation.lists import joined
 from conclave.every_n.translation.records import RecordValue, SetLiteral, alternatives, as_tuple, is_object, parts_of
 from conclave.every_n.translation.rings import ring_target, wrapped
-from conclave.every_n.translation.sequences import extended, is_open_sequence, refuse_comparison
+from conclave.every_n.translation.sequences import extended, is_open_sequence, merged_parts, refuse_comparison
 from conclave.every_n.translation.signature import (
     FALSE,
     NIL,
@@ -147,7 +147,7 @@ def choose(ctx: TranslatorState, condition: Term, then: Any, otherwise: Any) -> 
         return _choose_object(ctx, condition, then, otherwise)
     record = next((value.kind.optional for value in (then, otherwise) if isinstance(value, RecordValue)), None)
     if record is not None:
-        pairs = zip(parts_of(record, then), parts_of(record, otherwise), strict=True)
+        pairs = zip(merged_parts(ctx, record, then), merged_parts(ctx, record, otherwise), strict=True)
         return record.value([z3.If(condition, *pair) for pair in pairs])
     if is_sequence(then) and type(then) is type(otherwise) and len(then) == len(otherwise):
         return tuple.__new__(type(then), (choose(ctx, condition, *pair) for pair in zip(then, otherwise, strict=True)))

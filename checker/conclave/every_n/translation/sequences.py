@@ -9,8 +9,8 @@ from typing import Any
 
 import z3
 
-from conclave.every_n.translation.records import AnyKind, RecordKind, RecordValue, SetLiteral
-from conclave.every_n.translation.signature import BOOL, NIL, TRUE, ScalarKind, Term, as_term
+from conclave.every_n.translation.records import AnyKind, RecordKind, RecordValue, SetLiteral, parts_of
+from conclave.every_n.translation.signature import BOOL, INT_LIMIT, NIL, TRUE, ScalarKind, Term, as_term
 from conclave.every_n.translation.symbolic_state import TranslatorState
 from conclave.every_n.translation.symbolic_values import SymbolicCollection, Untranslatable
 
@@ -57,16 +57,39 @@ def extended(ctx: TranslatorState, before: Any, sequence: RecordValue, after: An
     return sequence.kind.bare.value([TRUE if head or tail else is_filled, first, members])
 
 
+def merged_parts(ctx: TranslatorState, kind: RecordKind, value: Any) -> tuple[Term, ...]:
+    """Flatten one of the values that a local of type ``kind`` may have.
+
+    The formulas see only the elements of a set or sequence that its type has, and Python checks no type here.
+    """
+    if kind.is_sequence and isinstance(value, tuple):
+        _items(ctx, kind, value)
+    elif isinstance(value, RecordValue) and _element_types(value.kind) != _element_types(kind):
+        raise Untranslatable(subject="a choice between collections of different types", remedy="give both one type")
+    return parts_of(kind, value)
+
+
+def _element_types(kind: RecordKind) -> list[str]:
+    return [str(part.element) for part in kind.parts if part.element is not None]
+
+
 def _items(ctx: TranslatorState, kind: RecordKind, values: Any) -> Sequence[Term]:
     if not isinstance(values, tuple) or isinstance(values, SetLiteral):
         raise Untranslatable("which adds an unknown number of elements", WHAT_WORKS)
     if not all(type(value) is int or z3.is_int(value) for value in values):
         raise Untranslatable("which adds something that is no number", WHAT_WORKS)
 
-    element = kind.fields["first"]
+    element = kind.fields["first"].parts[0]
     items = [*map(as_term, values)]
-    is_unbounded = element in ctx.vocabulary.unbounded
-    fits = (item != NIL if is_unbounded else element.contains(item) for item in items)
+    fits = (_fits(ctx, element, item) for item in items)
     if not ctx.is_valid(z3.And(TRUE, *fits), on_path=True):
         raise Untranslatable(f"in which an element may be no {element.name}", "test that before, with when(...) or if")
     return items
+
+
+def _fits(ctx: TranslatorState, kind: ScalarKind, item: Term) -> Term:
+    if kind not in ctx.vocabulary.unbounded:
+        return kind.contains(item)
+    if kind.high.eq(INT_LIMIT):
+        return item != NIL
+    return item >= kind.low
