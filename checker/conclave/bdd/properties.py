@@ -91,9 +91,11 @@ def negate_temporal_property(system: TransitionSystem, name: str, formula: Formu
         patterns = patterns_of(to_nnf(formula, positive=False))
         if patterns is None:
             raise Unsupported(f"the formula has more than {MAX_CASES} cases")
-        if is_timed(system.model):  # the proof has to rule these runs out, too
-            patterns = [*patterns, *(patterns_of(to_nnf(none_starves(system.model), positive=False)) or ())]
         runs = [_bad_runs(pattern, formulas) for pattern in patterns]
+
+    if is_timed(system.model):  # a starved timeout hides runs and states, so the proof has to rule that out, too
+        starving = patterns_of(to_nnf(none_starves(system.model), positive=False)) or ()
+        runs += [_bad_runs(pattern, formulas) for pattern in starving]
     return NegatedProperty(name, formulas.error, runs=tuple(runs))
 
 

@@ -208,6 +208,7 @@ class Proved:
     """The properties of ``proof`` hold; only up to the horizon if ``meets_horizon``."""
 
     subject: ProofSubject
+    kind: Abstraction
     proof: Proof
     meets_horizon: bool
     vacuous: frozenset[str]
@@ -317,6 +318,11 @@ class BddProver:
         """The number of BDD nodes in all attempts."""
         attempts = [task.attempt for task in self._tasks if task.attempt is not None]
         return sum(attempt.search.diagrams.node_count for attempt in attempts)
+
+    def attempt_of(self, proved: Proved) -> Attempt:
+        """Return the attempt behind the latest finding. Its diagrams are freed when the next finding is asked for."""
+        tasks = (task for task in self._tasks if task.subject is proved.subject and task.kind is proved.kind)
+        return next(task.attempt for task in tasks if task.attempt is not None)
 
     def given_up(self) -> list[str]:
         """Return the open properties that no attempt works on, or that lack only the check for full links."""
@@ -440,7 +446,7 @@ class BddProver:
             self.reasons[NO_MODEL_ERROR.name] = FULL_LINK
         if arguments or (not task.subject.may_overflow and NO_MODEL_ERROR.name in self.open):
             vacuous = (name for name in arguments if not attempt.has_state(props[name].in_scope(attempt.encoding)))
-            yield Proved(task.subject, attempt.proof(arguments), attempt.meets_horizon(), frozenset(vacuous))
+            yield Proved(task.subject, task.kind, attempt.proof(arguments), attempt.meets_horizon(), frozenset(vacuous))
 
         for peer in self._tasks:
             if peer.subject is task.subject and peer.kind >= task.kind:

@@ -111,18 +111,22 @@ def holds_somewhere(graph: Graph, formula: Formula, valuation: Valuation) -> boo
 
 def initially_met_goal(graph: Graph, formula: Formula, valuation: Valuation) -> Formula | None:
     """Return the goal of an eventuality if all initial states satisfy it, so that ``formula`` holds trivially."""
+    return met_goal(formula, lambda goal: bool(evaluate_at(goal, valuation, graph.initial, None).all()))
+
+
+def met_goal(formula: Formula, is_met: Callable[[Formula], bool]) -> Formula | None:
+    """The same without a graph: ``is_met`` tells whether all initial states satisfy a non-temporal formula."""
     match formula:
         case Eventually(goal) | Until(right=goal) | CtlFormula(operator="F", operands=(goal,)):
-            is_true = is_propositional(goal) and evaluate_at(goal, valuation, graph.initial, None).all()
-            return goal if is_true else None
+            return goal if is_propositional(goal) and is_met(goal) else None
         case Implies(right=goal):
-            return initially_met_goal(graph, goal, valuation)
+            return met_goal(goal, is_met)
         case Or(left, right):
-            goals = (initially_met_goal(graph, part, valuation) for part in (left, right))
+            goals = (met_goal(part, is_met) for part in (left, right))
             return next((met for met in goals if met is not None), None)
         case And(left, right):
-            lhs = initially_met_goal(graph, left, valuation)
-            rhs = initially_met_goal(graph, right, valuation)
+            lhs = met_goal(left, is_met)
+            rhs = met_goal(right, is_met)
             if lhs is not None and rhs is not None:
                 return And(lhs, rhs)
     return None

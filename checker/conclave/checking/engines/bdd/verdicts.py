@@ -16,6 +16,7 @@ from conclave.bdd.queues import COUNTING_UNSUPPORTED
 from conclave.bdd.subject import ProofSubject, counter_limit_for, proof_subject
 from conclave.bdd.variables import Unsupported
 from conclave.checking.engine import timed_run
+from conclave.checking.engines.bdd.vacuity import Vacuity, VacuityCheck
 from conclave.checking.verdicts.certificates import save_certificate
 from conclave.checking.verdicts.states import inapplicable_properties
 from conclave.checking.verdicts.temporal import formula_errors
@@ -34,7 +35,7 @@ from conclave.runs.refutation import confirm_violation
 from conclave.runs.replay import ReplayError, replay
 from conclave.runs.request import Request
 from conclave.runs.scope_text import Extent, Method
-from conclave.runs.verdict import STOPPED_AT_ERROR, Outcome, Run, Stop, Verdict, VerdictBuilder
+from conclave.runs.verdict import STOPPED_AT_ERROR, Outcome, Run, Stop, Verdict, VerdictBuilder, met_initially
 from conclave.smt.certificate import CertificateSubject
 from conclave.smt.limits import Limits
 from conclave.smt.script import CertificateCheck
@@ -191,6 +192,7 @@ class BddCheck:
         subject = proved.subject
         names = [p.name for p in self._errors if p.name in prover.open and not subject.may_overflow]
         names += proved.proof.arguments
+        vacuities = self._vacuities(proved, prover, names)  # these come first, since Z3 may use up the time
 
         self._report_progress("Z3 confirms a proof", is_promising=True, nodes=0)
         self._audit.confirm((), self._request.deadline.elapsed)  # its random runs come first: Z3 may use up the time
@@ -232,11 +234,12 @@ class BddCheck:
         if self._certificate is not None and script is not None:
             self._save_certificate(self._certificate, script, names[0])
 
-        return [self._holds(builders[name], proved, name) for name in names]
+        return [self._holds(builders[name], name, vacuities[name]) for name in names]
 
-    def _holds(self, builder: VerdictBuilder, proved: Proved, name: str) -> Verdict:
-        vacuous = self._vacuity_reason(proved, name)
-        return builder.build(self._properties[name], Outcome.HOLDS, certificate=self._certificate, vacuous=vacuous)
+    def _holds(self, builder: VerdictBuilder, name: str, vacuity: Vacuity) -> Verdict:
+        prop = self._properties[name]
+        verdict = builder.build(prop, Outcome.HOLDS, certificate=self._certificate, vacuous=vacuity.reason)
+        return verdict if vacuity.met_goal is None else met_initially(verdict, vacuity.met_goal)
 
     def _save_certificate(self, path: Path, script: ConfirmationScript, name: str) -> None:
         settings = tuple(f"{key}={value}" for key, value in shown_parameters(self._request.model).items())
@@ -259,6 +262,14 @@ class BddCheck:
         # A worker process is killed when it exceeds its memory, which would lose the proof.
         megabytes = (self._request.memory - prover.nodes * BYTES_PER_NODE) * 3 // 4 >> 20
         return Limits(seconds, memory=max(1, megabytes))
+
+    def _vacuities(self, proved: Proved, prover: BddProver, names: list[str]) -> dict[str, Vacuity]:
+        vacuities = {name: Vacuity(self._vacuity_reason(proved, name)) for name in names}
+        check = VacuityCheck(self._model, proved.subject, prover.attempt_of(proved))
+        for prop, formula in self._request.selection.temporal:
+            if prop.name in names:
+                vacuities[prop.name] = check.vacuity(prop, formula)
+        return vacuities
 
     def _vacuity_reason(self, proved: Proved, name: str) -> str | None:
         prop = self._properties[name]
