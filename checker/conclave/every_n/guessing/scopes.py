@@ -111,7 +111,10 @@ class _Names:
         self._numbers = chain("tusr", (f"t{k}" for k in count(2)))
 
     def variable(self, kind: ScalarKind) -> Typed:
-        letter = next(self._sets if kind.element else self._nodes if self._atoms.is_node(kind) else self._numbers)
+        if kind.element:
+            letter = next(self._sets)
+        else:
+            letter = next(self._nodes if self._atoms.is_node(kind) else self._numbers)
         names = (f"{letter} {k}" for k in count())
         name = next(name for name in names if self._vocabulary.kinds.get(name, kind) is kind)
         return self._vocabulary.variable(name, kind), kind
