@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from dataclasses import replace
+from pathlib import Path
 
 import pytest
 
@@ -159,3 +160,14 @@ def test_z3_has_a_shorter_limit_in_the_default_engine(monkeypatch) -> None:
     for is_beside in (False, True):
         run = run_engine(Request(PlainBully(n=2), "model", ["uniqueness"], is_beside_explorer=is_beside), "bdd")
         assert run.holds and run.verdict("uniqueness").extent.is_confirmed != is_beside
+
+
+def test_a_certificate_says_whether_it_keeps_the_bounds_on_links(tmp_path) -> None:
+    kept = check_certificate(Path(__file__).parents[1] / "released" / "bound-on-a-link" / "bounded.smt2")[1]
+    assert kept.accepted and kept.limits
+
+    file = tmp_path / "proof.smt2"
+    request = Request(Insisting(n=2), f"{__file__}:Insisting", ["recovery"], options={"certificate": file})
+    assert run_engine(request, "bdd").holds
+    lifted = check_certificate(file)[1]
+    assert lifted.accepted and not lifted.limits

@@ -22,6 +22,7 @@ from conclave.runs.request import Request
 from conclave.smt.limits import Limits
 from tests.bdd.protocols import protocol
 from tests.random_cases import large
+from tests.random_models import RandomModel
 from tests.smt.breadth_first import explore
 
 
@@ -85,3 +86,36 @@ def test_a_certificate_keeps_all_parts(tmp_path) -> None:
     file.write_text(text.replace(line, f"; proof: {json.dumps(data)}"))
     check = check_certificate(file)[1]
     assert not check.accepted and "at the start" in check.reason
+
+
+TWO_MESSAGES = """
+from conclave import *
+
+
+class M(Model):
+    saw_both = Var(bool)
+    net = Network(Range(3), carries=bool)
+
+    @rule(i=Range(2))
+    def send(self, i):
+        self.net.send(i, 2, True)
+
+    @receive(net)
+    def on_message(self, i, sender, message):
+        if i == 0:
+            self.saw_both = True
+
+    @rule
+    def look(self):
+        both = self.net.count(0, 2) > 0 and self.net.count(1, 2) > 0
+        {look}
+"""
+
+
+@pytest.mark.parametrize(
+    "look", ["when(both); self.saw_both = True", "self.saw_both = both", "if both: self.net.send(2, 0, True)"]
+)
+def test_views_are_refused_without_z3_if_a_step_needs_two_messages(look: str) -> None:
+    """A verdict may rest on the diagrams alone, and no view has both messages."""
+    with pytest.raises(Unsupported, match="several messages"):
+        views_of(RandomModel(TWO_MESSAGES.format(look=look), ()).model())

@@ -61,7 +61,12 @@ class ConfirmationScript:
 
     def certificate(self, origin: CertificateSubject) -> str:
         """Return the script as text. It also embeds the proof as JSON, from which it can be regenerated."""
-        config = {"room": self._subject.counter_limit, "sizes": dict(size_overrides(self._subject.system.model))}
+        subject = self._subject
+        config = {
+            "room": subject.counter_limit,
+            "sizes": dict(size_overrides(subject.system.model)),
+            "lifts_link_bounds": subject.lifts_link_bounds,
+        }
         data = json.dumps({**config, **vars(self._proof)}, default=_to_json, separators=(",", ":"))
         return self.smtlib.text([*header(TITLE, origin), _PROOF_PREFIX + data])
 
@@ -75,11 +80,12 @@ class ConfirmationScript:
 
 
 class StoredProof(NamedTuple):
-    """A certificate's proof, and the counter limit and open sizes of the model that it is about."""
+    """A certificate's proof, and the counter limit, open sizes and bounds of the model that it is about."""
 
     proof: Proof
     counter_limit: int | None
     sizes: dict[str, int]
+    lifts_link_bounds: bool
 
 
 def read_proof(text: str) -> StoredProof:
@@ -93,7 +99,7 @@ def read_proof(text: str) -> StoredProof:
         conjuncts = [_parse_diagram(part) for part in data.get("conjuncts", ())]
         proof = Proof(alphabets, _parse_diagram(data["invariant"]), arguments, conjuncts)
         counter_limit = data["room"] and int(data["room"])
-        return StoredProof(proof, counter_limit, sizes)
+        return StoredProof(proof, counter_limit, sizes, bool(data.get("lifts_link_bounds")))
     except (StopIteration, ValueError, LookupError, TypeError, AttributeError):
         raise NotSmtLib(f"its line '{_PROOF_PREFIX.strip()}' is missing or damaged") from None
 

@@ -31,6 +31,7 @@ class ProofSubject:
     ``has_sets``: whether links are abstracted to sets.
     ``counter_limit``: the largest value of plain counters, if used. The system is faithful only while none exceeds it.
     ``open_links``: the links without a declared capacity.
+    ``lifts_link_bounds``: whether the bounds on the lengths of these links are left out.
     """
 
     system: TransitionSystem
@@ -39,6 +40,7 @@ class ProofSubject:
     has_sets: bool
     counter_limit: int | None
     open_links: frozenset[int]
+    lifts_link_bounds: bool = False
 
     @property
     def may_overflow(self) -> bool:
@@ -118,6 +120,7 @@ def proof_subject(
         has_sets=has_sets,
         counter_limit=counter_limit,
         open_links=links,
+        lifts_link_bounds=lifts_link_bounds,
     )
 
 

@@ -137,7 +137,7 @@ class BddCheck:
 
         for has_sets, limit in encodings:
             try:
-                yield _subject(model, chosen, has_sets, limit)
+                yield _subject(model, chosen, has_sets, limit, lifts_link_bounds=True)
             except Unsupported as problem:
                 self._notes.append(f"links are not taken for sets: {problem}")
             except ModelMistake:  # the encoding may not fit; an invalid model raises again below
@@ -291,25 +291,27 @@ def _describe_method(subject: ProofSubject, is_confirmed: bool) -> str:
     return f"by decision diagrams{sets}, {status} by Z3"
 
 
-def _subject(model: Model, chosen: PropertySelection, has_sets: bool, counter_limit: int | None) -> ProofSubject:
+def _subject(
+    model: Model, chosen: PropertySelection, has_sets: bool, counter_limit: int | None, lifts_link_bounds: bool = False
+) -> ProofSubject:
     formulas: dict[str, Formula] = {}
     for prop, formula in chosen.temporal:
         with formula_errors(prop):
             formulas[prop.name] = resolve_atoms(model, formula)
-    return proof_subject(model, chosen.states, formulas, has_sets, counter_limit, lifts_link_bounds=True)
+    return proof_subject(model, chosen.states, formulas, has_sets, counter_limit, lifts_link_bounds)
 
 
 def check_bdd_certificate(text: str, model: Model, origin: CertificateSubject, limits: Limits) -> CertificateCheck:
     """Check that a certificate of the BDD engine proves its property of ``model``."""
     try:
-        proof, capacity, sizes = read_proof(text)
+        proof, capacity, sizes, lifts_link_bounds = read_proof(text)
         model = resized(model, sizes) if sizes else model
         chosen = select_properties(model, [origin.property])
         if chosen.left_out or not all(prop.is_plain for prop in chosen.states):
             return CertificateCheck(False, f"{origin.property} is not proved so of this configuration")
 
         try:
-            subject = _subject(model, chosen, has_sets=bool(proof.alphabets), counter_limit=capacity)
+            subject = _subject(model, chosen, bool(proof.alphabets), capacity, lifts_link_bounds)
         except ModelMistake:  # the model is invalid (then this raises again), or an unbounded count does not fit
             _subject(model, chosen, has_sets=False, counter_limit=capacity)
             raise Unsupported(COUNTING_UNSUPPORTED) from None
