@@ -8,7 +8,7 @@ from typing import Any
 import pytest
 
 from conclave.base.errors import ModelMistake
-from conclave.every_n.translation import least, reductions
+from conclave.every_n.translation import least, reductions, rings
 from conclave.every_n.translation.transitions import translate_rules
 from conclave.every_n.validation import sampled
 from conclave.every_n.validation.errors import TranslationMismatch
@@ -92,6 +92,7 @@ IDIOMS = [
     "guess == self.highest_below(i)",
     "[j for j in live if j > guess] == []",
     "guess in (i,) + (0, 1)",
+    "guess == [(i + k) % self.n for k in range(self.n + 1) if self.on[(i + k) % self.n]][-1]",
 ]
 
 
@@ -137,6 +138,7 @@ def test_a_list_of_counts_has_the_steps_of_python(use: str, monkeypatch: pytest.
         (IDIOMS[1], least._by_position, "(value(element), position(element))", "(value(element), value(element))"),
         (IDIOMS[2], least.element_at, '"first" if is_first else "last"', '"first"'),
         (IDIOMS[2], least.element_at, "is_first != sorting.is_reversed", "is_first"),
+        (IDIOMS[-1], rings.lap_in, ", kind.high - kind.low <= N", ""),
         (IDIOMS[5], reductions._comprehension, "case), items.contains", "case), kind.bare.low.__eq__"),
     ],
 )
