@@ -129,6 +129,9 @@ class Ports:
         named = [member for member, bound in binders if host in (bound, f"node{member}")]
         anywhere = [member for member, bound in binders if bound == ANY_HOST or not is_numeric(host)]
         owners = list(dict.fromkeys(named or anywhere))
+        hosts = [f"node{member}" for member in range(self._machine.process.config.n)]
+        if len(owners) > 1 and not named and host in hosts:  # it has not bound the port so far
+            return [hosts.index(host)]
         if len(owners) > 1:
             remedy = "give each process its own port or address, or call the hosts node0, node1, ..."
             refuse(f"several processes bind port {port}, and {host} does not say which is meant", remedy)
