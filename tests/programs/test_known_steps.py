@@ -13,7 +13,9 @@ from conclave.programs.live.behavior import LiveBehavior
 from conclave.programs.live.binding import live_behavior
 from conclave.programs.live.known_steps import KnownSteps
 from conclave.programs.live.run import LiveRun, Rules
-from conclave.programs.live.swarm import Swarm
+from conclave.programs.live.simulation import LiveSimulation
+from conclave.programs.live.swarm import Swarm, idle, seeded, take_any_urgent
+from conclave.programs.process import GARBAGE_SAMPLING
 from conclave.runs.subject import subject_of
 from tests.programs.plain_runs import attribute_after_a_run
 from tests.programs.test_live_runs import program
@@ -86,10 +88,51 @@ def test_runs_that_share_steps_are_those_that_execute_all(tmp_path, monkeypatch,
     shared, fewer_moves = observed_runs(path, seed)
 
     monkeypatch.setattr(KnownSteps, "find", lambda *_: None)
-    monkeypatch.setattr(KnownSteps, "add", lambda self, local, move, mask, step: step)
+    monkeypatch.setattr(KnownSteps, "add", lambda self, local, move, process, step: step)
     monkeypatch.delattr(LiveBehavior, "view_after")
     executed, moves = observed_runs(path, seed)
     assert shared == executed and fewer_moves < moves
+
+
+LITTERING = """
+    term = 0
+
+    def main(self):
+        class Litter:
+            def __del__(litter):
+                self.term += 1
+                {last_words}
+
+        link = socket.socket(socket.AF_INET, socket.SOCK_DGRAM)
+        link.bind(("", 7000 + self.me))
+        time.sleep(1)
+        cycle = Litter(); cycle.me = cycle; del cycle
+        time.sleep(1)
+"""
+
+
+@pytest.mark.parametrize("last_words", ["pass", "link.sendto(b'bye', ('localhost', 7001 - self.me))"])
+def test_only_a_seed_that_looks_for_garbage_shares_a_step_that_finalizes_it(tmp_path, last_words):
+    """Otherwise a counterexample would not repeat in its replay."""
+
+    def finalizes(rules, seed):
+        run = LiveRun(rules, ())
+        while take_any_urgent(run):
+            pass
+        assert idle(run) and run.take(seeded(next(run.urgent_steps()), seed))
+        return any(term for _, term in run.leadership)
+
+    looking = [1 + k * GARBAGE_SAMPLING for k in range(6)]
+    model = find_model(str(program(tmp_path, LITTERING.format(last_words=last_words))))(n=2)
+    with without_collector():
+        while True:
+            try:
+                rules = Rules(model)
+                seeds = {seed for seed in (*looking, *range(GARBAGE_SAMPLING)) if finalizes(rules, seed)}
+                break
+            except Retuned:
+                model = rebind(model)
+    assert seeds and seeds <= set(looking)
 
 
 def test_the_deferred_validators_of_a_library_are_built_once(tmp_path, monkeypatch):
@@ -140,3 +183,36 @@ def test_brief_runs_follow_the_sweep_only_if_they_are_asked_for(tmp_path):
     assert steps(brief_runs=12) < 100 < steps()
     with pytest.raises(UsageError, match="--brief-runs works only"):
         check("bully", n=2, engine="simulate", options={"brief_runs": 1})
+
+
+@pytest.mark.parametrize("values", [{}, {"crashes": 1}, {"pauses": 1}])
+def test_the_count_of_runs_says_how_many_are_brief_and_have_a_fault(tmp_path, monkeypatch, values):
+    def recorded(simulation):
+        for drive in brief_runs(simulation):
+            yield lambda run, drive=drive: (drive(run), runs.append(run))
+
+    runs = []
+    brief_runs = LiveSimulation._brief_runs
+    monkeypatch.setattr(LiveSimulation, "_brief_runs", recorded)
+    path = program(tmp_path, "def main(self):\n self.leader = 0\n while True: time.sleep(1)")
+    result = check(path, n=2, engine="simulate", options={"runs": 40, "brief_runs": 40}, **values)
+
+    expected = f"; {len(runs)} of the runs are brief: up to {max(len(run.steps) for run in runs)} steps"
+    if values:
+        struck = sum(any(step.rule.startswith(("crash", "pause")) for step in run.steps) for run in runs)
+        expected += f", {struck} with a fault"
+    assert result.verdict("uniqueness").reason.endswith(expected)
+
+
+@pytest.mark.parametrize("n", [2, 3, 4])
+def test_a_host_may_be_named_before_its_process_has_bound_the_common_port(tmp_path, n):
+    body = """
+    def main(self):
+        link = socket.socket(socket.AF_INET, socket.SOCK_DGRAM)
+        link.bind(("0.0.0.0", 7000))
+        for _ in range(2):
+            link.sendto(b"%d" % self.me, (f"node{(self.me + 1) % self.n}", 7000))
+            time.sleep(1)
+        self.result = int(link.recv(8))
+    """
+    assert attribute_after_a_run(program(tmp_path, body), "result", n=n) == [(i - 1) % n for i in range(n)]

@@ -232,6 +232,8 @@ class ProgramProcess(VirtualProcess):
         """What the properties of an election read after the last move."""
         self.is_view_timed = False
         """Whether a clock was read for that."""
+        self.was_silent = False
+        """Whether the last move had sent nothing before it could finalize garbage."""
         self.shows_leader = False
         self.is_readable = True
         """Whether reports may walk through all objects of the process to find its coroutines."""
@@ -310,7 +312,7 @@ class ProgramProcess(VirtualProcess):
         self.cuts = []
         self._switches = self._late_choices = 0
         self._explored_from = self._fingerprint = self.view = None
-        self.is_view_timed = False
+        self.is_view_timed = self.was_silent = False
 
         event = move.event
         machine = self.machine
@@ -325,6 +327,7 @@ class ProgramProcess(VirtualProcess):
                 self.modules.resume()
                 self._handle(event.kind, event.sender, getattr(event.payload, "value", None))
                 machine.run()
+                self.was_silent = not self.sent
                 if self._looks_for_garbage():
                     may_collect(machine)
         machine.is_early = False
@@ -376,7 +379,7 @@ class ProgramProcess(VirtualProcess):
         """That is costly. A move that is repeated has a choice left if there was any, and live runs take samples."""
         if self.draws or len(self.chosen) >= MAX_EFFECTS:
             return False
-        is_sampled = samples_garbage(self._move, has_sent=bool(self.sent))
+        is_sampled = self.was_silent and samples_garbage(self._move)
         return self.schedules is not None or len(self.chosen) < len(self._move.choices) or is_sampled
 
     def _advance_clock(self, event: ActorEvent) -> None:
@@ -755,8 +758,8 @@ class ProgramProcess(VirtualProcess):
         return variables
 
 
-def samples_garbage(move: ActorMove, has_sent: bool) -> bool:
-    return move.event.seed % GARBAGE_SAMPLING == 1 and not has_sent
+def samples_garbage(move: ActorMove) -> bool:
+    return move.event.seed % GARBAGE_SAMPLING == 1
 
 
 def script_mistakes(cls: type, script: Any) -> Iterator[ModelMistake]:

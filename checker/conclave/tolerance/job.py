@@ -105,7 +105,7 @@ class Report:
     row: what it has decided, if that is new.
     no_effect: why the fault cannot happen.
     enabled: after a complete search, the rules of faults that are enabled in some state.
-    runs, swept, outage: see ``Progress``.
+    runs, brief, swept, outage: see ``Progress``.
     is_last: whether its process ends.
     """
 
@@ -118,6 +118,7 @@ class Report:
     outage: Outage | None = None
     is_last: bool = False
     runs: int = 0
+    brief: str = ""
 
 
 RECORD = "record"
@@ -227,7 +228,7 @@ class RowCheck:
             row = self._row_so_far() if has_row else None
             idle = subject_of(self._request.model).idle_faults()
             report = Report(self._covered, idle, row, swept=progress.swept, outage=progress.outage, runs=progress.runs)
-            self._channel.send(report)
+            self._channel.send(replace(report, brief=progress.brief))
             self._reported_at = now
 
     def _row_so_far(self) -> FaultRow:

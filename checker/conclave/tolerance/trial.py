@@ -47,7 +47,7 @@ class Trial:
 
     row: what is known so far, which is final once it ``is_shown``.
     parts: for a pair, its two faults.
-    no_effect, enabled, swept, outage: see ``Report``.
+    no_effect, enabled, swept, brief, outage: see ``Report``.
     losses: why jobs have ended without an answer.
     max_seconds: when the row is final, although some properties are undecided.
     """
@@ -60,6 +60,7 @@ class Trial:
     no_effect: str = ""
     enabled: frozenset[str] | None = None
     swept: str | None = None
+    brief: str = ""
     outage: Outage | None = None
     record: Any = field(default=None, repr=False)
     losses: list[str] = field(default_factory=list)
@@ -108,6 +109,7 @@ class Trial:
             job.seconds = 0
         job.covered = report.covered or job.covered
         job.runs = report.runs or job.runs
+        self.brief = report.brief or self.brief
         self.outage = report.outage or self.outage
         if report.swept is not None:
             self.swept = report.swept
@@ -155,6 +157,7 @@ class Trial:
         elif attempts:
             reason = f"no violation in {' and '.join(attempts)}"
             reason += f", with {self.swept}" if self.swept else ""
+            reason += f"; {self.brief}" if self.brief else ""
         else:
             reason = f"{stop} before anything was checked"
         if self.outage is not None and self.outage.is_stalled:

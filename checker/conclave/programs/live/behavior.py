@@ -237,7 +237,7 @@ class LiveBehavior(ProgramBehavior):
             outcome = self.take(local, process, move, output)
             step = EventOutcomes((outcome,), tuple(self._cuts.values()), process.reads_detector, reads_environment=True)
             if outcome.after is not None:
-                step = self._known.add(local, move, process.asked, step)
+                step = self._known.add(local, move, process, step)
             after = step.outcomes[0].after
         finally:
             if after is None:

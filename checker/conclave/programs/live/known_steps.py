@@ -7,24 +7,30 @@ leaves alone.
 from __future__ import annotations
 
 from collections.abc import Hashable
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 
 from conclave.actors.local import EventOutcomes, LocalState
-from conclave.actors.process import ActorMove
-from conclave.programs.process import samples_garbage
+from conclave.actors.process import ActorMove, CheckedProcess
+from conclave.programs.process import ProgramProcess, samples_garbage
 
 
 @dataclass
 class _Known:
     """A step that has read the bits ``mask`` of its event's ``unreachable``, and found ``bits``.
 
-    looks: the values of ``_looks`` with which it has been executed.
+    was_silent: see ``ProgramProcess``.
+    looks: the values of ``look_of`` with which it has been executed.
     """
 
     mask: int
     bits: int
     step: EventOutcomes
-    looks: set[Hashable]
+    was_silent: bool
+    looks: set[Hashable] = field(default_factory=set)
+
+    def look_of(self, move: ActorMove) -> Hashable:
+        """Return what decides whether a move looks for garbage. If it finds some, it has one more choice."""
+        return len(move.choices), self.was_silent and samples_garbage(move)
 
     def fits(self, move: ActorMove) -> bool:
         """Return whether a move gives the same answers to all that the step has asked."""
@@ -40,26 +46,25 @@ class KnownSteps:
 
     def find(self, local: LocalState, move: ActorMove) -> EventOutcomes | None:
         for known in self._steps.get(_key(local, move), ()):
-            if known.fits(move) and _looks(move, known.step) in known.looks:
+            if known.fits(move) and known.look_of(move) in known.looks:
                 return known.step
         return None
 
-    def add(self, local: LocalState, move: ActorMove, mask: int, step: EventOutcomes) -> EventOutcomes:
+    def add(self, local: LocalState, move: ActorMove, process: CheckedProcess, step: EventOutcomes) -> EventOutcomes:
         """Note a step that has a successor. If only a vain look for garbage was new in it, return the earlier one."""
         siblings = self._steps.setdefault(_key(local, move), [])
         for known in siblings:
             if known.fits(move) and known.step.outcomes[0].options == step.outcomes[0].options:
-                known.looks.add(_looks(move, step))
+                known.looks.add(known.look_of(move))
                 return known.step
-        siblings.append(_Known(mask, move.event.unreachable & mask, step, {_looks(move, step)}))
+
+        was_silent = isinstance(process, ProgramProcess) and process.was_silent
+        known = _Known(process.asked, move.event.unreachable & process.asked, step, was_silent)
+        known.looks.add(known.look_of(move))
+        siblings.append(known)
         return step
 
 
 def _key(local: LocalState, move: ActorMove) -> Hashable:
     event = move.event
     return local, event.kind, event.payload, event.sender, event.now
-
-
-def _looks(move: ActorMove, step: EventOutcomes) -> Hashable:
-    """Return what decides whether a move looks for garbage after the step. If it finds some, it has one more choice."""
-    return len(move.choices), samples_garbage(move, has_sent=bool(step.outcomes[0].sent))

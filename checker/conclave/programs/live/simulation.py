@@ -17,8 +17,9 @@ from conclave.actors.binding import rebind
 from conclave.actors.last_tick import Duration
 from conclave.actors.sandbox import Retuned
 from conclave.base.errors import ModelMistake
-from conclave.base.numerals import plural
+from conclave.base.numerals import format_count, plural
 from conclave.language.properties import Property
+from conclave.language.rules import RuleKind
 from conclave.programs.leaderless import LEADER_WITHIN
 from conclave.programs.live.behavior import LiveBehavior
 from conclave.programs.live.binding import LiveSystem, live_behavior
@@ -50,6 +51,29 @@ _SMALL_SWEEP = 2000
 events. Beyond that, their steps grow with the square root, so that a large sweep ends soon."""
 
 
+@dataclass(frozen=True)
+class BriefRuns:
+    """These count as runs, but cover far less than the others. ``with_fault`` is None if no step can be a fault."""
+
+    runs: int = 0
+    max_steps: int = 0
+    with_fault: int | None = None
+
+    def including(self, run: LiveRun) -> BriefRuns:
+        with_fault = None
+        if possible_faults(run.rules):
+            has_fault = any(run.rules.by_name[step.rule].kind is RuleKind.FAULT for step in run.steps)
+            with_fault = (self.with_fault or 0) + has_fault
+        return BriefRuns(self.runs + 1, max(self.max_steps, len(run.steps)), with_fault)
+
+    def __str__(self) -> str:
+        if not self.runs:
+            return ""
+        verb = "is" if self.runs == 1 else "are"
+        text = f"{format_count(self.runs)} of the runs {verb} brief: up to {plural(self.max_steps, 'step')}"
+        return text if self.with_fault is None else f"{text}, {format_count(self.with_fault)} with a fault"
+
+
 @dataclass
 class Tally:
     """How much the runs so far have covered."""
@@ -68,6 +92,7 @@ class Tally:
     """What the sweep has covered, once it ``is_swept``."""
     is_swept: bool = False
     sweep_progress: str = ""
+    brief: BriefRuns = BriefRuns()
     has_had_leader: bool = False
     leaderless_cause: str = ""
     tiny_tick: str = ""
@@ -84,7 +109,9 @@ class Tally:
         runs = f"{plural(self.runs, 'run')} of up to {duration}"
         if self.sweep_progress and not self.is_swept:
             return f"{runs}; {self.sweep_progress}"
-        return f"{runs}, with {self.swept}" if self.swept else runs
+        if self.swept:
+            runs += f", with {self.swept}"
+        return f"{runs}; {self.brief}" if self.brief.runs else runs
 
 
 class LiveSimulation:
@@ -186,9 +213,14 @@ class LiveSimulation:
             yield drive
 
     def _brief_runs(self) -> Iterator[Drive]:
-        """These end soon after the first election. They share most steps of processes, so many orders cost little."""
+        """These have about twice the steps of a first election. They share most of them, so many orders cost little."""
+
+        def drive(run: LiveRun) -> None:
+            Swarm(run, self._random, self._span // 4).run(min(self._span, self._max_length))
+            self.tally.brief = self.tally.brief.including(run)
+
         while self.tally.runs < self.brief_until and self._span <= _BRIEF_SPAN:
-            yield lambda run: Swarm(run, self._random, self._span // 4).run(min(self._span, self._max_length))
+            yield drive
 
     def _short_runs(self, steps: int) -> Iterator[Drive]:
         end = self.tally.steps + self.tally.runs + max(steps, 1)
