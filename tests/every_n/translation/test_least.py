@@ -38,6 +38,15 @@ class M(Model):
             if self.on[(i + k) % self.n]:
                 return (i + k) % self.n
         return 0
+    def walk(self, i):
+        j = (i + 1) % self.n
+        while j != i and not self.on[j]:
+            j = (j + 1) % self.n
+        return j
+    def walk_back(self, j):
+        while not self.on[j]:
+            j = (j - 1) % self.n
+        return j
     def highest_below(self, i):
         for j in range(self.n - 1, -1, -1):
             if self.on[j] and j < i:
@@ -79,6 +88,8 @@ IDIOMS = [
     "guess == next(((k + i + 1) % self.n for k in range(self.n) if self.on[(k + i + 1) % self.n]), i)",
     "guess == max((j for j in ring if self.on[j]), key=lambda j: self.rank[j])",
     "guess == self.successor(i)",
+    "guess == self.walk(i)",
+    "guess == self.walk_back(i)",
     "len([j for j in live if j >= guess]) == 1",
     "guess == next(iter(live))",
     "guess == next(j for j in reversed(live))",

@@ -35,6 +35,7 @@ from conclave.every_n.translation.symbolic_values import (
     Untranslatable,
 )
 from conclave.every_n.translation.vocabulary import Vocabulary
+from conclave.every_n.translation.while_loops import walk_round_ring
 from conclave.frontend import core
 from conclave.frontend.binding import bind, default_of
 from conclave.frontend.lowering import lower
@@ -286,7 +287,7 @@ NODES: dict[type[core.Node], Callable[[RuleTranslator, Any], Any]] = {
     core.Evaluate: lambda ctx, node: ctx.evaluate(node.value),
     core.If: statements.if_statement,
     core.For: loops.loop,
-    core.While: _refuse("a while loop", "use a for loop, or a rule for each turn"),
+    core.While: walk_round_ring,
     core.Break: statements.break_or_continue,
     core.Continue: statements.break_or_continue,
     core.Return: statements.return_statement,
