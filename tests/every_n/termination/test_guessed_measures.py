@@ -203,6 +203,8 @@ def test_the_verdict_says_that_an_election_retries() -> None:
 @pytest.mark.parametrize("model", [middle(PlainChangRoberts()), large(PlainBully()), large(PlainBully(crashes=1))])
 def test_the_classics_recover(model: Model, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.undo()
+    if isinstance(model, PlainBully):  # a measure that fits only the samples is refuted late, and another is chosen
+        monkeypatch.setattr(search, "MAX_RANKINGS", 1)
     assert is_guessed(model, "recovery")
 
 

@@ -175,42 +175,35 @@ class _Cubes:
 
     def best(self, left: Values, targets: Values) -> _Choice | None:
         """Return a cube that no transition in ``left`` raises, and that ranks many ``targets``."""
-        choices = [*self._plain(left, targets)]
+        choices = self._plain(left, targets)
         for step, values in self._helpful:
             choices += self._fair(left, targets, step, values)
         return max(
             choices, key=lambda one: (int((one.effects[targets] == LOWERS).sum()), -one.candidate.cost), default=None
         )
 
-    def _plain(self, left: Values, targets: Values) -> Iterator[_Choice]:
+    def _plain(self, left: Values, targets: Values) -> list[_Choice]:
+        """Return the shortest cubes only. Longer ones rank more targets, but often owe that to gaps in the samples."""
         owners, before, after = self._pairs
         width = before.shape[1]
-        steps = distinct_rows(np.hstack([before, after])[left[owners] & (before != after).any(axis=1)])
-        for target in self._examples(targets):
-            (rows,) = (owners == target).nonzero()
-            searches = [
-                (
-                    row,
-                    CubeSearch(
-                        steps[:, width:] == before[row], steps[:, :width] == before[row], self._live(2, before[row])
-                    ),
-                )
-                for row in rows
-                if (before[row] != after[row]).any()
+        changes = before != after
+        steps = distinct_rows(np.hstack([before, after])[left[owners] & changes.any(axis=1)])
+        (rows,) = (np.isin(owners, self._examples(targets)) & changes.any(axis=1)).nonzero()
+        searches = {
+            row: CubeSearch(
+                steps[:, width:] == before[row], steps[:, :width] == before[row], self._live(2, before[row])
+            )
+            for row in rows
+        }
+        for size in range(1, MAX_LITERALS + 1):
+            found = [
+                (cube, before[row, list(cube)])
+                for row, search in searches.items()
+                for cube in islice(search.cubes(size, changes[row].nonzero()[0].tolist()), MAX_CUBES)
             ]
-            for size in range(1, MAX_LITERALS + 1):
-                found = [
-                    (cube, before[row, list(cube)])
-                    for row, search in searches
-                    for cube in islice(search.cubes(size, (before[row] != after[row]).nonzero()[0].tolist()), MAX_CUBES)
-                ]
-                is_complete = False
-                for cube, truths in found:
-                    choice = _Choice(self._candidate(2, cube, truths), self._effects(self._pairs, cube, truths))
-                    is_complete |= bool((choice.effects[targets] == LOWERS).all())
-                    yield choice
-                if is_complete:
-                    return
+            if found:
+                return [_Choice(self._candidate(2, *one), self._effects(self._pairs, *one)) for one in found]
+        return []
 
     def _live(self, arity: int, example: Values) -> list[int]:
         return [k for k in self._truths.liveness(arity) if example[k]]

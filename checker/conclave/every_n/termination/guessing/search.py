@@ -146,12 +146,14 @@ class Guesser:
         """Return the extremes that the proof may need. In a small instance, all are true anyway."""
         assert end.condition is not None
         known = [*self._used([end]), *self._extremes.basic]
+        refute = partial(self._selector.refute_selected, end.condition.formulas)
         for effort, group in product(END_EFFORTS, [(), *self._extremes.groups(z3.And(end.condition.formulas))]):
-            refute = partial(self._selector.refute_selected, end.condition.formulas, effort=effort)
-            core = refute([*known, *group])
+            core = refute([*known, *group], effort)
             if core is not None:
                 used = [lemma for lemma in core if lemma in group]
-                alone = ([lemma] for lemma in used if used[1:] and refute([*known, lemma]) is not None)
+                # One lemma is often easier than its group, and a useless one takes all the effort that it is given.
+                trials = product([less for less in END_EFFORTS if less <= effort], used if used[1:] else ())
+                alone = ([lemma] for less, lemma in trials if refute([*known, lemma], less) is not None)
                 return [*self._extremes.basic, *next(alone, used)]
         return self._extremes.basic
 
