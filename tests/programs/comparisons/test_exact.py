@@ -25,6 +25,7 @@ NOT_COMPARED = {
     "requests.sessions: sys.modules.Response.elapsed timedelta; pydantic._internal._type_refs: _namesakes id; "
     "pydantic._internal._generate_schema: GenerateSchema._handlers; psycopg.pq.pq_ctypes: libpq.py; "
     "psycopg.waiting: waiting.py",
+    "the real processes have no proxies: see test_known_steps.py": "urllib.request: getproxies getproxies_environment",
     "they are only read from the code": "typing_extensions: get_annotations get_type_hints; "
     "importlib_metadata: FastPath.__new__ FastPath.search PathDistribution.entry_points version; "
     "kazoo.protocol.connection: ConnectionHandler._xid; opentelemetry.context: create_key; runpy: compile",

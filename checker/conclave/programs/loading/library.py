@@ -242,8 +242,10 @@ def _set_zone() -> None:
     vars(modules.import_module("time")).update(set_zone(modules.import_module("os").environ.get("TZ", "UTC")))
 
 
-def _change_variable(name: bytes, value: bytes | None = None) -> None:
+def _change_variable(name: str | bytes, value: str | bytes | None = None) -> None:
     """``os.environ`` calls this just before it changes its own copy, which is the only one here."""
+    name = os.fsencode(name)
+    value = None if value is None else os.fsencode(value)
     if b"=" in name or b"\0" in name + (value or b""):
         raise ValueError("illegal environment variable name or value")
     if (process := current().process) is not None:
