@@ -88,7 +88,7 @@ def test_all_observables_of_an_instance_are_compared() -> None:
     compared = {"rule", "guard", "checks", "error", "updates", "sends", "advances"}
     names = {"label", "arguments", "message_code"}
     for_reports = {"sent", "shifts", "log"}
-    part_of_updates = {"raw_updates"}  # the same step, before normalization
+    part_of_updates = {"raw_updates", "untimed"}  # the same step, before normalization and without its timing
     assert {field.name for field in fields(Instance)} == compared | names | for_reports | part_of_updates
     rest = {
         "model",
