@@ -29,6 +29,7 @@ _UNORDERED = ("keys", "smembers", "sunion", "sinter", "sdiff", "pubsub channels"
 """The order of their results depends on a seed that the server draws, and on the sizes of its hash tables."""
 _OF_HASHES = ("hkeys", "hvals", "hgetall")
 _COMPILES = "return loadstring(...) ~= nil"
+_SOME_DATE_MS = 1_700_000_000_000
 _LAST_MOMENT = 0.1
 """The milliseconds left of a key that is due, but not deleted yet."""
 
@@ -192,6 +193,15 @@ class _Client(FakeSocket):
                 runtime = self._get_server_runtime(self._server)
                 runtime.execute(coverage.LUA_PRELUDE, self._refuse_in_lua, _sha1hex, coverage.as_cjson)
         return super()._run_command(func, sig, args, from_script)
+
+    def _invalid_expire_in(self, name: str, when: int, unit_ms: int, relative: bool) -> str | None:
+        """Redis rejects a duration that overflows once the date is added. The clock of fakeredis stands at 0."""
+        overflows = relative and when * unit_ms + _SOME_DATE_MS >= 2**63
+        return name if overflows else super()._invalid_expire_in(name, when, unit_ms, relative)
+
+    def _convert_lua_result(self, result: Any, nested: bool = True) -> Any:
+        """Of several values that a script returns, Redis takes the first."""
+        return super()._convert_lua_result(result[0] if type(result) is tuple else result, nested)
 
     def _refuse_in_lua(self, name: bytes) -> None:
         self.refused = f"{name.decode(errors='replace')} in a script"
