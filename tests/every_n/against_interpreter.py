@@ -126,8 +126,10 @@ class Instance:
         kind = self.vocabulary.kinds.get(name)
         if kind is None or kind.low is None:
             return [z3.IntVal(number) for number in self._numbers]
-        low, high = (z3.simplify(z3.substitute(bound, *self._known)).as_long() for bound in (kind.low, kind.high))
-        return [z3.IntVal(number) for number in (FAR, *range(low - 1, high + 1))]
+        low, high = (z3.simplify(z3.substitute(bound, *self._known)) for bound in (kind.low, kind.high))
+        if not (z3.is_int_value(low) and z3.is_int_value(high)):  # a range that begins or ends at a parameter
+            return [z3.IntVal(number) for number in (FAR, *self._numbers)]
+        return [z3.IntVal(number) for number in (FAR, *range(low.as_long() - 1, high.as_long() + 1))]
 
     def _body(self, leaf: Leaf, state: State) -> Term:
         """What a variable holds, as a function of its keys."""
