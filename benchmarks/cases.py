@@ -66,10 +66,10 @@ def benchmark_of(
 
 
 RECORDED_LEADS = {
-    "Chang-Roberts n=10": 0.7,  # start-up
+    "Chang-Roberts n=10": 0.65,  # start-up
     "Chang-Roberts n=14, termination": 0.6,  # the early turn of ``por``
-    "Ring n=3, one crash": 0.9,
-    "KRaft draft n=3, one crash": 2.0,  # the look beyond a ``within``
+    "Ring n=3, one crash": 1.5,
+    "KRaft draft n=3, one crash": 1.3,  # the look beyond a ``within``
 }
 """The benchmarks of ``--guard``, each with the time of the reduced SPIN as a multiple of the default engine's."""
 
