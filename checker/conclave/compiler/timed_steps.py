@@ -11,7 +11,7 @@ from conclave.language.model import Model, Rule
 from conclave.language.steps import Argument
 from conclave.language.timeouts.expansion import DUE
 from conclave.runs.timed_steps import taker_index
-from conclave.transitions.expr import Expr, Sort
+from conclave.transitions.expr import Expr, Sort, Terms
 from conclave.transitions.system import Instance
 
 
@@ -21,6 +21,12 @@ class UntimedCutOff(NamedTuple):
     rule: int
     arguments: tuple[Argument, ...]
     condition: Expr
+
+
+def sending(terms: Terms, model: Model, step: Instance) -> Expr:
+    """Return the condition that a step sends a message for which timeouts wait."""
+    awaited = [sent for sent in step.sent if not model.networks[sent.network].is_monotonic]
+    return terms.or_(*(terms.and_(sent.guard, sent.arrives) for sent in awaited))
 
 
 class TimedSteps:
@@ -125,9 +131,7 @@ class TimedSteps:
         if self._model.rules[step.rule].network is not None:
             return terms.true
 
-        effects = [
-            terms.and_(sent.guard, sent.arrives) for sent in step.sent if not networks[sent.network].is_monotonic
-        ]
+        effects = [sending(terms, self._model, step)]
         for cell, value in step.updates.items():
             if self._cells.cells[cell].variable not in networks:
                 effects.append(self._differ(self._read(cell), value))

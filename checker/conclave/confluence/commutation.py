@@ -8,10 +8,11 @@ from typing import NamedTuple
 from oxidd.bcdd import BCDDFunction as Bdd
 
 from conclave.bdd.diagrams import AND
+from conclave.compiler.timed_steps import sending
 from conclave.confluence.abstract_steps import Abstraction, AbstractStep, LinkEffect, Slot, appended, side_by_side
 from conclave.confluence.dead_variables import dead_cells, reset_step
 from conclave.confluence.invariant import LocalInvariant
-from conclave.confluence.timing import due_cells, sending, waits_for_others, without_timing
+from conclave.confluence.timing import due_cells, waits_for_others, without_timing
 from conclave.confluence.variables import Preimage, Variables
 from conclave.language.timeouts.expansion import is_timed
 from conclave.runs.subject import subject_of
@@ -84,7 +85,7 @@ class AbstractSystem:
         for k, (instance, step) in enumerate(zip(instances, steps, strict=True)):
             rule = system.rules[instance.rule]
             if rule.delays_timeouts and rule.network is None:
-                sends = sending(system, instance)
+                sends = sending(system.terms, system.model, instance)
                 self.prevents_halt[k] = step.succeeds & (abstraction.truth(sends) | self._changes_variable(step))
                 questions.append((self.prevents_halt[k], step.reads | step.writes | cells_in([sends])))
             elif rule.delays_timeouts or not is_timed(system.model):  # receiving always has an effect

@@ -17,7 +17,6 @@ from dataclasses import replace
 
 from conclave.language.classes.bound_rules import Expiry
 from conclave.language.timeouts.expansion import DUE
-from conclave.transitions.expr import Expr
 from conclave.transitions.system import Instance, TransitionSystem
 
 
@@ -40,10 +39,3 @@ def without_timing(system: TransitionSystem, instance: Instance) -> Instance:
 
 def waits_for_others(system: TransitionSystem, instance: Instance) -> bool:
     return system.rules[instance.rule].expiry in (Expiry.ON_TIME, Expiry.TOGETHER)
-
-
-def sending(system: TransitionSystem, instance: Instance) -> Expr:
-    """Return the condition that a step sends a message for which timeouts wait."""
-    terms = system.terms
-    awaited = [sent for sent in instance.sent if not system.model.networks[sent.network].is_monotonic]
-    return terms.or_(*(terms.and_(sent.guard, sent.arrives) for sent in awaited))

@@ -114,7 +114,7 @@ class TemporalAnalysis:
         return holds
 
     def _prove_of_all_runs(self, formula: Formula, is_almost_sure: bool, ends: Int64Array) -> RunGraph | None:
-        """Prove an LTL formula that holds on the runs that end. Return the ends of the others, if there are any."""
+        """Prove an LTL formula that holds on the runs that end. Return the graph in which the others stay, if any."""
         runs = self._runs
         if not _is_symmetric(runs, formula):
             raise NeedsFullGraph
